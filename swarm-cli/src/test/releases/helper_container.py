@@ -4,9 +4,11 @@ restic stores its directory and user in each snapshot, so record-data sets STUB_
 the script gets real mounts. Tests cannot rely on user namespaces. For them, the script's paths are
 replaced with those of the host, and a mount inside another becomes a copy.
 """
+import contextlib
 import os
 import re
 import shutil
+import signal
 import struct
 import subprocess
 import tempfile
@@ -33,6 +35,21 @@ def with_host_paths(script, mounts):
     return re.sub(rf"(?<=[ '>])({targets})\b", lambda found: mounts[found[1]], script)
 
 
+def run_like_container(command, script, directory):
+    """As in a container, the background processes end with the main process."""
+    with tempfile.TemporaryFile() as out, tempfile.TemporaryFile() as err:
+        process = subprocess.Popen(
+            command, stdin=subprocess.PIPE, stdout=out, stderr=err, cwd=directory,
+            env={"PATH": os.environ["PATH"]}, start_new_session=True,
+        )
+        process.communicate(script.encode())
+        with contextlib.suppress(ProcessLookupError):
+            os.killpg(process.pid, signal.SIGKILL)
+        out.seek(0)
+        err.seek(0)
+        return subprocess.CompletedProcess(command, process.returncode, out.read(), err.read())
+
+
 def run(request, stdin, output):
     """Runs the container that `request` created, and returns its exit code."""
     script = ""
@@ -48,10 +65,7 @@ def run(request, stdin, output):
             command = with_mounts(mounts) + command
         else:
             script = with_host_paths(script, mounts)
-        ended = subprocess.run(
-            command, input=script.encode(), capture_output=True, cwd=scratch,
-            env={"PATH": os.environ["PATH"]},
-        )
+        ended = run_like_container(command, script, scratch)
     for stream, text in (1, ended.stdout), (2, ended.stderr):
         for line in text.splitlines(keepends=True):
             output.write(struct.pack(">BxxxI", stream, len(line)) + line)
