@@ -49,8 +49,8 @@ record FeatureLevel7Checks(ManagerApi manager, Path directory, Map<String, Strin
   private CommandResult scaleAsDeployer(String replicas) {
     String credential = "--credential=" + directory.resolve("ci.pem");
     String swarm = DaemonProcess.program().toString();
-    return ExternalCommands.run(
-        List.of(swarm, credential, "service", "scale", "-d", replicas), clock, LIMIT);
+    List<String> command = List.of(swarm, credential, "service", "scale", "-d", replicas);
+    return UserCommands.onceThePortIsOpen(() -> ExternalCommands.run(command, clock, LIMIT));
   }
 
   private String deployState() throws IOException {

@@ -72,7 +72,7 @@ record FeatureLevel8Checks(ManagerApi manager, Path directory, Map<String, Strin
     words.add("--label=com.docker.stack.namespace=notes");
     words.addAll(List.of(options));
     words.add("app:1");
-    return swarm(words);
+    return UserCommands.onceThePortIsOpen(() -> swarm(words));
   }
 
   private void assertARetryIsNotAppliedAgain() throws IOException {
