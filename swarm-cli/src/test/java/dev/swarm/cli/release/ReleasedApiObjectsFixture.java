@@ -37,7 +37,7 @@ record ReleasedApiObjectsFixture(Map<String, Map<String, JsonNode>> kinds, JsonN
       Pattern.compile(
           "swarm/adopt/(Advice|HoldEndsAt)|nodes/\\w+/drain/Tasks/\\d+/Message"
               + "|services/\\w+/moves/Active/\\d+/Status"
-              + "|swarm/backups(\\?volume=\\w+)?/NotCovered"
+              + "|swarm/backups/NotCovered"
               + "|stacks/\\w+/deploy/(Progress/Message|Services)"
               + "|swarm/volumes/\\w+/move/(Message|SentBytes|TotalBytes)");
 
@@ -73,7 +73,17 @@ record ReleasedApiObjectsFixture(Map<String, Map<String, JsonNode>> kinds, JsonN
     ObjectMapper json = new ObjectMapper();
     return new ReleasedApiObjectsFixture(
         kinds,
-        Files.exists(responses) ? json.readTree(responses.toFile()) : json.createObjectNode());
+        Files.exists(responses)
+            ? json.readTree(withCurrentAdvice(Files.readString(responses)))
+            : json.createObjectNode());
+  }
+
+  /** Up to 0.3.0, this advice omitted the pushed image's name, without which it has no effect. */
+  private static String withCurrentAdvice(String responses) {
+    return responses.replaceAll(
+        "(image (\\S+), which may exist only on a node: if no registry has it,) use 'swarm image"
+            + " push' and deploy again",
+        "$1 run 'swarm image push $2', and deploy again with the image pushed.swarm/$2");
   }
 
   Collection<JsonNode> objects(String route) {
