@@ -3,8 +3,8 @@ package dev.swarm.cli.e2e.stories;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.e2e.lab.CommandResult;
-import dev.swarm.cli.e2e.lab.Poller;
 import dev.swarm.cli.e2e.lab.SwarmDriver;
+import dev.swarm.cli.remedy.RealTime;
 import dev.swarm.cli.remedy.Terminal;
 import java.time.Duration;
 import java.util.Map;
@@ -33,14 +33,7 @@ abstract class ShellTerminal implements Terminal {
 
   @Override
   public final boolean waitUntil(BooleanSupplier condition) {
-    long deadline = System.nanoTime() + SwarmDriver.LIMIT.toNanos();
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() > deadline) {
-        return false;
-      }
-      Poller.pause(Duration.ofMillis(200));
-    }
-    return true;
+    return RealTime.waitUntil(condition, SwarmDriver.LIMIT, Duration.ofMillis(200));
   }
 
   private static String scriptOf(String step) {

@@ -7,6 +7,7 @@ import dev.swarm.cli.client.command.AdvisedCommand;
 import dev.swarm.cli.client.command.CommandDispatcher;
 import dev.swarm.cli.client.command.framework.CommandContext.ClientEnvironment;
 import dev.swarm.cli.node.daemon.InProcessNodes.TestNode;
+import dev.swarm.cli.remedy.RealTime;
 import dev.swarm.cli.remedy.RemedyScenario;
 import dev.swarm.cli.remedy.Terminal;
 import dev.swarm.cli.terminal.Sleeper;
@@ -37,7 +38,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -213,14 +213,7 @@ abstract class NodeRemedyScenario extends RemedyScenario {
 
   @Override
   protected final boolean await(BooleanSupplier condition) {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() > deadline) {
-        return false;
-      }
-      LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
-    }
-    return true;
+    return RealTime.waitUntil(condition, PATIENCE, Duration.ofMillis(50));
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.swarm.cli.client.command.stack;
 
 import dev.swarm.cli.client.command.CommandRunner.Outcome;
 import dev.swarm.cli.remedy.MessageCase;
+import dev.swarm.cli.remedy.RealTime;
 import dev.swarm.cli.remedy.Terminal;
 import dev.swarm.worker.engine.TaskCommand.Output;
 import io.grpc.Status;
@@ -12,7 +13,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -116,13 +116,6 @@ class StackMessageTest implements Terminal {
 
   @Override
   public boolean waitUntil(BooleanSupplier condition) {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() > deadline) {
-        return false;
-      }
-      LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
-    }
-    return true;
+    return RealTime.waitUntil(condition, PATIENCE, Duration.ofMillis(50));
   }
 }
