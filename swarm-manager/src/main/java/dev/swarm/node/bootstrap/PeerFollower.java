@@ -120,8 +120,8 @@ final class PeerFollower {
     if (hasSwarmEnded(answers.values())) {
       return Outcome.SWARM_ENDED;
     }
-    List<BootstrapMember> peers = List.copyOf(ownMembers(self, answers).values());
     Map<String, BootstrapMember> byName = ownMembers(self, answers);
+    List<BootstrapMember> peers = List.copyOf(byName.values());
     if (options.isEmbedded()) {
       askOtherNames(self, question, byName);
     }
@@ -161,9 +161,9 @@ final class PeerFollower {
     }
     if (self.getLeads()) {
       succeedFormerSwarms(self);
-    }
-    if (self.getLeads() && node.changeVoters(survey)) {
-      return Outcome.STAYS;
+      if (node.changeVoters(survey)) {
+        return Outcome.STAYS;
+      }
     }
     Set<NodeId> candidates =
         ids(peers.stream().filter(member -> member.getCandidate() && !survey.hasSeat(member)));
