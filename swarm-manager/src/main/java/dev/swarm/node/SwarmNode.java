@@ -668,7 +668,7 @@ public final class SwarmNode implements AutoCloseable {
     Path quarantined = lifecycle.directory().quarantined();
     if (Files.isDirectory(quarantined)) {
       warnings.add(
-          "the files of a swarm that this node has given up are in %s: if that swarm had services or users that you need, stop all copies and move its files back; otherwise delete that directory"
+          "the files of a swarm that this node has given up are in %s: delete that directory when you no longer need them; embedded copies can also return to a swarm that had started"
               .formatted(quarantined));
     }
     return warnings;
