@@ -19,31 +19,51 @@ import java.util.stream.Stream;
  * Builds the source NAT rules that give {@link ClientAliases} to clients of published ports. The
  * entry node's host translates the ingress subnet, and the task's node the task's other subnets.
  *
- * @param subnets the subnets of the node's overlay networks, without the ingress network
- * @param taskSubnets set elements that pair a local task's ingress address with each of its subnets
+ * <p>All subnets of the usual kind, a private /24, share one rule and one set. A new network then
+ * changes no rule, which would take a run of {@code nft}. Each other subnet has its own rule.
+ *
+ * @param unusual the other subnets of the node's overlay networks, without the ingress network
+ * @param usualPairs set elements that pair a local task's ingress address with its usual subnets
+ * @param unusualPairs the same for its other subnets
  */
-record ClientAliasRules(List<Ipv4Prefix> subnets, SortedMap<String, String> taskSubnets) {
+record ClientAliasRules(
+    List<Ipv4Prefix> unusual,
+    SortedMap<String, String> usualPairs,
+    SortedMap<String, String> unusualPairs) {
   static final ClientAliasRules NONE =
-      new ClientAliasRules(List.of(), Collections.emptySortedMap());
+      new ClientAliasRules(List.of(), Collections.emptySortedMap(), Collections.emptySortedMap());
+
+  private static final int USUAL_LENGTH = 24;
+  private static final String USUAL_SET = "usual_task_subnets";
+  private static final String UNUSUAL_SET = "task_subnets";
+  private static final String TO_ALIAS = "snat to ip saddr | " + ClientAliases.RANGE.address();
 
   static ClientAliasRules of(NetworkView view, NodeId node) {
     List<NetworkEndpoint> published = ingressEndpoints(view, node).toList();
-    List<Ipv4Prefix> subnets = new ArrayList<>();
-    SortedMap<String, String> taskSubnets = new TreeMap<>();
+    List<Ipv4Prefix> unusual = new ArrayList<>();
+    SortedMap<String, String> usualPairs = new TreeMap<>();
+    SortedMap<String, String> unusualPairs = new TreeMap<>();
     for (NetworkState network : view.networks().values()) {
       if (network.shape().ingress()) {
         continue;
       }
-      subnets.addAll(network.shape().subnets());
+      network.shape().subnets().stream().filter(subnet -> !isUsual(subnet)).forEach(unusual::add);
       for (NetworkEndpoint task : published) {
         network
             .endpoints()
             .find(task.task())
             .map(endpoint -> network.shape().withLength(endpoint.address()).subnet())
-            .ifPresent(subnet -> taskSubnets.put(task.address() + " . " + subnet.address(), ""));
+            .ifPresent(
+                subnet ->
+                    (isUsual(subnet) ? usualPairs : unusualPairs)
+                        .put(task.address() + " . " + subnet.address(), ""));
       }
     }
-    return new ClientAliasRules(subnets, taskSubnets);
+    return new ClientAliasRules(unusual, usualPairs, unusualPairs);
+  }
+
+  private static boolean isUsual(Ipv4Prefix subnet) {
+    return subnet.length() == USUAL_LENGTH && ClientAliases.hasAliases(subnet);
   }
 
   static Stream<NetworkEndpoint> ingressEndpoints(NetworkView view, NodeId node) {
@@ -52,14 +72,28 @@ record ClientAliasRules(List<Ipv4Prefix> subnets, SortedMap<String, String> task
         .filter(endpoint -> endpoint.node().equals(node));
   }
 
+  /** Adds the sets that {@link #inIngress} uses. */
+  void addSets(NftTableBuilder table) {
+    table.set(USUAL_SET, "ipv4_addr . ipv4_addr", usualPairs);
+    table.set(UNUSUAL_SET, "ipv4_addr . ipv4_addr", unusualPairs);
+  }
+
   /** Returns the ingress namespace's rules, which stay the same when a task starts or ends. */
   List<String> inIngress() {
-    return subnets.stream()
-        .map(
-            subnet ->
-                "oifname \"br0\" ip saddr %s ip daddr . ip saddr & %s @task_subnets %s"
-                    .formatted(subnet.subnet(), mask(subnet), translation(subnet)))
-        .toList();
+    List<String> rules = new ArrayList<>();
+    rules.add("oifname \"br0\" %s %s".formatted(isPaired(USUAL_LENGTH, USUAL_SET), TO_ALIAS));
+    for (Ipv4Prefix subnet : unusual) {
+      rules.add(
+          "oifname \"br0\" ip saddr %s %s %s"
+              .formatted(
+                  subnet.subnet(), isPaired(subnet.length(), UNUSUAL_SET), translation(subnet)));
+    }
+    return rules;
+  }
+
+  private static String isPaired(int prefixLength, String set) {
+    Ipv4 mask = new Ipv4Prefix(new Ipv4(-1), prefixLength).subnet().address();
+    return "ip daddr . ip saddr & %s @%s".formatted(mask, set);
   }
 
   /** Returns the host's rules for packets that enter the ingress namespace. */
@@ -73,12 +107,6 @@ record ClientAliasRules(List<Ipv4Prefix> subnets, SortedMap<String, String> task
   }
 
   private static String translation(Ipv4Prefix clients) {
-    return ClientAliases.hasAliases(clients)
-        ? "snat to ip saddr | " + ClientAliases.RANGE.address()
-        : "snat to " + ClientAliases.UNKNOWN;
-  }
-
-  private static Ipv4 mask(Ipv4Prefix subnet) {
-    return new Ipv4Prefix(new Ipv4(-1), subnet.length()).subnet().address();
+    return ClientAliases.hasAliases(clients) ? TO_ALIAS : "snat to " + ClientAliases.UNKNOWN;
   }
 }

@@ -151,7 +151,7 @@ final class IngressNamespaceBuilder {
             "iifname \"br0\" ct direction reply ct mark != 0 meta mark set ct mark"));
     table.chain("pre", NftTableBuilder.DESTINATION, arriving());
     table.set("stock", "ipv4_addr", dockerEngineAddresses());
-    table.set("task_subnets", "ipv4_addr . ipv4_addr", aliases.taskSubnets());
+    aliases.addSets(table);
     table.chain("post", NftTableBuilder.SOURCE, sources(aliases));
     table.set("nodes", "ipv4_addr", nativeNodes());
     table.set("host_only", "inet_proto . inet_service", hostOnlyPorts());

@@ -29,7 +29,7 @@ class ClientAliasRulesTest {
 
     assertEquals(
         Set.of("10.0.0.5 . 10.0.1.0"),
-        ClientAliasRules.of(view, facts().node()).taskSubnets().keySet());
+        ClientAliasRules.of(view, facts().node()).usualPairs().keySet());
   }
 
   @Test
@@ -50,9 +50,28 @@ class ClientAliasRulesTest {
                 new KernelCommand.AddElement(
                     facts().namespaceOf(NetworkFixtures.INGRESS),
                     KernelNames.TABLE,
-                    "task_subnets",
+                    "usual_task_subnets",
                     "10.0.0.5 . 10.0.1.0",
                     "")));
+  }
+
+  @Test
+  void newNetworkChangesNoRuleInTheIngressNamespace() {
+    NetworkState ingress = network(0, endpoint(0, HERE, 0, 5));
+    String namespace = facts().namespaceOf(NetworkFixtures.INGRESS);
+    DesiredKernel desired = new DesiredKernel();
+
+    List<KernelCommand> commands =
+        KernelDifference.between(
+            desired.of(view(ingress), facts()),
+            desired.of(view(ingress, network(1, endpoint(1, HERE, 0, 7))), facts()));
+
+    assertEquals(
+        List.of(KernelCommand.AddElement.class),
+        commands.stream()
+            .filter(command -> command.namespace().equals(namespace))
+            .map(Object::getClass)
+            .toList());
   }
 
   @Test

@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -86,8 +87,7 @@ final class NetlinkWriter implements AutoCloseable {
 
   private int write(String namespace, List<KernelCommand> commands) throws IOException {
     if (commands.getFirst() instanceof KernelCommand.Nft) {
-      nftSockets.add(NetlinkSocket.netfilter());
-      return NftTransaction.commit(commands, nftSockets.getLast()) ? commands.size() : 0;
+      return commit(commands) ? commands.size() : 0;
     }
     try (NetlinkSocket socket = NetlinkSocket.route()) {
       for (KernelCommand command : commands) {
@@ -99,6 +99,16 @@ final class NetlinkWriter implements AutoCloseable {
       }
     }
     return applied;
+  }
+
+  private boolean commit(List<KernelCommand> commands) throws IOException {
+    Optional<byte[]> transaction = NftTransaction.encode(commands);
+    if (transaction.isEmpty()) {
+      // Opens no socket, because closing one would also wait after a transaction of nft.
+      return false;
+    }
+    nftSockets.add(NetlinkSocket.netfilter());
+    return nftSockets.getLast().change(transaction.get()) == 0;
   }
 
   private boolean send(KernelCommand command, NetlinkSocket socket) {

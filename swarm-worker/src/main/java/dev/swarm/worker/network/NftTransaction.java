@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Applies the nftables changes that a task causes as one atomic netlink batch: it refills load
+ * Encodes the nftables changes that a task causes as one atomic netlink batch: it refills load
  * balancers' chains, and changes sets of addresses. The result is the same as with {@code nft}, so
  * each can replace the other's rules. The constants are from linux/netfilter/nf_tables.h.
  */
@@ -101,13 +101,9 @@ final class NftTransaction {
 
   private NftTransaction() {}
 
-  /**
-   * Applies commands in the socket's network namespace. Changes nothing and returns false if a
-   * command is of another kind, the batch is too large, or the kernel rejects it.
-   */
-  static boolean commit(List<KernelCommand> commands, NetlinkSocket socket) {
-    Optional<byte[]> batch = new NftTransaction().batch(commands);
-    return batch.isPresent() && socket.change(batch.get()) == 0;
+  /** Returns the request, or empty if a command is of another kind or the batch is too large. */
+  static Optional<byte[]> encode(List<KernelCommand> commands) {
+    return new NftTransaction().batch(commands);
   }
 
   private Optional<byte[]> batch(List<KernelCommand> commands) {

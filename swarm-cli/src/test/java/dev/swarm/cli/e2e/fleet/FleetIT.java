@@ -28,6 +28,9 @@ final class FleetIT {
   private static final int SERVICES = 6;
   private static final int SCALE_FACTOR = 2;
 
+  /** Enough that no service crashes more than three times, because its restart delay doubles. */
+  private static final int PROJECTS = 23;
+
   @Test
   void daemonAndDockerEngineCompleteTheSameLoad() throws Exception {
     List<RunResult> runs =
@@ -75,7 +78,7 @@ final class FleetIT {
   void projectsAreServedAndTheirFailedTasksAreReplaced() throws Exception {
     List<RunResult> runs = run(FleetCase.PROJECTS, FleetStep.CRASH);
 
-    assertEquals(SCALE_FACTOR * SERVICES, runs.getLast().load().services());
+    assertEquals(SCALE_FACTOR * PROJECTS, runs.getLast().load().services());
     for (RunResult run : runs) {
       assertEquals(
           FleetRun.CRASHES_PER_SAMPLE, run.step(FleetStep.CRASH).orElseThrow().tasksStarted());
@@ -94,7 +97,7 @@ final class FleetIT {
             TASKS,
             /* parallelism= */ TASKS / 2,
             SERVICES,
-            /* projects= */ SERVICES,
+            PROJECTS,
             SCALE_FACTOR,
             /* concurrentJoins= */ AGENTS,
             /* rounds= */ 1,

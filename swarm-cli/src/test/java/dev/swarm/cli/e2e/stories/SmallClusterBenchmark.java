@@ -59,6 +59,7 @@ import org.junit.jupiter.api.Timeout;
 @NeedsHosts
 final class SmallClusterBenchmark {
   private static final int REPLICAS = 30;
+  private static final int NEW_NETWORKS = 5;
   private static final Duration SETTLE = Duration.ofSeconds(Integer.getInteger("small.settle", 40));
   private static final Duration CPU_WINDOW =
       Duration.ofSeconds(Integer.getInteger("small.idle", 20));
@@ -222,15 +223,21 @@ final class SmallClusterBenchmark {
         rows.put(Row.ANONYMOUS, Cluster.megabytesPerNode(cluster.daemons(), "RssAnon"));
       }
 
-      List<Double> first = cluster.phasesOfOneTask("first", true);
-      List<Double> second = cluster.phasesOfOneTask("second", false);
-      rows.put(Row.SCHEDULING, second.get(0));
-      rows.put(Row.NETWORK, first.get(0) - second.get(0));
-      rows.put(Row.CONTAINER, second.get(1));
-      rows.put(Row.START, second.get(2));
-      rows.put(Row.EXEC, cluster.execSeconds("second"));
-      rows.put(Row.WARM_EXEC, cluster.execSeconds("second"));
-      rows.put(Row.LOGS, cluster.logSeconds("second"));
+      List<Phases> firsts = new ArrayList<>();
+      List<Phases> seconds = new ArrayList<>();
+      for (int i = 0; i < NEW_NETWORKS; i++) {
+        cluster.run("network create -d overlay few" + i);
+        firsts.add(cluster.phasesOfOneTask("first" + i, "few" + i));
+        seconds.add(cluster.phasesOfOneTask("second" + i, "few" + i));
+      }
+      rows.put(Row.SCHEDULING, Median.of(seconds, Phases::begin));
+      rows.put(Row.NETWORK, Median.of(firsts, Phases::begin) - rows.get(Row.SCHEDULING));
+      rows.put(Row.CONTAINER, Median.of(seconds, Phases::create));
+      rows.put(Row.START, Median.of(seconds, Phases::start));
+      rows.put(Row.EXEC, cluster.execSeconds("second0"));
+      rows.put(Row.WARM_EXEC, cluster.execSeconds("second0"));
+      rows.put(Row.LOGS, cluster.logSeconds("second0"));
+      lab.journal().step("a network's first tasks: %s; its second: %s".formatted(firsts, seconds));
       lab.journal().step(rows.toString());
       return rows;
     }
@@ -246,6 +253,9 @@ final class SmallClusterBenchmark {
   private static double millis(Instant from, Instant to) {
     return Duration.between(from, to).toNanos() / 1e6;
   }
+
+  /** The milliseconds until the engine begins a task's container, to create it and to start it. */
+  private record Phases(double begin, double create, double start) {}
 
   /** Commands go to the first manager, and single tasks run on the last. */
   private record Cluster(boolean swarm, Path program, List<Host> hosts) {
@@ -378,16 +388,9 @@ final class SmallClusterBenchmark {
           .orElseThrow();
     }
 
-    /**
-     * Returns the milliseconds until the engine begins a container, has created it and has started
-     * it.
-     */
-    List<Double> phasesOfOneTask(String name, boolean newNetwork) throws IOException {
-      if (newNetwork) {
-        run("network create -d overlay few");
-      }
+    Phases phasesOfOneTask(String name, String network) throws IOException {
       Instant start = Instant.now();
-      create(name, "few", "--constraint node.hostname==" + hosts.getLast().name());
+      create(name, network, "--constraint node.hostname==" + hosts.getLast().name());
       var _ = awaitRunning(name, start, 1);
       JsonNode task = running(name, start).getFirst();
       String id = task.at("/Status/ContainerStatus/ContainerID").asText();
@@ -405,7 +408,7 @@ final class SmallClusterBenchmark {
               .lines()
               .map(nanos -> Instant.EPOCH.plusNanos(Long.parseLong(nanos)))
               .toList();
-      return List.of(
+      return new Phases(
           millis(Instant.parse(task.path("CreatedAt").asText()), begun),
           millis(begun, times.get(0)),
           millis(times.get(0), times.get(1)));
