@@ -432,8 +432,22 @@ final class NodeFailureDetector {
 
   // Their sessions are closed, so no later check would mark these nodes Down.
   private void declareDownAgain(List<NodeId> nodes, String why) {
-    List<NodeId> unresponsive = nodes.stream().filter(id -> !sessions.contains(id)).toList();
-    if (watching && !unresponsive.isEmpty()) {
+    if (!watching) {
+      return;
+    }
+    List<NodeId> unresponsive = new ArrayList<>();
+    for (NodeId id : nodes) {
+      if (sessions.contains(id)) {
+        continue;
+      }
+      if (registeringSinceNanos.containsKey(id)) {
+        // The registration may still fail.
+        events.schedule(DOWN_RETRY, () -> declareDownAgain(List.of(id), why));
+      } else {
+        unresponsive.add(id);
+      }
+    }
+    if (!unresponsive.isEmpty()) {
       declareDown(unresponsive, why);
     }
   }

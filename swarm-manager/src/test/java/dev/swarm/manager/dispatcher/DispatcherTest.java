@@ -26,6 +26,7 @@ import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.port.Cancellable;
+import dev.swarm.core.port.ReplicatedLog;
 import dev.swarm.core.port.ReplicatedLog.Leadership;
 import dev.swarm.core.port.ReplicatedLog.Peer;
 import dev.swarm.core.port.StreamReceiver;
@@ -57,6 +58,8 @@ import docker.swarmkit.v1.UpdateClusterRequest;
 import docker.swarmkit.v1.UpdateTaskStatusRequest;
 import docker.swarmkit.v1.UpdateTaskStatusResponse;
 import docker.swarmkit.v1.WeightedPeer;
+import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
@@ -82,9 +85,11 @@ class DispatcherTest {
   private CompletionStage<Void> caughtUp = CompletableFuture.completedFuture(null);
 
   private final AtomicInteger drawn = new AtomicInteger();
-  private final MemoryLog log = new MemoryLog(new Peer("m", "m:2377"), time::execute);
+  private boolean proposalsFail;
+  private Duration commitDelay = Duration.ZERO;
+  private final MemoryLog log = new MemoryLog(new Peer("m", "m:2377"), this::afterCommitDelay);
   private final ControlLoop control =
-      new ControlLoop(log, time, time, this::id, new Controllers(List.of()));
+      new ControlLoop(failingOnRequest(log), time, time, this::id, new Controllers(List.of()));
   private final Dispatcher dispatcher =
       new Dispatcher(control, time, time, this::id, DispatcherTest::managers, () -> caughtUp);
 
@@ -108,6 +113,21 @@ class DispatcherTest {
       changes.add(new Change.AssignTask(id, node));
     }
     commit(changes);
+  }
+
+  private void afterCommitDelay(Runnable work) {
+    Cancellable unused = time.schedule(commitDelay, work);
+  }
+
+  private ReplicatedLog failingOnRequest(ReplicatedLog working) {
+    InvocationHandler handler =
+        (proxy, method, arguments) ->
+            proposalsFail && method.getName().equals("propose")
+                ? CompletableFuture.failedFuture(new IOException("the disk is full"))
+                : method.invoke(working, arguments);
+    return (ReplicatedLog)
+        Proxy.newProxyInstance(
+            getClass().getClassLoader(), new Class<?>[] {ReplicatedLog.class}, handler);
   }
 
   private static Change node(NodeId id) {
@@ -390,6 +410,23 @@ class DispatcherTest {
     assertEquals("node must disconnect", stream.closed);
     assertFalse(isReady(NODE));
     assertEquals(Rejection.Kind.INVALID, rejection(heartbeat(NODE, sessionId(session))).kind());
+  }
+
+  @Test
+  void repeatedVerdictSparesANodeWhoseRegistrationIsBeingCommitted() {
+    register(NODE);
+    proposalsFail = true;
+    time.pass(TIMEOUT.plusSeconds(1));
+    proposalsFail = false;
+    commitDelay = Duration.ofSeconds(1);
+    SessionRequest.Builder rebooted = SessionRequest.newBuilder();
+    rebooted.getDescriptionBuilder().setBootId("second");
+
+    RecordingReceiver<SessionMessage> session = register(NODE, rebooted.build());
+    time.pass(commitDelay.multipliedBy(3));
+
+    assertEquals("", session.closed);
+    assertTrue(isReady(NODE));
   }
 
   @Test
