@@ -365,6 +365,19 @@ class ScriptedSimulationTest {
   }
 
   @Test
+  void rollbackKeepsAWriterWhereAnEarlierVersionPutItsData() {
+    passes(
+        """
+        cluster --workers=2 --feature-level=6
+        swarm stack deploy --compose-file=paths.yml shop
+        upgrade
+        PATH_NODE='node.labels.zone!=b' swarm stack deploy --compose-file=paths.yml shop
+        swarm stack rollback shop
+        swarm service update --force shop_thumbnails
+        """);
+  }
+
+  @Test
   void healthReportsAMissingReplicaAfterTheClockWasSetBack() {
     passes(
         """

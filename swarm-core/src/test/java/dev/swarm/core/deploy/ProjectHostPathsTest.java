@@ -490,6 +490,25 @@ class ProjectHostPathsTest {
   }
 
   @Test
+  void rollbackLeavesAWriterOnTheNodeThatItHadAtALowerLevel() {
+    cluster.cluster(FeatureLevel.PROJECT_STATE - 1, 5);
+    up(on(a, WEB), WORKER);
+    NodeId home = tasks("worker").getFirst().node();
+    assertNotEquals(a, home);
+    cluster.cluster(FeatureLevel.PROJECT_STATE, 5);
+    up(on(a, WEB), on(home, WORKER));
+
+    cluster.accept(
+        ServiceControl.update(
+            ClusterFixture.updateOf(service("worker"))
+                .setRollback(UpdateServiceRequest.Rollback.PREVIOUS)
+                .build()));
+    up(on(a, WEB), with(WORKER, spec -> spec.getTaskBuilder().setForceUpdate(1)));
+
+    assertRunOn(home, "worker");
+  }
+
+  @Test
   void nodeWithDataHoldsTheNamesOfDockerComposesContainers() {
     put(c, PATH, PATH_DATA);
     up(WEB, label(project(replicated("cache", 1)), ExecLabels.CONTAINER_NAME, "redis"));

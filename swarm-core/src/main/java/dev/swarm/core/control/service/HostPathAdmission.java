@@ -89,11 +89,15 @@ final class HostPathAdmission {
     for (HostPathMount mount : new HostPathRule(change.state(), service).mounts()) {
       Node shared =
           mount.writes() ? nodeOfOtherWriters(change.state(), service, mount).orElse(null) : null;
-      if (shared != null && VolumeUsers.admits(service, shared)) {
-        joinWriters(change, service, shared);
-        return;
+      if (shared == null) {
+        continue;
       }
-      if (shared != null && VolumeUsers.admits(old, shared)) {
+      if (VolumeUsers.admits(service, shared)) {
+        if (mayHaveMovedAway(change.state(), old, mount, shared)) {
+          joinWriters(change, service, shared);
+          return;
+        }
+      } else if (VolumeUsers.admits(old, shared)) {
         change.keepConstraints("host path " + mount.path());
         return;
       }
@@ -101,6 +105,18 @@ final class HostPathAdmission {
     new HostPathLosses(change.state(), change.stateWith(service))
         .firstLeft(service)
         .ifPresent(path -> change.keepConstraints("host path " + path));
+  }
+
+  /**
+   * Whether the constraints that a rollback undoes may have taken the service from {@code shared}.
+   * If it wrote elsewhere before paths were recorded, its only data is there.
+   */
+  private static boolean mayHaveMovedAway(
+      Snapshot state, Service old, HostPathMount mount, Node shared) {
+    return !VolumeUsers.admits(old, shared)
+        && HostPaths.of(state, old).uses(mount).stream()
+            .filter(use -> use.getService().equals(old.name()) && use.getConverted())
+            .allMatch(use -> use.getNodeId().equals(shared.idText()));
   }
 
   /** Returns the one node on which the project's other services write a path. */
