@@ -16,6 +16,8 @@ retry() {
 }
 
 start_docker() {
+  # Docker's unit allows only three starts a minute, and this resets that count.
+  systemctl reset-failed docker.service docker.socket 2>/dev/null
   systemctl "$1" docker.service 9>&- && retry docker version || return
   [ "$(docker info --format '{{.Swarm.LocalNodeState}}')" != locked ] && return
   with_key docker swarm unlock && unlocked=yes
