@@ -193,7 +193,9 @@ record OnceCheck(RunHistory history) {
             .events(first.created().minus(IN_TRANSIT), decided)
             .filter(one -> !one.line().isFault() || one.is("fault replace", "fault rejoin"))
             .filter(one -> !one.is("swarm service create", "swarm service run"))
-            // The command that started a job, or that was over before the outage, explains nothing.
+            // The command that started a job explains nothing. Neither does one that was over
+            // before
+            // the outage, unless it stopped the task.
             .filter(
                 one ->
                     !(first.isJob()
@@ -204,7 +206,8 @@ record OnceCheck(RunHistory history) {
                 one ->
                     one.result() != Operation.Result.SUCCEEDED
                         || outages.isEmpty()
-                        || one.ended().compareTo(outages.getFirst().from()) >= 0)
+                        || one.ended().compareTo(outages.getFirst().from()) >= 0
+                        || first.ended(End.STOPPED, one.began(), one.ended()))
             .anyMatch(
                 one ->
                     one.concerns(first)
