@@ -1,6 +1,7 @@
 package dev.swarm.core.model;
 
 import dev.swarm.v1.ClusterVolumeState;
+import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.TaskSpec;
 import docker.swarmkit.v1.VolumeAccessMode;
@@ -11,8 +12,10 @@ import java.util.Optional;
 public record ClusterVolume(Meta meta, ClusterVolumeState state) {
   /** Whether the task has a mount of type cluster. */
   public static boolean isMountedBy(TaskSpec task) {
-    for (Mount mount : task.getContainer().getMountsList()) {
-      if (mount.getType() == Mount.Type.CLUSTER) {
+    // Runs for every change of every task, so it allocates no iterator.
+    ContainerSpec container = task.getContainer();
+    for (int i = 0; i < container.getMountsCount(); i++) {
+      if (container.getMounts(i).getType() == Mount.Type.CLUSTER) {
         return true;
       }
     }

@@ -30,6 +30,10 @@ public final class ContainerOptionFallback {
       return task;
     }
     Map<String, String> labels = task.getServiceAnnotations().getLabelsMap();
+    if (!labels.containsKey(ContainerOption.SHM_SIZE.label())
+        && !labels.containsKey(ContainerOption.SECURITY_OPT.label())) {
+      return task;
+    }
     long shmBytes = ContainerOption.shmBytesIn(labels);
     boolean noNewPrivileges =
         ContainerOption.SECURITY_OPT.in(labels).stream()
