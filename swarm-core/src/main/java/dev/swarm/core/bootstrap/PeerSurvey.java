@@ -77,11 +77,16 @@ public final class PeerSurvey {
         && votingSeats().noneMatch(seat -> succeeds(self, seat.getNodeId(), seat.getName()));
   }
 
-  /** Whether a peer that the list no longer names still votes, and the leader can demote it. */
+  /**
+   * Whether a peer that the list no longer names still votes, and the leader can demote it. The
+   * leader demotes an absent one before the list is complete.
+   */
   public boolean isDemotionDue() {
-    return isComplete()
-        && votingSeats()
-            .anyMatch(seat -> seat.getDemoted() || isFormerPeer(seat.getNodeId(), seat.getName()));
+    if (!isComplete()) {
+      return votingSeats().anyMatch(seat -> seat.getDemoted() && !answers(seat.getNodeId()));
+    }
+    return votingSeats()
+        .anyMatch(seat -> seat.getDemoted() || isFormerPeer(seat.getNodeId(), seat.getName()));
   }
 
   /** Whether another peer is about to become a voter. */

@@ -24,6 +24,8 @@ import java.util.stream.Stream;
  * time. While the lists differ, it only gives an absent voter's seat to its successor.
  */
 public final class VoterChange {
+  private static final int FAULT_TOLERANT_VOTERS = 3;
+
   private record Step(String description, List<Change> changes) {}
 
   private final PeerSurvey survey;
@@ -71,7 +73,7 @@ public final class VoterChange {
     }
     // An absent voter goes first, and one that answers last, so the quorum is never at more risk.
     return handOverSeat()
-        .or(() -> demote(this::isGone))
+        .or(() -> canSpareAnAbsentVoter() ? demote(this::isGone) : Optional.empty())
         .or(this::promote)
         .or(() -> areListedPeersVoters() ? demote(node -> !isAbsent(node)) : Optional.empty())
         .or(this::releaseSeat);
@@ -150,6 +152,11 @@ public final class VoterChange {
         .flatMap(node -> withRole(Seats.with(node, ""), NodeRole.WORKER).stream())
         .findFirst()
         .map(node -> step("demoting node %s, because it is no longer a bootstrap peer", node));
+  }
+
+  /** While a listed peer is missing, the third voter stays, because it may only be restarting. */
+  private boolean canSpareAnAbsentVoter() {
+    return managers.size() > FAULT_TOLERANT_VOTERS || survey.isComplete();
   }
 
   /** Leaves out the peers that an operator has demoted. */

@@ -1,6 +1,7 @@
 package dev.swarm.core.bootstrap;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import docker.swarmkit.v1.NodeRole;
@@ -94,6 +95,35 @@ class VoterChangeProperties {
     copies.stop("c");
     copies.settle();
     assertEquals(Set.copyOf(names("abcde")), copies.voters());
+  }
+
+  @Example
+  void copyWaitsUntilItsLostNodeHasLeftTheQuorumAlthoughAListedPeerIsMissing() {
+    ModelCopies copies = settled(names("abce"));
+    names("abe").forEach(name -> copies.start(name, names("abd")));
+    copies.stop("c");
+    copies.wipe("c");
+    for (int i = 0; i < 3; i++) {
+      copies.step();
+    }
+    copies.start("c", names("abd"));
+
+    assertFalse(copies.isReady("c"));
+    copies.finishRoleChanges();
+    assertTrue(copies.isReady("c"));
+  }
+
+  @Example
+  void thirdVoterKeepsItsVoteThroughASlowRestartWhileAListedPeerIsMissing() {
+    ModelCopies copies = settled(names("abc"));
+    names("ab").forEach(name -> copies.start(name, names("abd")));
+    copies.stop("c");
+    copies.settle();
+    assertEquals(Set.of("a", "b", "c"), copies.voters());
+
+    copies.start("d", names("abd"));
+    copies.settle();
+    assertEquals(Set.of("a", "b", "d"), copies.voters());
   }
 
   @Example
