@@ -14,7 +14,6 @@ import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKind;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.Table;
-import dev.swarm.core.store.internal.IdOrder;
 import dev.swarm.core.wire.ToWire;
 import dev.swarm.log.v1.AddressCursor;
 import dev.swarm.log.v1.ImageHeader;
@@ -71,8 +70,7 @@ public final class ImageWriter {
 
   private void write(Snapshot snapshot) throws IOException {
     List<Service> services = sorted(snapshot.services(), Comparator.comparing(Service::id));
-    List<Task> tasks =
-        IdOrder.sorted(snapshot.tasks().stream(), task -> task.id().value()).toList();
+    List<Task> tasks = sorted(snapshot.tasks(), Comparator.comparing(Task::id));
     services.forEach(service -> number(service.template()));
     tasks.forEach(task -> number(task.template()));
     List<NodeTasks> failing =

@@ -13,7 +13,6 @@ import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.store.internal.IdOrder;
 import dev.swarm.core.wire.ToWire;
 import docker.swarmkit.v1.GetTaskRequest;
 import docker.swarmkit.v1.GetTaskResponse;
@@ -81,11 +80,10 @@ public final class TaskControl {
     Map<String, docker.swarmkit.v1.Network> converted = new HashMap<>();
     Function<Network, docker.swarmkit.v1.Network> networks =
         network -> converted.computeIfAbsent(network.id(), key -> ToWire.network(network));
-    Stream<Task> matching =
-        candidates(snapshot, filters)
-            .filter(task -> matches(task, filters))
-            .filter(task -> !filters.getUpToDate() || isUpToDate(snapshot, task));
-    IdOrder.sorted(matching, task -> task.id().value())
+    candidates(snapshot, filters)
+        .filter(task -> matches(task, filters))
+        .filter(task -> !filters.getUpToDate() || isUpToDate(snapshot, task))
+        .sorted((a, b) -> a.id().compareTo(b.id()))
         .forEach(task -> response.addTasks(TaskViews.wire(task, snapshot, networks)));
     return response.build();
   }
