@@ -26,6 +26,12 @@ import java.util.SplittableRandom;
  * under Docker Compose on a node, is adopted, and ends under Docker Compose again.
  */
 final class DifferentialRun {
+  /**
+   * With {@code -t0}, Docker Engine's kill can race with the container's own exit. It then marks
+   * the container as exited 10 s later, even if it has started again.
+   */
+  private static final String STOP_TIMEOUT = "-t1";
+
   /** The number of steps under Swarm. */
   static final int STEPS = 15;
 
@@ -217,8 +223,8 @@ final class DifferentialRun {
                       List.of("-V", service),
                       List.of("--no-deps", service))));
       case 17 -> {
-        pair.compose(List.of("stop", "-t0", service));
-        pair.compose(project.any(List.of(List.of("start"), List.of("restart", "-t0"))));
+        pair.compose(List.of("stop", STOP_TIMEOUT, service));
+        pair.compose(project.any(List.of(List.of("start"), List.of("restart", STOP_TIMEOUT))));
       }
       case 18 -> pair.up("in the next release's directory", ProjectFiles::nextRelease);
       default -> upWithoutChange();
@@ -288,7 +294,7 @@ final class DifferentialRun {
             List.of("conf/site.conf", "code/main.py", "my settings.ini", "password")
                 .forEach(file -> ProjectFiles.write(at.resolve(file), text)));
     if (!pair.hasEnded()) {
-      pair.compose(stale, List.of("restart", "-t0"));
+      pair.compose(stale, List.of("restart", STOP_TIMEOUT));
       comparison.cover(Situation.RESTART_IN_STALE_CHECKOUT, text);
     }
   }

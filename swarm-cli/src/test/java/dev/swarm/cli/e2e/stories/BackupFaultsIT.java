@@ -20,9 +20,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -36,6 +36,9 @@ import org.junit.jupiter.api.Timeout;
 @FullSuiteOnly
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 final class BackupFaultsIT {
+  /** A large volume that does not change during its backup needs no pause. */
+  private static final String WRITER = "while sleep 0.1; do echo row >>/data/log; done";
+
   @AutoClose private final TestEnvironment lab = TestEnvironment.open("backup-faults");
   private final Host manager = lab.host("manager");
   private final Host worker = lab.host("worker");
@@ -56,8 +59,9 @@ final class BackupFaultsIT {
             "--constraint=node.hostname==worker",
             "--mount=src=data,dst=/data",
             "busybox",
-            "sleep",
-            "3600")
+            "sh",
+            "-c",
+            WRITER)
         .ok();
     swarm.awaitReplicas("db", 1);
     // Many files make the pause long enough to hit.
@@ -168,8 +172,10 @@ final class BackupFaultsIT {
                 "--filter=event=pause")
             .start();
     try (ExecutorService thread = Executors.newSingleThreadExecutor()) {
-      Future<CommandResult> result = thread.submit(this::run);
-      assertTrue(events.getInputStream().read() >= 0);
+      CompletableFuture<CommandResult> result =
+          CompletableFuture.supplyAsync(this::run, thread)
+              .whenComplete((_, _) -> events.toHandle().destroy());
+      assertTrue(events.getInputStream().read() >= 0, "the backup ended without a pause");
       fault.run();
       return result.get();
     } finally {
