@@ -20,6 +20,7 @@ import dev.swarm.testing.TestSuite;
 import dev.swarm.worker.api.NodePhase;
 import dev.swarm.worker.api.NodeStateException;
 import dev.swarm.worker.api.UnavailableException;
+import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.SimpleEngine;
 import dev.swarm.worker.engine.TaskContext;
 import java.io.ByteArrayInputStream;
@@ -46,6 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LostDisksTest {
   private final List<String> addresses = Stream.generate(FreePorts::address).limit(4).toList();
   private final Map<Integer, SwarmNode> copies = new TreeMap<>();
+  private final Map<Integer, Engine> engines = new TreeMap<>();
   private final Set<TaskContext> running = ConcurrentHashMap.newKeySet();
   private final EmbeddedNodes nodes;
   private int listed = 3;
@@ -165,8 +167,9 @@ class LostDisksTest {
     String old = startSwarm(3);
     copy(0).client().services().create(generic("old", "shard", "old").global());
     await("three tasks run", () -> running.size() == 3);
-    copy(0).close();
-    copy(1).close();
+    exit(0);
+    exit(1);
+    await("one task runs", () -> running.size() == 1);
     for (int peer : List.of(0, 1)) {
       Files.createDirectory(quarantine(peer));
       Files.move(quarantine(peer).resolveSibling("swarm"), quarantine(peer).resolve(old));
@@ -188,6 +191,7 @@ class LostDisksTest {
 
     assertEquals(old, awaitSwarmOtherThan(""));
     await("three tasks run again", () -> running.size() == 3);
+    assertEquals(3, running.stream().map(task -> task.task().getNodeId()).distinct().count());
   }
 
   @Test
@@ -244,13 +248,15 @@ class LostDisksTest {
 
   private SwarmNode start(int copy, Bootstrap settings) throws IOException {
     String name = "copy" + copy;
+    Engine engine = SimpleEngine.of("shard", this::runTask);
+    engines.put(copy, engine);
     SwarmNode node =
         nodes.start(
             SwarmNode.builder(nodes.dataDir(name))
                 .hostname(name)
                 .listen(nodes.address(name))
                 .advertise(nodes.address(name))
-                .engine(SimpleEngine.of("shard", this::runTask))
+                .engine(engine)
                 .bootstrap(settings));
     copies.put(copy, node);
     return node;
@@ -281,6 +287,12 @@ class LostDisksTest {
                     .allMatch(
                         node -> node.clusterId().equals(copy(0).clusterId()) && node.isReady()));
     return copy(0).clusterId().orElseThrow();
+  }
+
+  /** Ends the copy like its process's exit: the tasks end, but no manager learns of it. */
+  private void exit(int copy) {
+    copy(copy).close();
+    Objects.requireNonNull(engines.get(copy)).close();
   }
 
   private void wipe(int... peers) throws IOException {
