@@ -133,6 +133,11 @@ public final class Manager implements AutoCloseable {
   private final EventLoop logEvents;
   private final ExecutorService blocking = NodeThreads.executor("swarm-manager");
   private final ExecutorService portCalls = portCallPool();
+
+  /** A platform thread: it wakes every second, and a virtual thread would wake several others. */
+  private final Thread membershipCheck =
+      Thread.ofPlatform().daemon().name("swarm-membership").unstarted(this::keepMembership);
+
   private final ManagerRaftLog log;
   private final LogVoters voters;
   private final ControlLoop control;
@@ -293,7 +298,7 @@ public final class Manager implements AutoCloseable {
       acceptConnectionsWhenUseful(servers);
       log.ended().whenComplete(this::logEnded);
       log.onUnreachableCandidate(this::relocate);
-      blocking.execute(this::keepMembership);
+      membershipCheck.start();
       if (measured.isOn()) {
         var unused = leadershipHandler.ready().thenRun(checkups.monitor()::start);
       }
@@ -852,6 +857,7 @@ public final class Manager implements AutoCloseable {
     localChannel.shutdownNow();
     portCalls.shutdown();
     blocking.shutdownNow();
+    membershipCheck.interrupt();
     log.close();
     for (EventLoop loop : List.of(memberEvents, controlEvents, dispatchEvents, logEvents)) {
       if (loop instanceof ThreadEventLoop own) {
