@@ -38,7 +38,7 @@ public sealed interface Cause {
     ASKED_FOR("required by the service"),
     COMPLETED("completed"),
     UNHEALTHY("health check failed"),
-    REJECTED("the node could not start the task"),
+    REJECTED("the node could not start the task, or lost it"),
     STOPPED("the task was stopped on its node"),
     ORPHANED("orphaned: the task's node is gone"),
     SERVICE_REMOVED("the service was removed"),
