@@ -48,15 +48,15 @@ final class BackupLimitsBenchmark {
   private static final int VOLUMES = Integer.getInteger("swarm.backup.volumes", 1000);
   private static final int VOLUMES_PER_RESTORE = 80;
   private static final int SNAPSHOTS = Integer.getInteger("swarm.backup.snapshots", 25_000);
-  private static final int CONFIGS = Integer.getInteger("swarm.backup.configs", 4190);
+  private static final int CONFIGS = Integer.getInteger("swarm.backup.configs", 4300);
   private static final long VOLUME_BYTES = 200L << 20;
 
   @AutoClose private final TestEnvironment lab = TestEnvironment.open("backup-limits");
   private final Host node = lab.host("node");
-  private final SwarmDriver swarm = start(node);
 
   @Test
   void mostVolumesOfABackupAndOfARestore() throws IOException {
+    SwarmDriver swarm = SwarmSetup.start(node);
     enableBackups();
     for (int first = 0; first < VOLUMES; first += VOLUMES_PER_RESTORE) {
       String stack = "s" + first;
@@ -76,6 +76,7 @@ final class BackupLimitsBenchmark {
 
   @Test
   void mostSnapshots() throws IOException {
+    SwarmDriver swarm = SwarmSetup.start(node);
     createService("few", 1);
     inTask(node, "few", "echo saved >/v/0/row");
     BackupStore store = enableBackups();
@@ -102,6 +103,7 @@ final class BackupLimitsBenchmark {
 
   @Test
   void restoreNeedsSpaceForTheBackup() throws Exception {
+    SwarmSetup.start(node);
     enableBackups();
     createService("big", 1);
     inTask(node, "big", "head -c %d /dev/urandom >/v/0/file".formatted(VOLUME_BYTES));
@@ -128,6 +130,8 @@ final class BackupLimitsBenchmark {
 
   @Test
   void largeStateFileIsRestored() throws IOException {
+    node.daemon().with("SWARM_DAEMON_JAVA_OPTS", "-Xmx12g");
+    SwarmSetup.start(node);
     byte[] content = new byte[999 << 10];
     SplittableRandom random = new SplittableRandom(1);
     try (ApiClient api = new ApiClient(Endpoint.parse(node.daemon().url()))) {
@@ -156,11 +160,6 @@ final class BackupLimitsBenchmark {
         file.toString());
 
     assertEquals(CONFIGS, node.swarm("config", "ls", "--quiet").ok().lines().count());
-  }
-
-  private static SwarmDriver start(Host node) {
-    node.daemon().with("SWARM_DAEMON_JAVA_OPTS", "-Xmx12g");
-    return SwarmSetup.start(node);
   }
 
   private BackupStore enableBackups() throws IOException {
@@ -208,7 +207,7 @@ final class BackupLimitsBenchmark {
     }
     words.addAll(List.of("busybox", "sleep", "100000"));
     node.swarm(words.toArray(String[]::new)).ok();
-    swarm.awaitReplicas(name, 1);
+    SwarmDriver.of(node).awaitReplicas(name, 1);
   }
 
   private static String inTask(Host host, String stack, String script) {

@@ -29,8 +29,8 @@ import java.util.List;
 public final class BackupRestoreRoutes {
   private static final String KEY = "Swarm-Backup-Key";
 
-  /** The size limit of an uploaded backup. */
-  private static final long BACKUP_BYTES_MAX = 4L << 30;
+  /** The size limit of an uploaded backup. A daemon with a larger heap can write a larger one. */
+  private static final long BACKUP_BYTES_MAX = Math.max(4L << 30, Runtime.getRuntime().maxMemory());
 
   private final LocalSwarmOperations node;
   private final LeaderGrpcClient swarm;
