@@ -36,7 +36,7 @@ final class FleetRun {
   private static final String FIRST_REVISION = "REVISION=1";
   private static final String SECOND_REVISION = "REVISION=2";
   private static final int CONCURRENT_CLIENTS = 8;
-  private static final int LIST_CALLS = 3;
+  private static final int LIST_CALLS = 15;
   private static final int CRASH_SAMPLES = 9;
 
   /** A sample has several crashes, because the kernel reports CPU time in steps of 10 ms. */
