@@ -194,8 +194,7 @@ record OnceCheck(RunHistory history) {
             .filter(one -> !one.line().isFault() || one.is("fault replace", "fault rejoin"))
             .filter(one -> !one.is("swarm service create", "swarm service run"))
             // The command that started a job explains nothing. Neither does one that was over
-            // before
-            // the outage, unless it stopped the task.
+            // before the outage, unless it stopped the task.
             .filter(
                 one ->
                     !(first.isJob()

@@ -2,7 +2,6 @@ package dev.swarm.core.control.task;
 
 import dev.swarm.core.csi.internal.TaskVolumes;
 import dev.swarm.core.model.Cause;
-import dev.swarm.core.model.ClusterVolume;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -50,10 +49,9 @@ public final class TaskViews {
       Task task, Snapshot snapshot, Function<Network, docker.swarmkit.v1.Network> networks) {
     String reason = reason(task, snapshot);
     docker.swarmkit.v1.Task.Builder wire =
-        ToWire.taskBuilder(task, snapshot.networks()::find, networks).setReason(reason);
-    if (ClusterVolume.isMountedBy(task.template().spec())) {
-      wire.addAllVolumes(TaskVolumes.shown(snapshot, task));
-    }
+        ToWire.taskBuilder(task, snapshot.networks()::find, networks)
+            .setReason(reason)
+            .addAllVolumes(TaskVolumes.shown(snapshot, task));
     if (task.status().err().isEmpty()) {
       Optional<String> wait = nodeWait(task, snapshot).or(() -> failedStop(task, snapshot));
       if (wait.isPresent()) {
