@@ -91,13 +91,19 @@ final class LogLineSource<T>
 
   @Override
   public List<T> items(SubscribeLogsMessage response) {
+    List<LogMessage> messages = response.getMessagesList();
+    List<LogMessage> fresh = resumable ? undelivered(messages) : messages;
+    return fresh.isEmpty() ? List.of() : converter.apply(fresh);
+  }
+
+  private List<LogMessage> undelivered(List<LogMessage> messages) {
     List<LogMessage> fresh = new ArrayList<>();
-    for (LogMessage message : response.getMessagesList()) {
+    for (LogMessage message : messages) {
       if (cursor.advance(message)) {
         fresh.add(message);
       }
     }
-    return fresh.isEmpty() ? List.of() : converter.apply(fresh);
+    return fresh;
   }
 
   private static LogLine line(LogMessage message) {
