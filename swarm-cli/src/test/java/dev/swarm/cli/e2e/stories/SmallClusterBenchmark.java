@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -59,7 +60,8 @@ import org.junit.jupiter.api.Timeout;
 @NeedsHosts
 final class SmallClusterBenchmark {
   private static final int REPLICAS = 30;
-  private static final int NEW_NETWORKS = 5;
+  private static final int NEW_NETWORKS = 9;
+  private static final int REPEATS = 5;
   private static final Duration SETTLE = Duration.ofSeconds(Integer.getInteger("small.settle", 40));
   private static final Duration CPU_WINDOW =
       Duration.ofSeconds(Integer.getInteger("small.idle", 20));
@@ -91,7 +93,7 @@ final class SmallClusterBenchmark {
     IDLE_CPU("% of a core per idle node", 1.8),
     MEMORY("MB resident per node", 2.4),
     EXEC("s for 200 MB from exec, first time", 3),
-    WARM_EXEC("s for 200 MB from exec, second time", 3),
+    WARM_EXEC("s for 200 MB from exec, repeated", 3),
     SCHEDULING("ms to schedule one task", 1),
     NETWORK("ms to set up its network on the node", 1),
     CONTAINER("ms to create its container", 1),
@@ -235,12 +237,21 @@ final class SmallClusterBenchmark {
       rows.put(Row.CONTAINER, Median.of(seconds, Phases::create));
       rows.put(Row.START, Median.of(seconds, Phases::start));
       rows.put(Row.EXEC, cluster.execSeconds("second0"));
-      rows.put(Row.WARM_EXEC, cluster.execSeconds("second0"));
-      rows.put(Row.LOGS, cluster.logSeconds("second0"));
+      rows.put(Row.WARM_EXEC, medianOfRepeats(() -> cluster.execSeconds("second0")));
+      cluster.writeLog("second0");
+      rows.put(Row.LOGS, medianOfRepeats(() -> cluster.logSeconds("second0")));
       lab.journal().step("a network's first tasks: %s; its second: %s".formatted(firsts, seconds));
       lab.journal().step(rows.toString());
       return rows;
     }
+  }
+
+  private static double medianOfRepeats(Callable<Double> measurement) throws Exception {
+    List<Double> values = new ArrayList<>();
+    while (values.size() < REPEATS) {
+      values.add(measurement.call());
+    }
+    return Median.of(values, value -> value);
   }
 
   /** Returns the whole machine's user, system and interrupt time. */
@@ -329,26 +340,25 @@ final class SmallClusterBenchmark {
       return 1.0 + (last - Long.parseLong(run("service inspect --format {{.Version.Index}} web")));
     }
 
-    /** Reads the log of a task on another node; the median of three. */
-    double logSeconds(String service) throws IOException {
+    void writeLog(String service) throws IOException {
       hosts
           .getLast()
           .docker("exec", container(service), "sh", "-c", "busybox seq 100000 >/proc/1/fd/1")
           .ok();
       Poller.pause(Duration.ofSeconds(1));
+    }
+
+    /** Reads the log of a task on another node. */
+    double logSeconds(String service) {
       String logs =
           "%s -H %s service logs %s | wc -l"
               .formatted(
                   swarm ? program : ContainerEngineProcess.CLIENT,
                   swarm ? hosts.getFirst().daemon().url() : hosts.getFirst().engine().url(),
                   service);
-      List<Double> seconds = new ArrayList<>();
-      while (seconds.size() < 3) {
-        Instant start = Instant.now();
-        assertEquals("100000", ExternalCommands.run(List.of("sh", "-c", logs)).line());
-        seconds.add(millis(start, Instant.now()) / 1000);
-      }
-      return seconds.stream().sorted().toList().get(1);
+      Instant start = Instant.now();
+      assertEquals("100000", ExternalCommands.run(List.of("sh", "-c", logs)).line());
+      return millis(start, Instant.now()) / 1000;
     }
 
     private String container(String service) throws IOException {
