@@ -8,10 +8,6 @@ import dev.swarm.core.kernel.KernelState;
 import dev.swarm.core.kernel.Namespace;
 import dev.swarm.core.kernel.Settings;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -138,8 +134,8 @@ public final class KernelReader {
       try {
         into.settings.putAll(
             name.equals(KernelState.HOST)
-                ? sysctls(keys)
-                : NamespaceSockets.in(Path.of("/run/netns", name), () -> sysctls(keys)));
+                ? Sysctls.read(keys)
+                : NamespaceSockets.in(Path.of("/run/netns", name), () -> Sysctls.read(keys)));
         return;
       } catch (IOException e) {
         throw new KernelException("cannot read the kernel's network settings: " + e.getMessage());
@@ -155,20 +151,6 @@ public final class KernelReader {
         into.settings.put(line.substring(0, equals), line.substring(equals + 3).strip());
       }
     }
-  }
-
-  /** Reads those of the sysctls that exist in this thread's network namespace. */
-  static SortedMap<String, String> sysctls(List<String> names) throws IOException {
-    SortedMap<String, String> values = new TreeMap<>();
-    for (String name : names) {
-      // A sysctl file must be read in one call.
-      try (InputStream file = Files.newInputStream(Path.of("/proc/sys", name.replace('.', '/')))) {
-        values.put(name, new String(file.readNBytes(64), StandardCharsets.US_ASCII).strip());
-      } catch (NoSuchFileException ignored) {
-        // Its device or kernel module is absent.
-      }
-    }
-    return values;
   }
 
   void hostTables(Namespace.Builder into) throws KernelException {

@@ -85,7 +85,7 @@ final class KernelWatch implements AutoCloseable {
                 identity,
                 NetlinkSocket.nftGeneration()
                     .orElseThrow(() -> new IOException("nftables has no generation")),
-                KernelReader.sysctls(Settings.read(isHost()))));
+                Sysctls.read(Settings.read(isHost()))));
   }
 
   private <T> T inside(NamespaceSockets.Opening<T> opening) throws IOException {

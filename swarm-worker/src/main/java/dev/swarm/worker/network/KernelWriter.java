@@ -43,7 +43,7 @@ public final class KernelWriter {
         errors.forEach(CompletableFuture::join);
       }
       together = batch.rowsOnly();
-      int done = programs.runsLocally() ? netlink.apply(batch.commands()) : 0;
+      int done = programs.runsLocally() ? applyInProcess(batch, netlink) : 0;
       for (Batch rest :
           done == 0
               ? List.of(batch)
@@ -58,6 +58,14 @@ public final class KernelWriter {
         throw new KernelException(error.join());
       }
     }
+  }
+
+  /** Returns how many of the batch's commands needed no other program. */
+  private static int applyInProcess(Batch batch, NetlinkWriter netlink) {
+    if (batch.tool() == Batch.Tool.SYSCTL) {
+      return Sysctls.write(batch.namespace(), batch.commands()) ? batch.commands().size() : 0;
+    }
+    return netlink.apply(batch.commands());
   }
 
   /** Returns the batch's error message, or an empty string. */

@@ -130,6 +130,19 @@ ip -n NS link set one master br0; ip -n NS link set lo up
   }
 
   @Test
+  void sysctlIsWrittenOnlyInItsNamespace() throws Exception {
+    String key = "net.ipv4.conf.default.rp_filter";
+    var onHost = Sysctls.read(List.of(key));
+
+    assertTrue(Sysctls.write(name, List.of(new KernelCommand.PutSetting(name, key, "3"))));
+
+    assertTrue(run("test $(nsenter --net=/run/netns/NS sysctl -n " + key + ") = 3"));
+    assertEquals(onHost, Sysctls.read(List.of(key)));
+    assertFalse(Sysctls.write(name, List.of(new KernelCommand.PutSetting(name, key, "text"))));
+    assertFalse(Sysctls.write(name, List.of(new KernelCommand.PutSetting(name, "net.no", "1"))));
+  }
+
+  @Test
   void portThatIsAlreadyGoneCountsAsDeleted() throws Exception {
     List<KernelCommand> deletions =
         List.of(
