@@ -378,6 +378,20 @@ class ScriptedSimulationTest {
   }
 
   @Test
+  void rollbackKeepsWritersTogetherIfOnlyOneHasStartedOnTheNewNode() {
+    passes(
+        """
+        cluster --seed=124 --reschedule-after=60s --managers=3 --workers=3 --networks
+        TAG=1 swarm stack deploy --compose-file=web.yml --compose-file=api.yml --compose-file=paths.yml --ordered shop
+        idle
+        swarm stack deploy --compose-file=api.yml shop
+        PATH_NODE=node.hostname==host-0 swarm stack deploy --compose-file=paths.yml shop &
+        sleep 2.14s
+        swarm stack cancel --rollback shop
+        """);
+  }
+
+  @Test
   void healthReportsAMissingReplicaAfterTheClockWasSetBack() {
     passes(
         """

@@ -490,6 +490,23 @@ class ProjectHostPathsTest {
   }
 
   @Test
+  void rollbackLeavesAWriterThatAnEarlierDeployHadMoved() {
+    up(on(a, WEB), on(a, WORKER));
+    up(on(a, WEB), on(b, WORKER));
+    up(on(a, WEB), WORKER);
+    up(on(a, WEB), on(b, WORKER));
+
+    cluster.accept(
+        ServiceControl.update(
+            ClusterFixture.updateOf(service("worker"))
+                .setRollback(UpdateServiceRequest.Rollback.PREVIOUS)
+                .build()));
+    up(on(a, WEB), with(WORKER, spec -> spec.getTaskBuilder().setForceUpdate(1)));
+
+    assertRunOn(b, "worker");
+  }
+
+  @Test
   void rollbackLeavesAWriterOnTheNodeThatItHadAtALowerLevel() {
     cluster.cluster(FeatureLevel.PROJECT_STATE - 1, 5);
     up(on(a, WEB), WORKER);

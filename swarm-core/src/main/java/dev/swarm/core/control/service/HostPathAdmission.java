@@ -2,10 +2,7 @@ package dev.swarm.core.control.service;
 
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
-import dev.swarm.core.control.volume.HostPathLosses;
 import dev.swarm.core.feature.internal.ClusterFeature;
-import dev.swarm.core.model.Node;
-import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.spec.BackupPathsLabel;
@@ -13,19 +10,14 @@ import dev.swarm.core.spec.HostData;
 import dev.swarm.core.spec.HostPathMount;
 import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.spec.RescheduleDelay;
-import dev.swarm.core.store.HostPaths;
-import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.store.VolumeUsers;
 import dev.swarm.core.volume.HostPathRule;
-import dev.swarm.v1.HostPathState;
-import dev.swarm.v1.HostPathUse;
 import dev.swarm.v1.VolumeBackup;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Checks the labels about host paths, and keeps a rollback from leaving a path. */
+/** Checks the host paths of a changed service, and the labels about them. */
 final class HostPathAdmission {
   private HostPathAdmission() {}
 
@@ -36,7 +28,7 @@ final class HostPathAdmission {
     if (!HostPathMount.of(change.spec()).isEmpty()) {
       Service service = change.trialService();
       if (change.origin().restores() && change.old().isPresent()) {
-        keepConstraints(change, service);
+        HostPathRollback.keepConstraints(change, service);
       }
       warnOfDelay(change, service);
     }
@@ -79,84 +71,6 @@ final class HostPathAdmission {
                 change.warn(
                     "a backup or a restore of host path %s includes %s, although the label %s says off."
                         .formatted(outer.path(), entry.path(), BackupPathsLabel.KEY)));
-  }
-
-  private static void keepConstraints(SpecChange change, Service service) {
-    Service old = change.old().orElseThrow();
-    if (HostPaths.constraints(old.spec()).equals(HostPaths.constraints(service.spec()))) {
-      return;
-    }
-    for (HostPathMount mount : new HostPathRule(change.state(), service).mounts()) {
-      Node shared =
-          mount.writes() ? nodeOfOtherWriters(change.state(), service, mount).orElse(null) : null;
-      if (shared == null) {
-        continue;
-      }
-      if (VolumeUsers.admits(service, shared)) {
-        if (mayHaveMovedAway(change.state(), old, mount, shared)) {
-          joinWriters(change, service, shared);
-          return;
-        }
-      } else if (VolumeUsers.admits(old, shared)) {
-        change.keepConstraints("host path " + mount.path());
-        return;
-      }
-    }
-    new HostPathLosses(change.state(), change.stateWith(service))
-        .firstLeft(service)
-        .ifPresent(path -> change.keepConstraints("host path " + path));
-  }
-
-  /**
-   * Whether the constraints that a rollback undoes may have taken the service from {@code shared}.
-   * If it wrote elsewhere before paths were recorded, its only data is there.
-   */
-  private static boolean mayHaveMovedAway(
-      Snapshot state, Service old, HostPathMount mount, Node shared) {
-    return !VolumeUsers.admits(old, shared)
-        && HostPaths.of(state, old).uses(mount).stream()
-            .filter(use -> use.getService().equals(old.name()) && use.getConverted())
-            .allMatch(use -> use.getNodeId().equals(shared.idText()));
-  }
-
-  /** Returns the one node on which the project's other services write a path. */
-  private static Optional<Node> nodeOfOtherWriters(
-      Snapshot state, Service service, HostPathMount mount) {
-    List<NodeId> nodes =
-        HostPaths.of(state, service)
-            .services(state.services())
-            .filter(other -> !other.id().equals(service.id()) && !other.isJob())
-            .map(other -> new HostPathRule(state, other))
-            .flatMap(
-                rule ->
-                    rule.mounts().stream()
-                        .filter(other -> other.writes() && other.overlaps(mount.path()))
-                        .flatMap(other -> rule.limit(other).homes().stream()))
-            .distinct()
-            .toList();
-    return nodes.size() == 1 ? state.nodes().find(nodes.getFirst()) : Optional.empty();
-  }
-
-  /** Forgets that the service wrote on another node, because that record would keep it there. */
-  private static void joinWriters(SpecChange change, Service service, Node shared) {
-    HostPaths paths = HostPaths.of(change.state(), service);
-    for (HostPathState path : paths.all().toList()) {
-      HostPathState.Builder next = path.toBuilder().clearUses();
-      for (HostPathUse use : path.getUsesList()) {
-        if (!use.getService().equals(service.name()) || use.getNodeId().equals(shared.idText())) {
-          next.addUses(use);
-        } else {
-          change.warn(
-              "service %s returns to node %s, where the project's other services write; what it wrote in %s stays on node %s"
-                  .formatted(
-                      service.name(),
-                      shared.name(),
-                      path.getPath(),
-                      change.state().nodeName(new NodeId(use.getNodeId()))));
-        }
-      }
-      paths.put(next.build()).ifPresent(change::add);
-    }
   }
 
   private static void warnOfDelay(SpecChange change, Service service) {
