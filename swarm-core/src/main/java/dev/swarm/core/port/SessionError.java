@@ -1,5 +1,7 @@
 package dev.swarm.core.port;
 
+import java.util.List;
+
 /**
  * Why an agent lost its session or could not open one. An {@link AgentLink} reports only a text, so
  * {@link #decode} classifies that text. No other code may interpret it.
@@ -23,15 +25,18 @@ public record SessionError(Kind kind, String message) {
     UNREACHABLE
   }
 
-  /** How gRPC reports a socket's error. */
-  private static final String IO_ERROR = "UNAVAILABLE: io exception";
+  /** How gRPC reports a socket's error, and a TCP proxy that has no manager behind it. */
+  private static final List<String> CONNECTION_ERRORS =
+      List.of(
+          "UNAVAILABLE: io exception",
+          "UNAVAILABLE: Connection closed while performing TLS negotiation");
 
   /** Classifies a text that is, or ends with, an error of a manager or of its connection. */
   public static SessionError decode(String text) {
     if (text.startsWith(AgentLink.UNIMPLEMENTED)) {
       return new SessionError(Kind.UNIMPLEMENTED, text);
     }
-    if (text.startsWith(IO_ERROR)) {
+    if (CONNECTION_ERRORS.stream().anyMatch(text::startsWith)) {
       return new SessionError(Kind.UNREACHABLE, text);
     }
     if (text.contains(AgentLink.COPY_OF_NODE)) {

@@ -13,6 +13,7 @@ class SessionErrorTest {
     "COPY_OF_NODE, the machine at 192.0.2.2 is a copy of node a",
     "UNIMPLEMENTED, UNIMPLEMENTED: unknown service",
     "UNREACHABLE, UNAVAILABLE: io exception",
+    "UNREACHABLE, UNAVAILABLE: Connection closed while performing TLS negotiation",
     "OTHER, UNAVAILABLE: this manager lost its connection to the leader (io exception)"
   })
   void aManagersTextIsDecodedAndKeepsItsKindAfterAPrefix(SessionError.Kind kind, String text) {

@@ -11,12 +11,19 @@ import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import java.io.IOException;
 
 /**
  * The network between a node and one address. A partition loses messages silently, and a crash ends
  * calls at once. Each call is a failpoint, after the callee has acted and before the caller knows.
  */
 record Link(Boot from, String address) implements ClientInterceptor {
+  /** What gRPC reports, and what an agent recognizes as an unreachable manager. */
+  private static final Status RESET =
+      Status.UNAVAILABLE
+          .withDescription("io exception")
+          .withCause(new IOException("Connection reset by peer"));
+
   @Override
   public <Q, R> ClientCall<Q, R> interceptCall(
       MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
@@ -92,9 +99,7 @@ record Link(Boot from, String address) implements ClientInterceptor {
             public void onClose(Status status, Metadata trailers) {
               boolean arrives = delivers() || status.getCode() == Status.Code.DEADLINE_EXCEEDED;
               swarm.calls.remove(Call.this);
-              super.onClose(
-                  arrives ? status : Status.UNAVAILABLE.withDescription("connection reset"),
-                  trailers);
+              super.onClose(arrives ? status : RESET, trailers);
               context.close();
             }
           },
