@@ -194,7 +194,7 @@ record OnceCheck(RunHistory history) {
             .filter(one -> !one.line().isFault() || one.is("fault replace", "fault rejoin"))
             .filter(one -> !one.is("swarm service create", "swarm service run"))
             // The command that started a job explains nothing. Neither does one that was over
-            // before the outage, unless it stopped the task.
+            // before the outage, except a restore: it can erase a job's run.
             .filter(
                 one ->
                     !(first.isJob()
@@ -206,7 +206,7 @@ record OnceCheck(RunHistory history) {
                     one.result() != Operation.Result.SUCCEEDED
                         || outages.isEmpty()
                         || one.ended().compareTo(outages.getFirst().from()) >= 0
-                        || first.ended(End.STOPPED, one.began(), one.ended()))
+                        || (first.isJob() && one.is("swarm restore")))
             .anyMatch(
                 one ->
                     one.concerns(first)
