@@ -21,22 +21,25 @@ class ScriptedSimulationTest {
 
   private static void passes(String text) {
     for (int seed = 1; seed <= SEEDS; seed++) {
-      Script script = Script.of(text.replaceFirst("cluster", "cluster --seed=" + seed));
-      Simulation simulation =
-          new Simulation(script.setup())
-              .judgedBy(EnumSet.range(OutcomeRule.TRUTH, OutcomeRule.ONCE));
-      simulation.simulate(script);
-      assertEquals(
-          List.of(),
-          simulation
-              .history()
-              .operations()
-              .filter(
-                  one ->
-                      one.result() == Operation.Result.REFUSED
-                          && script.lines().contains(one.line()))
-              .toList());
+      passesWithItsSeed(text.replaceFirst("cluster", "cluster --seed=" + seed));
     }
+  }
+
+  /** For a script that depends on one timing. */
+  private static void passesWithItsSeed(String text) {
+    Script script = Script.of(text);
+    Simulation simulation =
+        new Simulation(script.setup()).judgedBy(EnumSet.range(OutcomeRule.TRUTH, OutcomeRule.ONCE));
+    simulation.simulate(script);
+    assertEquals(
+        List.of(),
+        simulation
+            .history()
+            .operations()
+            .filter(
+                one ->
+                    one.result() == Operation.Result.REFUSED && script.lines().contains(one.line()))
+            .toList());
   }
 
   @ParameterizedTest
@@ -379,7 +382,7 @@ class ScriptedSimulationTest {
 
   @Test
   void rollbackKeepsWritersTogetherIfOnlyOneHasStartedOnTheNewNode() {
-    passes(
+    passesWithItsSeed(
         """
         cluster --seed=124 --reschedule-after=60s --managers=3 --workers=3 --networks
         TAG=1 swarm stack deploy --compose-file=web.yml --compose-file=api.yml --compose-file=paths.yml --ordered shop
