@@ -45,9 +45,8 @@ final class EmbeddedSlots {
                         || (shards > 0 && task.desired() == TaskState.REMOVE))
             .toList();
     boolean reshards = stale.stream().anyMatch(Task::isRunnable);
-    if (reshards && service.updateStatus().isEmpty()) {
-      // An update begins only while outdated tasks exist, and only an update has a failure action.
-      RollingUpdater.advance(snapshot, service, now, plan);
+    if (reshards) {
+      RollingUpdater.beginIfDue(snapshot, service, now, plan);
     }
     Cause cause = reshards ? Cause.Plain.ASKED_FOR : new Cause.ScaledDown(wanted);
     for (Slot slot : slots) {

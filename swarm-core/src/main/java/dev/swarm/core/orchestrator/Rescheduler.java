@@ -89,6 +89,7 @@ final class Rescheduler {
       }
     }
     if (!plan.isEmpty()) {
+      RollingUpdater.beginIfDue(snapshot, service, now, plan);
       plan.more();
     }
     return plan.build();

@@ -57,25 +57,34 @@ final class RollingUpdater {
   }
 
   static void advance(Snapshot snapshot, Service service, Instant now, Plan.Builder plan) {
-    if (service.stable().isPresent()) {
-      return; // see CanaryController
-    }
-    ServiceTasks tasks = snapshot.tasksOf(service.id());
-    switch (UpdateRules.state(service)) {
-      case PAUSED, ROLLBACK_PAUSED -> {}
-      case UPDATING, ROLLBACK_STARTED ->
-          new RollingUpdater(snapshot, service, now, plan)
-              .proceed(tasks.update(), tasks.slots().size());
-      case UNKNOWN, COMPLETED, ROLLBACK_COMPLETED, UNRECOGNIZED -> {
-        if (UpdateRules.hasSlotsToUpdate(snapshot, service)) {
-          new RollingUpdater(snapshot, service, now, plan).begin();
-        }
-      }
+    if (service.isUpdating()) {
+      ServiceTasks tasks = snapshot.tasksOf(service.id());
+      new RollingUpdater(snapshot, service, now, plan)
+          .proceed(tasks.update(), tasks.slots().size());
+    } else {
+      beginIfDue(snapshot, service, now, plan);
     }
   }
 
-  private void begin() {
-    put(UpdateState.UPDATING, "update in progress", Optional.of(now));
+  /**
+   * Begins an update that is due. Every plan that may replace an outdated task must call this: with
+   * the last such task gone, no update would begin, and no failure action would apply.
+   */
+  static void beginIfDue(Snapshot snapshot, Service service, Instant now, Plan.Builder plan) {
+    if (isDue(snapshot, service) && !service.mode().isJob()) {
+      new RollingUpdater(snapshot, service, now, plan)
+          .put(UpdateState.UPDATING, "update in progress", Optional.of(now));
+    }
+  }
+
+  /** Whether the service has tasks to update, and no update runs, is paused or has canaries. */
+  static boolean isDue(Snapshot snapshot, Service service) {
+    return service.stable().isEmpty()
+        && switch (UpdateRules.state(service)) {
+          case UPDATING, ROLLBACK_STARTED, PAUSED, ROLLBACK_PAUSED -> false;
+          case UNKNOWN, COMPLETED, ROLLBACK_COMPLETED, UNRECOGNIZED ->
+              UpdateRules.hasSlotsToUpdate(snapshot, service);
+        };
   }
 
   private void put(UpdateState state, String message, Optional<Instant> startedAt) {

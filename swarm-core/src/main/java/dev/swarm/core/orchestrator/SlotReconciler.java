@@ -253,6 +253,10 @@ public final class SlotReconciler {
   }
 
   private void replace(Service service, Task old, NodeId node, Cause cause) {
+    if (old.isRunnable()) {
+      Service whole = snapshot.services().find(serviceId).orElseThrow();
+      RollingUpdater.beginIfDue(snapshot, whole, now, plan);
+    }
     plan.add(replacement(snapshot, service, old, node, cause, now));
   }
 

@@ -20,7 +20,6 @@ import dev.swarm.core.store.Change;
 import dev.swarm.core.store.MoveIndex;
 import dev.swarm.core.store.ReplacementPolicy;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.store.UpdateRules;
 import dev.swarm.core.volume.VolumeRule;
 import docker.swarmkit.v1.UpdateConfig.FailureAction;
 import java.time.Duration;
@@ -97,13 +96,7 @@ final class TaskMover {
 
   /** Whether a rolling update is replacing the service's outdated tasks, or is about to. */
   static boolean isRolling(Snapshot snapshot, Service service) {
-    return service.stable().isEmpty()
-        && switch (UpdateRules.state(service)) {
-          case UPDATING, ROLLBACK_STARTED -> true;
-          case PAUSED, ROLLBACK_PAUSED -> false;
-          case UNKNOWN, COMPLETED, ROLLBACK_COMPLETED, UNRECOGNIZED ->
-              UpdateRules.hasSlotsToUpdate(snapshot, service);
-        };
+    return service.isUpdating() || RollingUpdater.isDue(snapshot, service);
   }
 
   /** Returns how many of the service's slots a paced drain has yet to finish. */

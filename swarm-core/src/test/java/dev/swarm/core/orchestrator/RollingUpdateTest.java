@@ -242,6 +242,40 @@ class RollingUpdateTest {
     assertEquals("one", service.spec().getTask().getContainer().getImage());
   }
 
+  @Test
+  void updateRollsBackIfTheOldTaskEndedJustBeforeIt() {
+    ServiceId id = running(1, u -> u.setFailureAction(FailureAction.ROLLBACK));
+    clusterFixture.report(made(id, "one").id(), TaskState.FAILED);
+    update(id, "two");
+    assertFailureRollsBack(id);
+  }
+
+  @Test
+  void updateRollsBackIfItsFirstTaskReplacesAnEvictedOne() {
+    ServiceId id = running(1, u -> u.setFailureAction(FailureAction.ROLLBACK));
+    Task old = made(id, "one");
+    ServiceSpec.Builder moved = ServiceSpecFixtures.image(spec, "two").toBuilder();
+    moved.getTaskBuilder().getPlacementBuilder().addConstraints("node.id!=" + old.node().value());
+    clusterFixture.update(id, moved.build());
+    clusterFixture.carryOut(clusterFixture.reconcileKey(new SlotKey(id, old.slot())));
+    clusterFixture.settle();
+    assertFailureRollsBack(id);
+  }
+
+  @Test
+  void updateRollsBackIfItsFirstTaskReplacesOneOnADownNode() {
+    ServiceId id = running(1, u -> u.setFailureAction(FailureAction.ROLLBACK));
+    clusterFixture.state(made(id, "one").node(), Node.State.DOWN);
+    update(id, "two");
+    assertFailureRollsBack(id);
+  }
+
+  private void assertFailureRollsBack(ServiceId id) {
+    clusterFixture.report(made(id, "two").id(), TaskState.REJECTED);
+    clusterFixture.run();
+    assertEquals("one", clusterFixture.service(id).spec().getTask().getContainer().getImage());
+  }
+
   @ParameterizedTest
   @CsvSource({
     "PAUSE, STOP_FIRST",
