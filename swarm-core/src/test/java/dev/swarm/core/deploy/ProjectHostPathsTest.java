@@ -496,11 +496,7 @@ class ProjectHostPathsTest {
     up(on(a, WEB), WORKER);
     up(on(a, WEB), on(b, WORKER));
 
-    cluster.accept(
-        ServiceControl.update(
-            ClusterFixture.updateOf(service("worker"))
-                .setRollback(UpdateServiceRequest.Rollback.PREVIOUS)
-                .build()));
+    rollBack("worker");
     up(on(a, WEB), with(WORKER, spec -> spec.getTaskBuilder().setForceUpdate(1)));
 
     assertRunOn(b, "worker");
@@ -515,14 +511,18 @@ class ProjectHostPathsTest {
     cluster.cluster(FeatureLevel.PROJECT_STATE, 5);
     up(on(a, WEB), on(home, WORKER));
 
-    cluster.accept(
-        ServiceControl.update(
-            ClusterFixture.updateOf(service("worker"))
-                .setRollback(UpdateServiceRequest.Rollback.PREVIOUS)
-                .build()));
+    rollBack("worker");
     up(on(a, WEB), with(WORKER, spec -> spec.getTaskBuilder().setForceUpdate(1)));
 
     assertRunOn(home, "worker");
+  }
+
+  private void rollBack(String name) {
+    cluster.accept(
+        ServiceControl.update(
+            ClusterFixture.updateOf(service(name))
+                .setRollback(UpdateServiceRequest.Rollback.PREVIOUS)
+                .build()));
   }
 
   @Test
