@@ -2,6 +2,8 @@ package dev.swarm.node.client;
 
 import static dev.swarm.node.client.ImageEngine.TIMEOUT;
 import static dev.swarm.node.client.Specs.container;
+import static java.util.stream.Collectors.counting;
+import static java.util.stream.Collectors.groupingBy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -9,22 +11,24 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import dev.swarm.testkit.TestCluster;
 import dev.swarm.v1.NodeStats;
 import dev.swarm.v1.StatsReport;
+import dev.swarm.worker.engine.SimpleEngine;
+import dev.swarm.worker.engine.TaskContext;
 import docker.swarmkit.v1.Task;
-import java.util.HashSet;
 import java.util.Iterator;
-import java.util.Set;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(120)
 final class StatsAndStackLogsTest {
-  private final BlockingQueue<String> output = new LinkedBlockingQueue<>();
+  private final CountDownLatch following = new CountDownLatch(1);
 
   @AutoClose
-  private final TestCluster cluster = TestCluster.start(0, node -> new ImageEngine(output));
+  private final TestCluster cluster =
+      TestCluster.start(0, node -> SimpleEngine.of("container", this::logTwice));
 
   private final SwarmClient client = cluster.client();
 
@@ -46,21 +50,26 @@ final class StatsAndStackLogsTest {
   @Test
   void stackLogsIncludeEveryServiceOfTheStack() {
     cluster.addNode("w1");
-    Set<String> tasks = Set.of(start("shop_web", "shop"), start("shop_db", "shop"));
+    String web = start("shop_web", "shop");
+    String db = start("shop_db", "shop");
     start("blog_web", "blog");
 
-    Set<String> seen = new HashSet<>();
     try (Feed<LogLine> feed = client.services().stackLogs("shop", LogQuery.all().follow())) {
       Iterator<LogLine> lines = feed.iterator();
-      while (!seen.containsAll(tasks)) {
-        // The three tasks take lines from one queue in turn.
-        output.addAll(Set.of("a", "b", "c"));
-        seen.add(lines.next().taskId());
-      }
+      following.countDown();
+      Map<String, Long> linesByTask =
+          Stream.generate(lines::next).limit(4).collect(groupingBy(LogLine::taskId, counting()));
+      assertEquals(Map.of(web, 2L, db, 2L), linesByTask);
     }
 
-    assertEquals(tasks, seen);
     assertThrows(NotFoundException.class, () -> client.services().stackLogs("", LogQuery.all()));
+  }
+
+  private void logTwice(TaskContext task) throws InterruptedException {
+    task.log("started");
+    following.await();
+    task.log("followed");
+    new CountDownLatch(1).await();
   }
 
   private String start(String name, String stack) {
