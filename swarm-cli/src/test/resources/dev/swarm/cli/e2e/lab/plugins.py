@@ -3,20 +3,21 @@
 csi:    a "disk service". /store is one directory that all hosts see. A disk is attached to one node at a time: a second
         ControllerPublishVolume is refused, as a cloud does. Every call that changes something is a line in /store/calls.
 secret: answers with /store/vault/NAME. The label per-task=1 appends the task's ID and forbids reuse.
-The calls for a volume or secret block while /store/held/NAME exists.
+The calls for a volume or secret block while /store/held/NAME exists. The variable STORE replaces /store.
 """
 import base64, ctypes, json, os, shutil, sys, time
 
 NODE = os.environ.get("NODE", "?")
+STORE = os.environ.get("STORE", "/store")
 
 
 def note(*words):
-    with open("/store/calls", "a") as f:
+    with open(f"{STORE}/calls", "a") as f:
         f.write(" ".join(map(str, (NODE,) + words)) + "\n")
 
 
 def wait_while_held(name):
-    while name and os.path.exists(f"/store/held/{name}"):
+    while name and os.path.exists(f"{STORE}/held/{name}"):
         time.sleep(0.05)
 
 
@@ -61,7 +62,7 @@ class Refused(Exception):
 
 def holder(volume):
     try:
-        return os.readlink(f"/store/attached/{volume}")
+        return os.readlink(f"{STORE}/attached/{volume}")
     except FileNotFoundError:
         return None
 
@@ -100,7 +101,7 @@ class Csi:
         note("CreateVolume", m.text(1), capability(m.one(3)), json.dumps(m.map(4)), json.dumps(m.map(5)))
         if "refuse" in m.map(4):
             raise Refused("quota exceeded")
-        os.makedirs(f"/store/disks/{m.text(1)}", exist_ok=True)
+        os.makedirs(f"{STORE}/disks/{m.text(1)}", exist_ok=True)
         zone = field(5, field(1, field(1, "zone") + field(2, m.map(4)["zone"]))) if "zone" in m.map(4) else b""
         return field(1, field(1, Message(m.one(2)).one(1, 0)) + field(2, m.text(1)) + zone)
 
@@ -108,22 +109,22 @@ class Csi:
         note("DeleteVolume", m.text(1))
         if holder(m.text(1)):
             raise Refused(f"attached to {holder(m.text(1))}")
-        shutil.rmtree(f"/store/disks/{m.text(1)}", ignore_errors=True)
+        shutil.rmtree(f"{STORE}/disks/{m.text(1)}", ignore_errors=True)
 
     def ControllerPublishVolume(m):
         volume, node = m.text(1), m.text(2)
         note("ControllerPublishVolume", volume, node, capability(m.one(3)))
         if holder(volume) is None:
-            os.makedirs("/store/attached", exist_ok=True)
-            os.symlink(node, f"/store/attached/{volume}")
+            os.makedirs(f"{STORE}/attached", exist_ok=True)
+            os.symlink(node, f"{STORE}/attached/{volume}")
         if holder(volume) != node:
             raise Refused(f"attached to {holder(volume)}")
-        return field(1, field(1, "device") + field(2, f"/store/disks/{volume}"))
+        return field(1, field(1, "device") + field(2, f"{STORE}/disks/{volume}"))
 
     def ControllerUnpublishVolume(m):
         note("ControllerUnpublishVolume", m.text(1), m.text(2) or "ALL-NODES")
         if holder(m.text(1)) and m.text(2) in ("", holder(m.text(1))):
-            os.unlink(f"/store/attached/{m.text(1)}")
+            os.unlink(f"{STORE}/attached/{m.text(1)}")
 
     def NodeStageVolume(m):
         note("NodeStageVolume", m.text(1), m.text(3), "exists=%s" % os.path.isdir(m.text(3)), json.dumps(m.map(5)))
@@ -179,7 +180,7 @@ def secret(path):
             note(self.path, json.dumps(request))
             wait_while_held(request.get("SecretName"))
             try:
-                value = open("/store/vault/" + request["SecretName"], "rb").read()
+                value = open(STORE + "/vault/" + request["SecretName"], "rb").read()
                 own = "per-task" in request.get("SecretLabels", {})
                 answer = {"Value": base64.b64encode(value + (b"-" + request["TaskID"].encode() if own else b"")).decode(), "DoNotReuse": own}
             except (OSError, KeyError):
