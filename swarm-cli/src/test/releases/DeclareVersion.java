@@ -1,6 +1,9 @@
+import com.google.protobuf.ByteString;
 import dev.swarm.node.SwarmNode;
 import dev.swarm.node.client.Services;
 import dev.swarm.node.client.Specs;
+import dev.swarm.node.client.SwarmClient;
+import docker.swarmkit.v1.SecretSpec;
 
 /**
  * Joins as a copy of an application, declares that version's services, and ends once it is demoted.
@@ -12,7 +15,12 @@ void main(String[] arguments) throws IOException {
   var builder = SwarmNode.builder(Path.of(arguments[1])).hostname("copy").version(version);
   try (SwarmNode node = builder.listen(address).advertise(address).start()) {
     node.join(arguments[2], arguments[3]);
-    Services services = node.awaitManager(Duration.ofMinutes(1)).services();
+    SwarmClient swarm = node.awaitManager(Duration.ofMinutes(1));
+    SecretSpec.Builder key =
+        SecretSpec.newBuilder().setData(ByteString.copyFromUtf8("v" + version));
+    key.getAnnotationsBuilder().setName("billing-key");
+    swarm.secrets().apply(key.build(), false);
+    Services services = swarm.services();
     services.applyChanges(
         Specs.generic("billing", "ledger", "v" + version).label("build", arguments[0]).replicas(2));
     if (version == 1) {

@@ -66,6 +66,15 @@ create_route_options() {
   await holds configs 'length == 1 and (.[0].Spec.Data | @base64d | contains("recorded-value"))'
 }
 
+# The route of "tenants" is a wildcard, with sticky sessions and single sign-on.
+create_wildcard_route() {
+  create login --replicas 0 --network front --no-resolve-image app:1
+  local options=(cors-preflight=true forward-auth=login:9091/recorded-auth sticky=true)
+  create tenants --replicas 0 --network front --domain '*.wild.example:8000' \
+    "${options[@]/#/--label=dev.swarm.domain.}" --no-resolve-image app:1
+  await holds configs 'length == 1 and (.[0].Spec.Data | @base64d | contains("recorded-auth"))'
+}
+
 # run_java SOURCE ARGUMENT...: runs a program with the release's libraries.
 run_java() {
   local lib=${program%/bin/*}/lib
@@ -96,6 +105,7 @@ create_declaration() {
   local tasks='tasks?filters={"runtime":["search"]}'
   await holds "$tasks" 'length == 3'
   api manager "$tasks" | jq -r '.[].ID' >"$dir/sharded-tasks"
+  run_java RollBackDeclarations.java "$dir/input/app.pem"
 }
 
 # The project has a sent directory, a sent file and an anonymous volume. A task has written to each.
@@ -117,6 +127,27 @@ YAML
   printf ', edited' >>"$dir/manager-volumes/wiki_dir-pages/_data/about"
   printf ', edited' >>"$dir/manager-volumes/wiki_file-settings/_data/file"
   printf cached >"$(echo "$dir"/manager-volumes/wiki_anon-*/_data)/file"
+}
+
+# A second checkout has deployed a newer file. Only the first checkout stays in the archive.
+create_checkouts() {
+  mkdir "$dir/site"
+  printf 'conf 1' >"$dir/site/site.conf"
+  cat >"$dir/site/compose.yaml" <<YAML
+services:
+  app:
+    image: app:1@sha256:$(printf %064d 0)
+    restart: unless-stopped
+    network_mode: host
+    volumes: ["./site.conf:/site.conf:ro"]
+    deploy:
+      update_config: {monitor: 1ms}
+YAML
+  cp -r "$dir/site" "$dir/input/site"
+  printf 'conf 2' >"$dir/input/site/site.conf"
+  for checkout in site input/site; do
+    swarm manager compose up -q --timeout 1m -f "$dir/$checkout/compose.yaml"
+  done
 }
 
 # Writes the files and the containers that Docker Compose would leave. The engine reads the
@@ -222,14 +253,24 @@ create_healthy_wait() {
 # Takes two backups. The next is due in about 12 hours, so none starts during a test.
 create_backups() {
   AWS_ACCESS_KEY_ID=store-user AWS_SECRET_ACCESS_KEY=store-secret \
-    swarm manager backup enable s3:http://127.0.0.1:23789/bucket/shop --keep-monthly 12 \
+    swarm manager backup enable s3:http://127.0.0.1:23789/bucket/first --keep-monthly 12 \
     --schedule "0 $(date -u -d '12 hours' +%-H) * * *" --recovery-file "$dir/swarm.recovery"
   printf ', row 2' >>"$dir/manager-volumes/rows/_data/file"
   printf ', order 2' >>$host/shop/orders/file
   remove_adopted_service
   swarm manager backup update --keep-daily 14
   swarm manager backup run
+  move_repository
   require_incremental_snapshots
+}
+
+# The state in both backups has the former address.
+move_repository() {
+  rclone copy --config /dev/null ":s3,provider=Other,endpoint='http://127.0.0.1:23789':bucket/"{first,shop} \
+    --s3-access-key-id store-user --s3-secret-access-key store-secret
+  swarm manager backup update --repository s3:http://127.0.0.1:23789/bucket/shop \
+    --recovery-file "$dir/swarm.recovery"
+  rm -r "$dir/store/bucket/first"
 }
 
 # restic must have taken files of "rows" and "orders" from their first snapshots.
@@ -265,6 +306,7 @@ record_single_node() {
   create_versioned_declarations
   create_domains
   create_route_options
+  create_wildcard_route
   create_declaration
   push_image
   create_edited_project
@@ -276,6 +318,8 @@ record_single_node() {
   omit=./manager archive repository "${routes[@]}"
 
   create_filled_volume
+  create_checkouts
+  create_writers manager $host/drop
   create_healthy_wait
   create_unfinished_install
   routes+=(swarm/backups 'swarm/backups?volume=rows' stacks/blog/deploy)
