@@ -88,7 +88,13 @@ record FeatureLevel9Checks(
       assertTrue(config.contains(part), part + " is missing from " + config);
     }
     assertEquals(certificates, container("swarm-proxy").path("Secrets"));
-    String supplied = manager.storedSecret(certificates.at("/1/SecretName").asText());
+    JsonNode file =
+        certificates
+            .valueStream()
+            .filter(secret -> secret.at("/File/Name").asText().contains("supplied.example"))
+            .findFirst()
+            .orElseThrow();
+    String supplied = manager.storedSecret(file.path("SecretName").asText());
     assertTrue(supplied.startsWith(read("supplied.crt")), supplied);
   }
 

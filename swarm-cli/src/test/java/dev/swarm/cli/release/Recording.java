@@ -15,7 +15,14 @@ record Recording(String release, String variant) {
   /** Oldest first. */
   private static final List<String> RELEASES =
       List.of(
-          "414014ca", "e4b9a3fb", "9eaaee2e", "4d35e443", "f1376567b", "0def8e524", "dd2371e83");
+          "414014ca",
+          "e4b9a3fb",
+          "9eaaee2e",
+          "4d35e443",
+          "f1376567b",
+          "0def8e524",
+          "dd2371e83",
+          "4288f1659");
 
   /** The variants whose scenario repeats the checks of another variant. */
   private static final List<String> REPEATING_VARIANTS =
@@ -47,9 +54,14 @@ record Recording(String release, String variant) {
   }
 
   ReleasedApiObjectsFixture unpack(Path directory) throws IOException {
+    unpackFiles(directory);
+    return ReleasedApiObjectsFixture.read(directory.resolve("objects"));
+  }
+
+  /** Unpacks an archive that may lack API responses. */
+  void unpackFiles(Path directory) {
     ExternalCommands.run(List.of("tar", "-C", directory.toString(), "-xpzf", archive().toString()))
         .ok();
-    return ReleasedApiObjectsFixture.read(directory.resolve("objects"));
   }
 
   private Path archive() {

@@ -97,7 +97,8 @@ record ReleasedApiObjectsFixture(Map<String, Map<String, JsonNode>> kinds, JsonN
 
   /**
    * A restore replaces the old manager's node with a new one. It also marks a Down node Unknown, so
-   * that node's tasks no longer show the text that is rendered for a Down node.
+   * that node's tasks no longer show the text that is rendered for a Down node. It marks each
+   * cluster volume as restored, which is a new version.
    */
   ReleasedApiObjectsFixture afterRestore() {
     Map<String, JsonNode> workers = new TreeMap<>(kinds.get("nodes"));
@@ -110,7 +111,11 @@ record ReleasedApiObjectsFixture(Map<String, Map<String, JsonNode>> kinds, JsonN
         .filter(task -> task.at("/Status/Err").asText().startsWith("node down: waiting for "))
         .forEach(task -> ((ObjectNode) task.get("Status")).remove("Err"));
     rest.put("tasks", tasks);
-    return new ReleasedApiObjectsFixture(rest, responses);
+    JsonNode others = responses.deepCopy();
+    others
+        .findValues("ClusterVolume")
+        .forEach(volume -> ((ObjectNode) volume).remove(List.of("Version", "UpdatedAt")));
+    return new ReleasedApiObjectsFixture(rest, others);
   }
 
   /** The tasks on a manager's own node may change as soon as it has started, or been restored. */
@@ -139,7 +144,9 @@ record ReleasedApiObjectsFixture(Map<String, Map<String, JsonNode>> kinds, JsonN
     }
     rest.putAll(Map.of("services", services, "configs", configs));
     JsonNode others = responses.deepCopy();
-    others.path("swarm/proxy").withObject("/Settings").remove("Image");
+    if (others.path("swarm/proxy").path("Settings") instanceof ObjectNode settings) {
+      settings.remove("Image");
+    }
     return new ReleasedApiObjectsFixture(rest, others);
   }
 
