@@ -17,6 +17,9 @@ import dev.swarm.manager.backup.BackupFile;
 import dev.swarm.manager.backup.BackupKey;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.Channels;
+import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,6 +39,17 @@ record ManagerApi(Endpoint endpoint) {
   JsonNode get(String route) throws IOException {
     try (ApiClient client = new ApiClient(endpoint)) {
       return client.get(target(route));
+    }
+  }
+
+  /** Sends no user agent, so the manager answers as it does to Docker's clients. */
+  JsonNode getAsDocker(String route) throws IOException {
+    var address = UnixDomainSocketAddress.of(((Endpoint.Unix) endpoint).path());
+    try (SocketChannel channel = SocketChannel.open(address)) {
+      String request = "GET /" + route + " HTTP/1.0\r\nHost: swarm\r\n\r\n";
+      Channels.newOutputStream(channel).write(request.getBytes(StandardCharsets.UTF_8));
+      byte[] response = Channels.newInputStream(channel).readAllBytes();
+      return JSON.readTree(new String(response, StandardCharsets.UTF_8).split("\r\n\r\n", 2)[1]);
     }
   }
 

@@ -7,6 +7,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 
 /** A wall clock that starts at a given time after a recording, whose certificates expire. */
@@ -20,6 +22,23 @@ record RecordedClock(Duration offset) implements Clock {
   /** Returns the variables for a daemon or a client that runs on this clock. */
   Map<String, String> environment() {
     return Faketime.environment("FAKETIME", "%+d".formatted(offset.toSeconds()));
+  }
+
+  /** Starts a test class's {@code main} method in a process that runs on this clock. */
+  Process startJava(Path log, Class<?> program, String... arguments) throws IOException {
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "--enable-native-access=ALL-UNNAMED",
+                "--class-path=" + System.getProperty("java.class.path"),
+                program.getName()));
+    command.addAll(List.of(arguments));
+    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+    builder.environment().putAll(environment());
+    return builder.redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile())).start();
   }
 
   @Override

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 
 /** Serves a recording's backup repository as S3, at the address in its recovery file. */
 record RecordedStore(Process rclone) implements AutoCloseable {
-  private static final int PORT = 23789;
+  static final int PORT = 23789;
 
   /** {@code directory} has the unpacked recording. */
   static RecordedStore start(Path directory, Path log) throws IOException {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.e2e.lab.Faketime;
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.LoopbackNode;
 import dev.swarm.cli.e2e.lab.NeedsFaketime;
 import dev.swarm.cli.e2e.lab.Poller;
@@ -70,6 +71,14 @@ class ReleasedDataIT {
     return Recording.since("4d35e443", "snapshot").filter(one -> TestSuite.FULL || one.isNewest());
   }
 
+  static Stream<Recording> restoredSwarms() throws IOException {
+    return Recording.since("4288f1659", "restored");
+  }
+
+  static Stream<Recording> copies() throws IOException {
+    return Recording.since("4288f1659", "copies");
+  }
+
   @AfterEach
   void stopDaemons() throws IOException {
     workers.forEach(StubEngineWorker::close);
@@ -95,6 +104,9 @@ class ReleasedDataIT {
 
     assertTheWorkerReturns(manager, recorded);
     assertTheServicesScale(manager);
+    if (recorded.featureLevel() >= 11) {
+      new FeatureLevel11Checks.Cluster(manager).assertStoredStateApplies();
+    }
     if (recorded.featureLevel() >= 6) {
       FeatureLevel6Checks checks = new FeatureLevel6Checks(manager);
       checks.assertStoredStateApplies();
@@ -206,6 +218,31 @@ class ReleasedDataIT {
         "the orchestrator creates the fourth replica",
         LIMIT,
         () -> manager.tasksOf("web").stream().anyMatch(task -> task.path("Slot").asInt() == 4));
+  }
+
+  @ParameterizedTest
+  @MethodSource("restoredSwarms")
+  void aRestoredSwarmResumesAboveTheNumbersOfItsBackup(Recording recording) throws Exception {
+    ReleasedApiObjectsFixture recorded = unpack(recording).withoutGeneratedProxyFields();
+    ManagerApi manager = openManager();
+    assertEquals(List.of(), recorded.differences(manager));
+    if (recording.runsScenario()) {
+      new FeatureLevel11Checks.Restored(manager).assertStoredStateApplies();
+    }
+  }
+
+  @FullSuiteOnly
+  @ParameterizedTest
+  @MethodSource("copies")
+  void embeddedCopiesOpenTheirDirectoriesAndFollowANewPeerList(Recording recording)
+      throws Exception {
+    scenarioLog.step(recording.toString());
+    recording.unpackFiles(directory);
+
+    FeatureLevel11Checks.assertAShorterPeerListDemotesTheFormerPeer(
+        directory,
+        RecordedClock.after(directory, Duration.ofMinutes(1)),
+        scenarioLog.processLog("copies"));
   }
 
   /**

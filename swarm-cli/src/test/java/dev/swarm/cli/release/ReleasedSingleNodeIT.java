@@ -82,12 +82,19 @@ class ReleasedSingleNodeIT {
         level10.assertANewRouteGetsTheOptionsAndTheWildcardCertificate();
         level10.assertAnOlderCopyBringsBackItsDeclarations(scenarioLog.processLog("copy"));
       }
+      var level11 = new FeatureLevel11Checks.SingleNode(manager, node, directory, clock);
+      if (recorded.featureLevel() >= 11) {
+        level11.assertStoredStateApplies();
+      }
       try (RecordedStore store = store()) {
         store.awaitListening();
         checks.assertTheUnfinishedRestoreHoldsItsTaskUntilRepeated();
         if (TestSuite.FULL) {
           if (recorded.featureLevel() >= 10) {
             level10.assertAHostPathReturnsToItsOlderBackup();
+          }
+          if (recorded.featureLevel() >= 11) {
+            level11.assertAMoveToAnotherRepositoryIsRejected();
           }
           checks.assertANewBackupJoinsTheRecordedOnes();
         }

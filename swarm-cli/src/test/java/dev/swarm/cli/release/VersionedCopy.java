@@ -12,21 +12,7 @@ import java.nio.file.Path;
 record VersionedCopy(Process process) implements AutoCloseable {
   static VersionedCopy join(Path data, String token, RecordedClock clock, Path log)
       throws IOException {
-    ProcessBuilder builder =
-        new ProcessBuilder(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-XX:TieredStopAtLevel=1",
-            "-XX:+UseSerialGC",
-            "--enable-native-access=ALL-UNNAMED",
-            "--class-path=" + System.getProperty("java.class.path"),
-            VersionedCopy.class.getName(),
-            data.toString(),
-            token);
-    builder.environment().putAll(clock.environment());
-    builder
-        .redirectErrorStream(true)
-        .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-    return new VersionedCopy(builder.start());
+    return new VersionedCopy(clock.startJava(log, VersionedCopy.class, data.toString(), token));
   }
 
   /** Runs until standard input ends, so that it cannot outlive the test. */
