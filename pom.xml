@@ -7,7 +7,7 @@
 
   <groupId>dev.swarm</groupId>
   <artifactId>swarm</artifactId>
-  <version>0.4.0</version>
+  <version>0.5.0</version>
   <packaging>pom</packaging>
   <name>Swarm</name>
   <description>A cluster orchestrator for containers, wire-compatible with Docker's swarm mode.</description>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>dev.swarm</groupId>
     <artifactId>swarm</artifactId>
-    <version>0.4.0</version>
+    <version>0.5.0</version>
   </parent>
   <artifactId>swarm-proto</artifactId>
   <name>Swarm wire messages</name>

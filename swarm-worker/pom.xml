@@ -6,7 +6,7 @@
   <parent>
     <groupId>dev.swarm</groupId>
     <artifactId>swarm</artifactId>
-    <version>0.4.0</version>
+    <version>0.5.0</version>
   </parent>
   <artifactId>swarm-worker</artifactId>
   <name>Swarm worker</name>

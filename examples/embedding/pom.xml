@@ -16,7 +16,7 @@
   </modules>
 
   <properties>
-    <swarm.version>0.4.0</swarm.version>
+    <swarm.version>0.5.0</swarm.version>
     <maven.compiler.release>21</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>

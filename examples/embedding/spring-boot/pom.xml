@@ -14,7 +14,7 @@
 
   <properties>
     <java.version>21</java.version>
-    <swarm.version>0.4.0</swarm.version>
+    <swarm.version>0.5.0</swarm.version>
   </properties>
 
   <dependencies>

@@ -6,7 +6,7 @@ import dev.swarm.core.PublicApi;
 @PublicApi
 public final class SwarmVersion {
   /** The version that a node reports to the managers. */
-  public static final String CURRENT = "0.4.0";
+  public static final String CURRENT = "0.5.0";
 
   private SwarmVersion() {}
 }

@@ -100,7 +100,10 @@ public enum ClusterFeature {
   TOKEN_OFFSET(11, "raise fencing tokens after all managers have restarted"),
   CLUSTER_VOLUMES(11, "use cluster volumes"),
   KEY_ROTATION(11, "replace the Raft log's data key"),
-  SECRET_DRIVERS(11, "use a secret driver");
+  SECRET_DRIVERS(11, "use a secret driver"),
+
+  /** By default, a task starts neither without its data nor beside a second writer. */
+  DATA_SAFETY(12, "keep every task with its data");
 
   private final int level;
   private final String operation;
