@@ -95,7 +95,11 @@ record ApiServices(
         GrpcService.of(
                 measured.reads(
                     new ControlService(
-                        measured.requests(control), settings, when, context.plugins())),
+                        measured.requests(control),
+                        settings,
+                        when,
+                        context.plugins(),
+                        HostPathAgents.of(dispatcher.requests())::ask)),
                 MANAGER,
                 OF_PEOPLE)
             .allow(

@@ -9,6 +9,7 @@ import dev.swarm.core.move.VolumeOperations;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.volume.MoveObstacles;
 import dev.swarm.core.volume.VolumeMarks;
 import dev.swarm.manager.loop.CommitListener;
 import dev.swarm.v1.VolumeMark;
@@ -81,7 +82,7 @@ final class SimMoveRunner implements CommitListener {
       for (String name : move.volumes()) {
         if (destination != null
             && !destination.isInUse(name)
-            && VolumeOperations.overwritten(
+            && MoveObstacles.overwritten(
                     process.control().snapshot(), name, move.source(), move.destination())
                 .filter(mark -> mark.equals(destination.marks().marks().get(name)))
                 .isPresent()) {

@@ -15,6 +15,7 @@ import dev.swarm.core.store.VolumeNames;
 import dev.swarm.core.store.VolumeUsers;
 import dev.swarm.core.volume.CopyUse;
 import dev.swarm.core.volume.HeldPaths;
+import dev.swarm.core.volume.MoveObstacles;
 import dev.swarm.core.volume.UnfinishedInstalls;
 import dev.swarm.core.volume.VolumeConflict;
 import dev.swarm.core.volume.Volumes;
@@ -78,7 +79,7 @@ public final class BackupCoverage {
     return state
         .nodes()
         .find(copy.node())
-        .filter(node -> !VolumeGroup.runsDaemon(node))
+        .filter(node -> !node.runsDaemon())
         .map(node -> "the node runs Docker Engine without the Swarm daemon");
   }
 
@@ -174,8 +175,7 @@ public final class BackupCoverage {
       case TaskData.HostPath(String path) ->
           PathCoverage.nodeObstacle(state, node).or(() -> HeldPaths.obstacle(state, path, node));
       case TaskData.Volume(String volume) ->
-          VolumeGroup.nodeObstacle(state, node)
-              .or(() -> CopyUse.BACK_UP.obstacle(state, volume, node));
+          MoveObstacles.ofNode(state, node).or(() -> CopyUse.BACK_UP.obstacle(state, volume, node));
     };
   }
 

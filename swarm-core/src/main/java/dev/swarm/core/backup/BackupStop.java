@@ -5,7 +5,6 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.VolumeOperation;
 import dev.swarm.core.move.VolumeControl;
-import dev.swarm.core.move.VolumeGroup;
 import dev.swarm.core.move.VolumeOperations;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.spec.VolumeBackupLabel;
@@ -13,6 +12,7 @@ import dev.swarm.core.store.Change;
 import dev.swarm.core.store.OrchestrationPause;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.volume.MoveObstacles;
 import dev.swarm.v1.VolumeBackup;
 import java.util.List;
 import java.util.Optional;
@@ -49,7 +49,7 @@ public final class BackupStop {
 
   /** Returns why the tasks cannot be stopped now. */
   public Optional<String> obstacle(Snapshot state) {
-    return VolumeGroup.nodeObstacle(state, node)
+    return MoveObstacles.ofNode(state, node)
         .or(() -> missingUpgrade(state))
         .or(() -> OrchestrationPause.of(state).map(pause -> pause.refusal("stop tasks")))
         .or(() -> VolumeControl.busy(state, names, node));

@@ -7,7 +7,6 @@ import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.TaskTemplate;
-import dev.swarm.core.move.VolumeGroup;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.TaskPolicy;
@@ -95,7 +94,7 @@ public final class LeftoverVolumes {
   }
 
   private static boolean canMoveAside(Node node) {
-    return VolumeGroup.runsDaemon(node)
+    return node.runsDaemon()
         && node.description().getFeatureLevel() >= ClusterFeature.GROUP_RESTORES.level();
   }
 

@@ -12,6 +12,7 @@ import dev.swarm.core.store.Change;
 import dev.swarm.core.store.NodeNames;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.volume.HeldPaths;
+import dev.swarm.core.volume.PathHomes;
 import dev.swarm.v1.HeldPath;
 import dev.swarm.v1.HeldPath.Reason;
 import java.util.ArrayList;
@@ -63,6 +64,13 @@ public final class PathConflicts {
               .isPresent()) {
         return Verdict.reject(
             Refuse.precondition("cannot resolve host path %s during a restore".formatted(path)));
+      }
+      List<Change> givenUp = keep.isNone() ? PathHomes.giveUp(draft, path) : List.of();
+      if (!givenUp.isEmpty()) {
+        return Verdict.accept(
+            givenUp,
+            after ->
+                "the tasks of host path %s start without the removed node's data".formatted(path));
       }
       List<Change> changes =
           HeldPaths.all(draft)

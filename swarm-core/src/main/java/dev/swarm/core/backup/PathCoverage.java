@@ -8,7 +8,6 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
-import dev.swarm.core.move.VolumeGroup;
 import dev.swarm.core.spec.BackupPathsLabel;
 import dev.swarm.core.spec.HostData;
 import dev.swarm.core.spec.HostPathMount;
@@ -19,6 +18,7 @@ import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.Table;
 import dev.swarm.core.volume.HostPathRule;
+import dev.swarm.core.volume.MoveObstacles;
 import dev.swarm.core.volume.Volumes;
 import dev.swarm.v1.BackupOperation;
 import dev.swarm.v1.HostPathState;
@@ -255,7 +255,7 @@ final class PathCoverage {
 
   /** Returns why a node can neither save nor restore a host path. */
   static Optional<String> nodeObstacle(Snapshot state, NodeId id) {
-    Optional<String> obstacle = VolumeGroup.nodeObstacle(state, id);
+    Optional<String> obstacle = MoveObstacles.ofNode(state, id);
     Node node = state.nodes().get(id);
     if (obstacle.isPresent() || node == null) {
       return obstacle;

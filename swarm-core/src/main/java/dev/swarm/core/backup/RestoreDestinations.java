@@ -13,6 +13,7 @@ import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.spec.internal.TaskData;
 import dev.swarm.core.store.OrchestrationPause;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.volume.MoveObstacles;
 import dev.swarm.core.volume.UnfinishedInstalls;
 import dev.swarm.core.volume.Volumes;
 import dev.swarm.v1.RestoreVolumeRequest;
@@ -45,7 +46,7 @@ final class RestoreDestinations {
       throw cannotRestore(
           choice.name(), "no node is available that is active and runs a current Swarm daemon");
     }
-    Optional<String> obstacle = VolumeGroup.nodeObstacle(state, chosen.get());
+    Optional<String> obstacle = MoveObstacles.ofNode(state, chosen.get());
     if (obstacle.isPresent()) {
       throw cannotRestore(choice.name(), obstacle.get());
     }

@@ -4,7 +4,6 @@ import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.Service;
-import dev.swarm.core.move.VolumeGroup;
 import dev.swarm.core.placement.Filters;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.HostData;
@@ -76,8 +75,7 @@ record RestoreNotes(Snapshot state, BackupChooser chooser, BackupOperation.Build
     if (RestoredCopies.isDispensable(state, restore)) {
       return "Volume %s is not backed up, so it starts empty.".formatted(restore.getName());
     }
-    String how =
-        VolumeGroup.runsDaemon(node) ? "without its data" : "with any data that the node has";
+    String how = node.runsDaemon() ? "without its data" : "with any data that the node has";
     return "Volume %1$s has no backup, so its tasks wait. To start them %3$s, run 'swarm volume resolve --keep %2$s %1$s'."
         .formatted(restore.getName(), NodeNames.argument(state, node.id()), how);
   }

@@ -75,6 +75,13 @@ public final class HostPathPreparation {
 
     List<Change> changes(Snapshot snapshot);
 
+    /** Returns these findings, followed by later ones. */
+    default Findings and(Findings later) {
+      return snapshot ->
+          Stream.concat(changes(snapshot).stream(), later.changes(applyTo(snapshot)).stream())
+              .toList();
+    }
+
     /** Returns a private state with the findings. */
     default Snapshot applyTo(Snapshot snapshot) {
       List<Change> changes = changes(snapshot);
@@ -85,6 +92,9 @@ public final class HostPathPreparation {
 
     /** Commits the findings with a request that sees them, unless the request is rejected. */
     default <R> Decision<R> before(Decision<R> request) {
+      if (this == NONE) {
+        return request;
+      }
       return (draft, context) -> {
         StagedChanges staged = new StagedChanges(draft, context);
         changes(draft).forEach(staged::add);

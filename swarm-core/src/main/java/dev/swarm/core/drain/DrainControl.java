@@ -108,7 +108,10 @@ public final class DrainControl {
       Drain drain =
           new Drain(
               DrainPolicy.of(node)
-                  .filter(old -> !old.isOverdue(now))
+                  .filter(
+                      old ->
+                          !old.isOverdue(now)
+                              && !(node.isDown() && draft.has(ClusterFeature.DATA_SAFETY)))
                   .map(Drain::startedAt)
                   .orElse(now),
               now.plus(deadline(request).truncatedTo(ChronoUnit.MILLIS)),

@@ -1,6 +1,7 @@
 package dev.swarm.core.drain;
 
 import dev.swarm.core.control.service.MountWarnings;
+import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Drain;
 import dev.swarm.core.model.Move;
@@ -76,7 +77,9 @@ public final class DrainReport {
             .filter(one -> one.keepVolumes() && one.stopUnplaceable() && !one.moveVolumes())
             .isPresent();
     status.addAllWarnings(DrainRisks.warnings(snapshot, node.id(), pinnedStay));
-    if (drain.filter(Drain::keepVolumes).isEmpty()) {
+    if (snapshot.has(ClusterFeature.DATA_SAFETY)
+        ? node.isDrainedWithoutData()
+        : drain.filter(Drain::keepVolumes).isEmpty()) {
       status.addAllWarnings(MountWarnings.ofIdleData(snapshot, node));
     }
     status.setComplete(status.getTasksList().stream().allMatch(DrainedTask::getDone));

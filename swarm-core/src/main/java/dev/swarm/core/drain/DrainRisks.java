@@ -13,6 +13,7 @@ import dev.swarm.core.spec.Storage;
 import dev.swarm.core.store.NodeNames;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.volume.HostPathRule;
+import dev.swarm.core.volume.PathHomes;
 import dev.swarm.core.volume.VolumeRemedy;
 import dev.swarm.core.volume.VolumeRule;
 import dev.swarm.v1.DrainNodeRequest;
@@ -74,7 +75,7 @@ public final class DrainRisks {
         new DrainRisks(snapshot, DrainNodeRequest.newBuilder().setNodeId(node.value()).build());
     return risks
         .replicatedServices()
-        .filter(service -> !risks.hasHostPath(service))
+        .filter(service -> !risks.hasHostPath(service) && !PathHomes.appliesTo(snapshot, service))
         .flatMap(
             service ->
                 MountWarnings.ofMove(service.spec())
@@ -172,7 +173,8 @@ public final class DrainRisks {
   /** The prediction assumes the drain, so it advises activating a node that is still active. */
   private String predictedReason(PendingTask task) {
     String activate = VolumeRemedy.ACTIVATE_NODE.suffix(NodeNames.argument(snapshot, node));
-    return task.getReason().replace(activate, "");
+    int remedy = task.getReason().indexOf(activate);
+    return remedy < 0 ? task.getReason() : task.getReason().substring(0, remedy);
   }
 
   private boolean isAccepted(PendingTask task) {

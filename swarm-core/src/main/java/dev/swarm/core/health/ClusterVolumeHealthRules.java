@@ -5,8 +5,8 @@ import dev.swarm.core.csi.internal.ClusterVolumes;
 import dev.swarm.core.model.ClusterVolume;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.TaskPhrase;
-import dev.swarm.core.store.NodeNames;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.volume.VolumeRemedy;
 import dev.swarm.v1.ClusterVolumeState.Attachment;
 import java.util.List;
 import java.util.stream.Stream;
@@ -69,11 +69,8 @@ final class ClusterVolumeHealthRules {
     problems.add(
         ProblemKind.CLUSTER_VOLUME_STRANDED,
         volume.name(),
-        "node %s is down and may still write to cluster volume %s, whose driver cannot detach it"
+        "node %s is down and may still write to cluster volume %s"
             .formatted(node.name(), volume.name()),
-        "make sure that the node is off, and then run 'swarm node %s %s'"
-            .formatted(
-                node.isDrained() ? "rm --force" : "update --availability drain",
-                NodeNames.argument(state, node.id())));
+        VolumeRemedy.confirmOff(state, node));
   }
 }

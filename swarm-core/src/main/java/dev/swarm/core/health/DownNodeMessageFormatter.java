@@ -1,11 +1,15 @@
 package dev.swarm.core.health;
 
 import dev.swarm.core.backup.NodeData;
+import dev.swarm.core.feature.internal.ClusterFeature;
+import dev.swarm.core.model.Task;
 import dev.swarm.core.orchestrator.NodeWaits;
 import dev.swarm.core.orchestrator.NodeWaits.Wait;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.text.DurationAndSizeFormatter;
+import dev.swarm.core.volume.DataWaits;
 import dev.swarm.core.volume.HostPathRule;
+import dev.swarm.core.volume.PathHomes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -28,7 +32,11 @@ final class DownNodeMessageFormatter {
             .map(home -> home.mount().path());
     if (path.isPresent()) {
       describeHostPath(
-          wait, path.get(), recoverable && !data.unrestorable().contains(path.get()), problems);
+          wait,
+          path.get(),
+          recoverable && !data.unrestorable().contains(path.get()),
+          state,
+          problems);
       return;
     }
     String node = problems.nameOf(wait.node(), wait.nodeName());
@@ -36,7 +44,7 @@ final class DownNodeMessageFormatter {
         switch (wait.kind()) {
           case DELAY ->
               "for another " + DurationAndSizeFormatter.time(Duration.between(now, wait.until()));
-          case NEVER -> "indefinitely (--reschedule-after never)";
+          case NEVER -> "indefinitely";
           case NO_OTHER_NODE -> "because no other node is suitable";
         };
     problems.add(
@@ -49,25 +57,48 @@ final class DownNodeMessageFormatter {
                 wait.tasks() == 1 ? "task waits" : "tasks wait",
                 node,
                 nextStep),
-        remedy(wait, node, recoverable));
+        remedy(wait, state, node, recoverable));
   }
 
-  private static String remedy(Wait wait, String node, boolean recoverable) {
+  private static String remedy(Wait wait, Snapshot state, String node, boolean recoverable) {
     boolean stranded = wait.kind() == NodeWaits.Kind.NO_OTHER_NODE;
     if (recoverable) {
       return "bring the node back, or "
           + RECOVER
           + (stranded ? "; the service also needs a suitable node" : "");
     }
-    return stranded
-        ? "bring the node back, or add a suitable node"
+    if (stranded) {
+      return "bring the node back, or add a suitable node";
+    }
+    return state.has(ClusterFeature.DATA_SAFETY)
+        ? "bring the node back, or " + release(wait, state)
         : "bring the node back; to reschedule now, without the node's local volumes, run 'swarm node update --availability drain %s'"
             .formatted(node);
   }
 
+  private static String release(Wait wait, Snapshot state) {
+    Task task =
+        state
+            .tasksOnInOrder(wait.node())
+            .filter(one -> one.serviceId().equals(wait.service()) && one.occupiesNode())
+            .findFirst()
+            .orElseThrow();
+    return DataWaits.release(
+        state,
+        state.services().find(wait.service()).orElseThrow(),
+        task,
+        state.nodes().find(wait.node()).orElseThrow());
+  }
+
   /** Neither a drain nor a timeout releases tasks from a project's host path. */
   private static void describeHostPath(
-      Wait wait, String path, boolean recoverable, ProblemList problems) {
+      Wait wait, String path, boolean recoverable, Snapshot state, ProblemList problems) {
+    boolean releasable =
+        state
+            .services()
+            .find(wait.service())
+            .filter(service -> PathHomes.appliesTo(state, service))
+            .isPresent();
     problems.add(
         ProblemKind.TASKS_WAITING,
         wait.serviceName(),
@@ -76,6 +107,7 @@ final class DownNodeMessageFormatter {
         recoverable
             ? "bring the node back, or " + RECOVER
             : "bring the node back, or restore the path on another node and give its services the"
-                + " constraint node.hostname==NODE");
+                + " constraint node.hostname==NODE"
+                + (releasable ? ", or " + release(wait, state) : ""));
   }
 }

@@ -1,6 +1,7 @@
 package dev.swarm.core.health;
 
 import dev.swarm.core.backup.NodeData;
+import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.spec.HostData;
 import dev.swarm.core.store.NodeNames;
@@ -13,8 +14,8 @@ import java.util.stream.Collectors;
 
 /**
  * Writes the steps that replace a node that is permanently gone. Their order matters: a removal
- * lets tasks start without their data, and is refused for a manager. No other problem repeats these
- * commands, because a second restore would discard what was written after the first.
+ * gives up the node's data, and is refused for a manager. No other problem repeats these commands,
+ * because a second restore would discard what was written after the first.
  */
 final class LostNodeRemedy {
   private static final int NAMES_MAX = 5;
@@ -40,6 +41,9 @@ final class LostNodeRemedy {
             ? "remove it: run 'swarm node rm %s'".formatted(node)
             : "remove it, which gives up its copy of %s: run 'swarm node rm %s'"
                 .formatted(describe(data.unrestorable()), node));
+    if (state.has(ClusterFeature.DATA_SAFETY) && !data.unrestorable().isEmpty()) {
+      steps.add("follow 'swarm health' for the tasks that wait for that data");
+    }
     if (manager) {
       steps.add("add a new manager");
     }

@@ -25,6 +25,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -45,10 +46,12 @@ final class NextStartHealthRules {
         state.services().stream().sorted(Comparator.comparing(Service::name)).toList()) {
       checkImage(service, lostImages, problems);
       if (!reported.contains(service.name())) {
-        Stream.concat(
+        Stream.of(
                 hostPathObstacle(state, service).stream(),
+                rule.lost(service).flatMap(home -> needsNode(home.describeRemoved(state))).stream(),
                 rule.needed(service).stream()
                     .flatMap(homes -> obstacle(state, rule, service, homes).stream()))
+            .flatMap(Function.identity())
             .findFirst()
             .ifPresent(
                 obstacle ->
@@ -155,8 +158,12 @@ final class NextStartHealthRules {
                                     node ->
                                         home.describe(state)
                                             + " but cannot run it"
-                                            + VolumeRemedy.RECOVER_PATH_NODE.suffix())))
-        .flatMap(VolumeRemedy::split)
+                                            + home.remedy(state, node))))
+        .flatMap(NextStartHealthRules::needsNode);
+  }
+
+  private static Optional<Obstacle> needsNode(String problemAndRemedy) {
+    return VolumeRemedy.split(problemAndRemedy)
         .map(parts -> new Obstacle("it needs node " + parts.problem(), parts.remedy()));
   }
 

@@ -22,6 +22,7 @@ import dev.swarm.core.rebalance.AutoRebalanceController;
 import dev.swarm.core.scheduler.WaitingController;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.volume.PathHomeController;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -39,6 +40,7 @@ public final class Controllers implements Rules {
       new Controllers(
           List.of(
               new BootstrapKeyController(),
+              new PathHomeController(),
               new NodeController(),
               new GoneNodeController(),
               new DeclarationController(),

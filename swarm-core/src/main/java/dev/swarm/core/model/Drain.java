@@ -13,9 +13,11 @@ import java.time.Instant;
  * @param stopUnplaceable whether tasks that fit on no other node are stopped as soon as the other
  *     tasks have moved, instead of at the deadline
  * @param keepVolumes whether replicas with a local volume on the node wait for the node to become
- *     active again, instead of moving without their data
- * @param moveVolumes whether local volumes move to other nodes, followed by their replicas. Without
- *     {@code keepVolumes}, only the volumes of services that wait indefinitely move
+ *     active again, instead of moving without their data. From feature level 12, they always do in
+ *     a drain that is not paced
+ * @param moveVolumes whether local volumes move to other nodes, followed by their replicas. Below
+ *     feature level 12, without {@code keepVolumes}, only the volumes of services that wait
+ *     indefinitely move
  */
 @PublicApi
 public record Drain(
@@ -46,6 +48,14 @@ public record Drain(
   /** Like {@link #unpaced(Instant)}, and optionally moves the data that services must not leave. */
   public static Drain unpaced(Instant now, boolean moveVolumes) {
     return new Drain(now, now.plus(DEFAULT_DEADLINE), false, false, false, moveVolumes);
+  }
+
+  /**
+   * Returns the drain that begins when a node update has the label {@code dev.swarm.leave-volumes}.
+   */
+  @PublicApi.Excluded
+  public static Drain withoutData(Instant now) {
+    return new Drain(now, now.plus(DEFAULT_DEADLINE), true, true, false, false);
   }
 
   public boolean isOverdue(Instant now) {

@@ -139,6 +139,28 @@ public record Node(
     return status.state() == State.DISCONNECTED;
   }
 
+  /** Whether the node runs the Swarm daemon, and not only Docker Engine. */
+  @PublicApi.Excluded
+  public boolean runsDaemon() {
+    return description().getEngine().getPluginsList().stream()
+        .anyMatch(plugin -> plugin.getType().equals(RUNTIME_PLUGIN));
+  }
+
+  /** A drain of a node that is already Down is the operator's word that the node is off. */
+  @PublicApi.Excluded
+  public boolean isDrainedWhileDown() {
+    return isDown()
+        && isDrained()
+        && drain().filter(drain -> drain.startedAt().isBefore(status().since())).isEmpty();
+  }
+
+  /** Whether the operator has drained the node with {@code --leave-volumes}. */
+  @PublicApi.Excluded
+  public boolean isDrainedWithoutData() {
+    return isDrained()
+        && drain().filter(drain -> drain.paced() && !drain.keepVolumes()).isPresent();
+  }
+
   public boolean isDrained() {
     return spec.getAvailability() == NodeSpec.Availability.DRAIN;
   }

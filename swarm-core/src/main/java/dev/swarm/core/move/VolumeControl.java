@@ -21,6 +21,7 @@ import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.VolumeUsers;
 import dev.swarm.core.volume.CopyUse;
+import dev.swarm.core.volume.MoveObstacles;
 import dev.swarm.core.volume.UnfinishedInstalls;
 import dev.swarm.core.volume.VolumeConflict;
 import dev.swarm.core.volume.Volumes;
@@ -159,7 +160,7 @@ public record VolumeControl(String name, NodeId node) {
   public Decision<VolumeOperation> freezeForExport(String id) {
     return (draft, context) -> {
       Optional<String> obstacle =
-          VolumeGroup.nodeObstacle(draft, node)
+          MoveObstacles.ofNode(draft, node)
               .or(() -> busy(draft, List.of(name), node))
               .or(() -> OrchestrationPause.of(draft).map(pause -> pause.refusal("stop tasks")));
       VolumeOperation export =

@@ -2,6 +2,7 @@ package dev.swarm.core.move;
 
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.volume.VolumeChanges;
+import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Drain;
 import dev.swarm.core.model.Node;
@@ -15,6 +16,7 @@ import dev.swarm.core.plan.Plan;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.VolumeUsers;
+import dev.swarm.core.volume.MoveObstacles;
 import dev.swarm.core.volume.VolumeRule;
 import dev.swarm.core.volume.Volumes;
 import dev.swarm.v1.DrainStatus;
@@ -35,7 +37,7 @@ public record VolumeDrain(Snapshot snapshot, NodeId node) {
     return VolumeChanges.refusalOfLevel(snapshot)
         .or(
             () ->
-                VolumeGroup.nodeObstacle(snapshot, node)
+                MoveObstacles.ofNode(snapshot, node)
                     .filter(unused -> !evicted().isEmpty())
                     .map(why -> Refuse.precondition("cannot move volumes: " + why)));
   }
@@ -95,6 +97,11 @@ public record VolumeDrain(Snapshot snapshot, NodeId node) {
     List<VolumeOperation> earlier = VolumeOperations.from(snapshot, node).toList();
     if (earlier.stream().anyMatch(one -> !one.hasEnded())) {
       return Plan.NOTHING;
+    }
+    if (snapshot.has(ClusterFeature.DATA_SAFETY)
+        && snapshot.down().contains(node)
+        && drain().filter(found -> !found.paced()).isPresent()) {
+      return Plan.NOTHING; // the volumes move if the node returns
     }
     List<String> left = new ArrayList<>(drain().isPresent() ? remaining() : requested());
     Instant deadline = drain().map(Drain::deadline).orElse(Instant.MAX);

@@ -24,11 +24,10 @@ import dev.swarm.core.scheduler.Scheduler;
 import dev.swarm.core.spec.Schedule;
 import dev.swarm.core.spec.TaskPolicy;
 import dev.swarm.core.store.Change;
-import dev.swarm.core.store.NodeNames;
 import dev.swarm.core.store.OrchestrationPause;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.VolumeUsers;
-import dev.swarm.core.volume.CopyUse;
+import dev.swarm.core.volume.MoveObstacles;
 import dev.swarm.core.volume.VolumeRule;
 import dev.swarm.core.volume.Volumes;
 import java.time.Instant;
@@ -159,8 +158,12 @@ public final class VolumeGroup {
     if (OrchestrationPause.of(snapshot).isPresent()) {
       return Optional.of("orchestration is paused; see 'swarm health'");
     }
-    return nodeObstacle(snapshot, source)
-        .or(() -> volumes.stream().flatMap(name -> volumeObstacle(name).stream()).findFirst());
+    return MoveObstacles.ofNode(snapshot, source)
+        .or(
+            () ->
+                volumes.stream()
+                    .flatMap(name -> MoveObstacles.ofVolume(snapshot, name, source).stream())
+                    .findFirst());
   }
 
   /** Returns why the volumes cannot move to {@code destination}. */
@@ -168,26 +171,8 @@ public final class VolumeGroup {
     return obstacle().or(() -> destinationObstacle(destination));
   }
 
-  /** Returns why the node can neither send nor receive a volume. */
-  public static Optional<String> nodeObstacle(Snapshot snapshot, NodeId id) {
-    Node node = snapshot.nodes().get(id);
-    String name = snapshot.nodeName(id);
-    if (node == null || node.isDown()) {
-      return Optional.of("node %s %s".formatted(name, node == null ? "was removed" : "is Down"));
-    }
-    return runsDaemon(node)
-        ? Optional.empty()
-        : Optional.of(
-            "node %s runs Docker Engine without the Swarm daemon, so it cannot transfer volumes"
-                .formatted(name));
-  }
-
-  public static boolean runsDaemon(Node node) {
-    return Volumes.areReportedBy(node);
-  }
-
   public static boolean canRestore(Node node) {
-    return runsDaemon(node)
+    return node.runsDaemon()
         && node.description().getFeatureLevel() >= ClusterFeature.BACKUPS.level()
         && !node.lacksItsEngine();
   }
@@ -204,52 +189,12 @@ public final class VolumeGroup {
         .findFirst();
   }
 
-  private Optional<String> volumeObstacle(String name) {
-    NodeVolume copy = Volumes.find(snapshot, name, source).orElse(NodeVolume.of(name, source));
-    if (Volumes.isShared(snapshot, name, source)) {
-      return Optional.of("volume %s is shared, so its data is not on the node".formatted(name));
-    }
-    Optional<String> unfit = CopyUse.MOVE.obstacle(snapshot, name, source);
+  private Optional<String> destinationObstacle(NodeId destination) {
+    Optional<String> unfit = MoveObstacles.ofDestination(snapshot, volumes, source, destination);
     if (unfit.isPresent()) {
       return unfit;
     }
-    if (Volumes.writers(snapshot, NodeVolume.of(name, source)).stream()
-        .anyMatch(writer -> !writer.source().equals(name))) {
-      return Optional.of("the name of volume %s depends on its node".formatted(name));
-    }
-    return Volumes.services(snapshot, copy).stream()
-        .filter(service -> service.mode().isGlobal())
-        .findFirst()
-        .map(
-            service ->
-                "volume %s belongs to global service %s, which has a copy on each node"
-                    .formatted(name, service.name()));
-  }
-
-  private Optional<String> destinationObstacle(NodeId destination) {
-    if (destination.equals(source)) {
-      return Optional.of("the volume is already on that node");
-    }
-    Optional<String> nodeProblem = nodeObstacle(snapshot, destination);
-    if (nodeProblem.isPresent()) {
-      return nodeProblem;
-    }
     Node node = snapshot.nodes().find(destination).orElseThrow();
-    if (!node.isActive()) {
-      return Optional.of("the availability of node %s is not active".formatted(node.name()));
-    }
-    for (String name : volumes) {
-      // An unfinished move may have left nothing. The node checks that.
-      if (Volumes.find(snapshot, name, destination)
-          .filter(copy -> copy.state() != NodeVolume.State.INCOMPLETE)
-          .filter(
-              volume -> VolumeOperations.overwritten(snapshot, name, source, destination).isEmpty())
-          .isPresent()) {
-        return Optional.of(
-            "node %1$s has another copy of volume %2$s; remove that copy with 'swarm volume rm --node %3$s %2$s' first"
-                .formatted(node.name(), name, NodeNames.argument(snapshot, destination)));
-      }
-    }
     return clusterVolumeObstacle(node).or(() -> misfit(node));
   }
 

@@ -18,6 +18,7 @@ import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.volume.MoveObstacles;
 import dev.swarm.core.volume.Volumes;
 import java.time.Duration;
 import java.time.Instant;
@@ -94,7 +95,7 @@ public final class VolumeMoveController implements Controller<SourceKey> {
       if (move.isTransferring()) {
         Stream.of(move.source(), move.destination())
             .filter(id -> !id.isNone())
-            .flatMap(id -> VolumeGroup.nodeObstacle(snapshot, id).stream())
+            .flatMap(id -> MoveObstacles.ofNode(snapshot, id).stream())
             .findFirst()
             .ifPresent(why -> make(VolumeOperations.end(move, Phase.FAILED, why), plan));
       } else if (move.phase() == Phase.STARTING) {

@@ -1,15 +1,12 @@
 package dev.swarm.core.move;
 
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.VolumeOperation;
 import dev.swarm.core.model.VolumeOperation.Phase;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
-import dev.swarm.core.volume.VolumeMarks;
 import dev.swarm.core.volume.Volumes;
-import dev.swarm.v1.VolumeMark;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -52,17 +49,6 @@ public final class VolumeOperations {
   public static boolean isQuiet(Snapshot snapshot, VolumeOperation operation) {
     return operation.volumes().stream()
         .allMatch(name -> Volumes.tasksUsing(snapshot, name, operation.source()).isEmpty());
-  }
-
-  /** Returns the mark of the destination's old copy, if a move may reuse and overwrite it. */
-  public static Optional<VolumeMark> overwritten(
-      Snapshot snapshot, String name, NodeId source, NodeId destination) {
-    return Volumes.find(snapshot, name, source)
-        .flatMap(
-            current ->
-                Volumes.find(snapshot, name, destination)
-                    .filter(old -> VolumeMarks.mayOverwrite(current, old)))
-        .map(NodeVolume::mark);
   }
 
   /** Stores a new move in place of the earlier moves of its volumes. */

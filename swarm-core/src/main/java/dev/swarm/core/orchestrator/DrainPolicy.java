@@ -1,5 +1,6 @@
 package dev.swarm.core.orchestrator;
 
+import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Drain;
 import dev.swarm.core.model.Move;
@@ -12,9 +13,11 @@ import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.placement.Neighbors;
 import dev.swarm.core.spec.RescheduleDelay;
+import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Delta.Changed;
 import dev.swarm.core.store.ReplacementPolicy;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.volume.HostPathRule;
 import dev.swarm.core.volume.VolumeRule;
 import java.time.Instant;
 import java.util.Collections;
@@ -87,6 +90,14 @@ public final class DrainPolicy {
   static TaskReplacementVerdict verdict(
       Snapshot snapshot, Task task, Service service, Node node, Instant now) {
 
+    Optional<Drain> unpaced = node.drain().filter(found -> !found.paced() && !node.isDown());
+    if (unpaced.isPresent() && staysWithData(snapshot, task, node)) {
+      return task.state() == TaskState.RUNNING
+              && !unpaced.get().isOverdue(now)
+              && othersStillMove(snapshot, node)
+          ? new TaskReplacementVerdict.Held(unpaced.get().deadline())
+          : new TaskReplacementVerdict.Evicted(new Cause.Drained(node.id()));
+    }
     Optional<Drain> drain =
         node.drain().filter(found -> mayWait(snapshot, task, service, node, found));
     if (drain.isEmpty() || (node.isDown() && !now.isBefore(waitsUntil(node)))) {
@@ -99,6 +110,42 @@ public final class DrainPolicy {
     return task.slot() instanceof Slot.Replica && !service.isJob()
         ? new TaskReplacementVerdict.Draining(drain.get().deadline())
         : new TaskReplacementVerdict.Held(drain.get().deadline());
+  }
+
+  /** Whether the replica's data cannot leave the node, so that its next task will wait. */
+  private static boolean staysWithData(Snapshot snapshot, Task task, Node node) {
+    Service service = snapshot.services().get(task.serviceId());
+    if (service == null
+        || !snapshot.has(ClusterFeature.DATA_SAFETY)
+        || task.template().spec().getContainer().getMountsCount() == 0
+        || !(task.slot() instanceof Slot.Replica)
+        || leavesWithVolumes(snapshot, task, node)) {
+      return false;
+    }
+    VolumeRule rule = new VolumeRule(snapshot);
+    return new HostPathRule(snapshot, service).limits().home().isPresent()
+        || rule.homes(task).stream()
+            .anyMatch(home -> home.node().equals(node.id()) && !rule.isShared(home));
+  }
+
+  /** The replicas that can leave may need the others until they have stopped. */
+  private static boolean othersStillMove(Snapshot snapshot, Node node) {
+    return snapshot
+        .tasksOnInOrder(node.id())
+        .filter(task -> task.occupiesNode() && task.slot() instanceof Slot.Replica)
+        .filter(
+            task ->
+                snapshot.services().find(task.serviceId()).filter(DrainPolicy::exempts).isEmpty())
+        .anyMatch(task -> !staysWithData(snapshot, task, node));
+  }
+
+  /** Returns the nodes on which the change may have ended the last task that others waited for. */
+  static Stream<NodeId> nodesWithFewerTasks(Snapshot now, Delta delta) {
+    return delta.tasks().stream()
+        .filter(Delta::leftItsNode)
+        .map(changed -> changed.latest().node())
+        .distinct()
+        .filter(node -> of(now, node).filter(drain -> !drain.paced()).isPresent());
   }
 
   /**

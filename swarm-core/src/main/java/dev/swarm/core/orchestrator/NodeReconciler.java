@@ -14,9 +14,11 @@ import dev.swarm.core.store.Change;
 import dev.swarm.core.store.NodeLoad;
 import dev.swarm.core.store.ReplacementPolicy;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.SoleWriters;
 import docker.swarmkit.v1.Resources;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -67,7 +69,7 @@ public final class NodeReconciler {
         .tasksOnInOrder(id)
         .filter(task -> !task.state().isTerminal())
         .filter(task -> down.isEmpty() || !task.isRunnable() || task.serviceId().isNone())
-        .filter(task -> down.isEmpty() || isFenceOver(task, down.get(), now, plan))
+        .filter(task -> down.isEmpty() || isFenceOver(snapshot, task, down.get(), now, plan))
         .limit(Plan.COMMANDS_MAX)
         .forEach(
             task ->
@@ -79,10 +81,18 @@ public final class NodeReconciler {
   }
 
   /**
-   * An orphaned task no longer delays its replacement, so an at-most-one task must have stopped.
+   * An orphaned task no longer delays its replacement, so an at-most-one task must have stopped,
+   * and a sole writer must have been given up.
    */
-  private static boolean isFenceOver(Task task, Node down, Instant now, Plan.Builder plan) {
-    Instant end = ReplacementPolicy.fencedUntil(task, down).orElse(now);
+  private static boolean isFenceOver(
+      Snapshot snapshot, Task task, Node down, Instant now, Plan.Builder plan) {
+    Instant free =
+        snapshot
+            .serviceNamed(task.template().service().getName())
+            .map(service -> SoleWriters.freeAt(snapshot, service, task))
+            .orElse(now);
+    Instant end =
+        Collections.max(List.of(free, ReplacementPolicy.fencedUntil(task, down).orElse(now)));
     if (end.isAfter(now)) {
       plan.wakeAt(end);
     }

@@ -6,6 +6,8 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.SoleWriters;
+import dev.swarm.core.store.StoppingTasks;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -28,7 +30,7 @@ public final class NodeWaits {
   public enum Kind {
     /** The reschedule delay or the hold after a mass failure has not ended. */
     DELAY,
-    /** The service has {@code --reschedule-after never}. */
+    /** The task waits until the node returns, or the operator releases it. */
     NEVER,
     /** The delay has ended, but a replacement fits on no other node, or has failed there. */
     NO_OTHER_NODE
@@ -66,7 +68,25 @@ public final class NodeWaits {
         .flatMap(id -> snapshot.tasks().find(id).stream())
         .flatMap(task -> of(snapshot, task, now).stream())
         .forEach(wait -> waits.merge(wait, wait, Wait::plus));
+    snapshot.down().keys().stream()
+        .flatMap(snapshot::tasksOnInOrder)
+        .filter(StoppingTasks::isStopping)
+        .flatMap(old -> ofStopping(snapshot, old, now).stream())
+        .forEach(wait -> waits.merge(wait, wait, Wait::plus));
     return List.copyOf(waits.values());
+  }
+
+  /** The node of a sole writer may fail after the replacement has been assigned. */
+  private static Optional<Wait> ofStopping(Snapshot snapshot, Task old, Instant now) {
+    Service service = snapshot.services().get(old.serviceId());
+    if (service == null || !snapshot.tasksIn(service.id(), old.slot()).getLast().isHeld()) {
+      return Optional.empty();
+    }
+    Instant until = SoleWriters.freeAt(snapshot, service, old);
+    Kind kind = until.equals(Instant.MAX) ? Kind.NEVER : Kind.DELAY;
+    return until.isAfter(now)
+        ? Optional.of(one(snapshot, service, old, kind, until))
+        : Optional.empty();
   }
 
   private static Optional<Wait> of(Snapshot snapshot, Task task, Instant now) {

@@ -18,11 +18,14 @@ import dev.swarm.core.placement.PlacementRuleChanges;
 import dev.swarm.core.plan.Controller;
 import dev.swarm.core.plan.Key;
 import dev.swarm.core.plan.Plan;
+import dev.swarm.core.spec.MultipleWriters;
 import dev.swarm.core.spec.RescheduleDelay;
+import dev.swarm.core.spec.Storage;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Delta.Changed;
 import dev.swarm.core.store.SlotAttempts;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.SoleWriters;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.volume.VolumeEvents;
 import dev.swarm.core.volume.VolumeRule;
@@ -113,6 +116,7 @@ public final class SlotController implements Controller<SlotKey> {
         globalsOn(now, changed.latest().node(), wake);
       }
     }
+    DrainPolicy.nodesWithFewerTasks(now, delta).forEach(node -> runnableOn(now, node, wake));
   }
 
   private static void onVolumes(Snapshot now, Delta delta, Consumer<? super SlotKey> wake) {
@@ -250,6 +254,7 @@ public final class SlotController implements Controller<SlotKey> {
       List<Platform> platforms,
       String runtime,
       String rescheduleAfter,
+      boolean soleWriter,
       boolean system) {
     static EvictionCriteria of(Service service) {
       return new EvictionCriteria(
@@ -257,6 +262,9 @@ public final class SlotController implements Controller<SlotKey> {
           service.template().policy().platforms(),
           service.template().policy().runtime(),
           service.spec().getAnnotations().getLabelsOrDefault(RescheduleDelay.LABEL, ""),
+          Storage.of(service.template().spec()) != Storage.NONE
+              && SoleWriters.isSingleReplica(service)
+              && !MultipleWriters.areAllowed(service.spec().getAnnotations()),
           service.isSystem());
     }
   }

@@ -302,6 +302,7 @@ public final class SlotReconciler {
       Instant startAt =
           ReplacementPolicy.startAt(
               snapshot,
+              service,
               held,
               (old, since) -> Failover.afterNodeLoss(snapshot, service, old, since));
       if (startAt.isAfter(now)) {

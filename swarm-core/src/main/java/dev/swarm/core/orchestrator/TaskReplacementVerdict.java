@@ -17,6 +17,7 @@ import dev.swarm.core.spec.OnDisconnect;
 import dev.swarm.core.spec.TaskPolicy;
 import dev.swarm.core.store.ReplacementPolicy;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.SoleWriters;
 import dev.swarm.core.volume.VolumeRule;
 import java.time.Instant;
 import java.util.Collections;
@@ -82,6 +83,12 @@ sealed interface TaskReplacementVerdict {
     }
     if (VolumeRule.mustLeave(snapshot, task, node)) {
       return new Evicted(Cause.Plain.VOLUME_CHANGED);
+    }
+    if (node.isDown()
+        && !node.isDrainedWhileDown()
+        && SoleWriters.writesSharedData(snapshot, service, task)
+        && down(snapshot, task, service, node, now) instanceof Held held) {
+      return held; // its replacement could not start, and the node may still return
     }
     if (node.isDrained() && !DrainPolicy.exempts(service)) {
       if (DrainPolicy.leavesWithVolumes(snapshot, task, node)) {

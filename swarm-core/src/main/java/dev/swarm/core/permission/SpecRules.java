@@ -8,6 +8,7 @@ import dev.swarm.core.spec.CanaryPolicy;
 import dev.swarm.core.spec.ContainerOption;
 import dev.swarm.core.spec.DomainRoute;
 import dev.swarm.core.spec.HostAddresses;
+import dev.swarm.core.spec.MultipleWriters;
 import dev.swarm.core.spec.OnDisconnect;
 import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.spec.RescheduleDelay;
@@ -107,6 +108,7 @@ final class SpecRules {
                   Schedule.DEADLINE_LABEL,
                   Schedule.TIME_LIMIT_LABEL,
                   Schedule.SUSPENDED_LABEL,
+                  MultipleWriters.LABEL,
                   RescheduleDelay.LABEL))
           .collect(Collectors.toUnmodifiableSet());
 

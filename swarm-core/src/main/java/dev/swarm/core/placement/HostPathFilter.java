@@ -4,7 +4,7 @@ import dev.swarm.core.model.Node;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Passes nodes that have the host paths of a Compose project's service. */
+/** Passes nodes that have the host paths that a service needs. */
 final class HostPathFilter implements Filter.OfNode {
   @Override
   public boolean concerns(Needs needs) {

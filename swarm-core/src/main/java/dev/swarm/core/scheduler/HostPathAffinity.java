@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/** Keeps a task of a Compose project with its host paths, without a time limit. */
+/** Keeps a task with its host paths, without a time limit. */
 record HostPathAffinity(Snapshot snapshot, HostPathLimits limits) {
   boolean allows(Node node) {
     return limits.allows(node.id()) && limits.obstacle(snapshot).isEmpty();
@@ -58,14 +58,13 @@ record HostPathAffinity(Snapshot snapshot, HostPathLimits limits) {
       return waitFor(
           where
               + ", to become active"
-              + VolumeRemedy.ACTIVATE_NODE.suffix(NodeNames.argument(snapshot, node.id())));
+              + VolumeRemedy.ACTIVATE_NODE.suffix(NodeNames.argument(snapshot, node.id()))
+              + (home.ofProject() ? "" : ", or " + VolumeRemedy.leaveData(snapshot, node)));
     }
     // The remedies for a volume's node would not release the task from its path.
     Choice byPath =
         place.apply(
-            node,
-            problem ->
-                waitFor(where + " but " + problem + VolumeRemedy.RECOVER_PATH_NODE.suffix()));
+            node, problem -> waitFor(where + " but " + problem + home.remedy(snapshot, node)));
     return byPath instanceof Choice.Return && byVolumes instanceof Choice.Wait ? byVolumes : byPath;
   }
 

@@ -239,6 +239,7 @@ public final class Scheduler {
             task,
             VolumeRule.hold(snapshot, task, node)
                 .or(() -> volumes.clusterObstacle(task, node))
+                .or(() -> volumes.earlierWriter(task).map(VolumeAffinity.Choice.Wait::reason))
                 .orElse("no suitable node (the task's volume is on another node)"),
             now,
             plan);

@@ -31,6 +31,7 @@ import dev.swarm.core.store.VolumeNodes;
 import dev.swarm.core.store.VolumeUsers;
 import dev.swarm.core.volume.HeldPaths;
 import dev.swarm.core.volume.HostPathRule;
+import dev.swarm.core.volume.PathHomes;
 import dev.swarm.core.volume.VolumeConflict;
 import dev.swarm.core.volume.VolumeRemedy;
 import dev.swarm.core.volume.VolumeRule;
@@ -52,8 +53,8 @@ import java.util.stream.Stream;
 
 /**
  * Keeps a task with the data in its node-local volumes, for tasks with the same spec. Only the
- * operator releases the task: by a drain, by removing the node, by a new constraint, or by the end
- * of {@code --reschedule-after}. Every assignment must pass {@link #access}.
+ * operator's consent releases the task, such as {@code --leave-volumes} or {@code
+ * --reschedule-after}. Every assignment must pass {@link #access}.
  */
 final class VolumeAffinity {
   /** Where a task may go, given its volumes. */
@@ -94,6 +95,7 @@ final class VolumeAffinity {
   private final Map<NodeId, Room> rooms = new HashMap<>();
   private final Map<TaskId, List<Home>> homes = new HashMap<>();
   private final Map<TaskId, List<NodeId>> sharersNodes = new HashMap<>();
+  private final Map<TaskId, Optional<Choice.Wait>> earlierWriters = new HashMap<>();
   private final Map<TaskId, Choice> choices = new HashMap<>();
   private final Map<TaskId, VolumePreferences> preferences = new HashMap<>();
 
@@ -184,7 +186,9 @@ final class VolumeAffinity {
     if (!restricts(task)) {
       return Access.ALLOWED;
     }
-    if (VolumeRule.hold(snapshot, task, node).isPresent() || !hostPaths(task).allows(node)) {
+    if (VolumeRule.hold(snapshot, task, node).isPresent()
+        || !hostPaths(task).allows(node)
+        || earlierWriter(task).isPresent()) {
       return Access.FORBIDDEN;
     }
     List<Home> missed = missed(task, node.id());
@@ -244,6 +248,11 @@ final class VolumeAffinity {
     return !homes(task).isEmpty() && homes(task).stream().allMatch(rule::isShared);
   }
 
+  /** Returns the wait for an earlier task that may still write the task's shared data. */
+  Optional<Choice.Wait> earlierWriter(Task task) {
+    return earlierWriters.computeIfAbsent(task.id(), key -> timeouts.waitForEarlierWriter(task));
+  }
+
   private boolean hasHome(Task task, String name) {
     return homes(task).stream().anyMatch(home -> home.volume().equals(name));
   }
@@ -267,6 +276,10 @@ final class VolumeAffinity {
   }
 
   private Choice decide(Task task) {
+    Optional<Choice.Wait> writer = earlierWriter(task);
+    if (writer.isPresent()) {
+      return writer.get();
+    }
     Choice local = byLocalData(task);
     return local instanceof Choice.Anywhere && mountsClusterVolumes(task) && task.node().isNone()
         ? besideClusterVolume(task).orElse(local)
@@ -466,7 +479,7 @@ final class VolumeAffinity {
             path ->
                 VolumeNodes.ofHostPaths(snapshot, service.id(), task.slot())
                     .flatMap(snapshot.nodes()::find)
-                    .filter(node -> isUsable(node.id()))
+                    .filter(node -> isUsable(node.id()) || keepsPathsDespiteDrain(node))
                     .filter(node -> needs.hostPaths().allows(node.id()))
                     .filter(node -> VolumeRule.hold(snapshot, task, node).isEmpty())
                     .map(
@@ -483,7 +496,23 @@ final class VolumeAffinity {
                                         VolumeRule.delay(snapshot, service, Storage.SHARED)))));
   }
 
+  /**
+   * A single replica with its own {@code --reschedule-after} waits that long for a drained node.
+   */
+  private boolean keepsPathsDespiteDrain(Node node) {
+    return node.isDrained()
+        && !node.isDown()
+        && VolumeUsers.admits(service, node)
+        && new PathHomes(snapshot, service).waitsBrieflyFor(node);
+  }
+
   private Choice byData(Task task) {
+    Optional<Home> lost =
+        homes(task).stream().filter(home -> rule.isLost(service, home)).findFirst();
+    if (lost.isPresent()) {
+      return new Choice.Wait(
+          VolumeNodes.WAITING + lost.get().describeRemoved(snapshot), Instant.MAX);
+    }
     List<Home> binding = homes(task).stream().filter(home -> rule.binds(service, home)).toList();
     // Node-local data outranks data that is inherited or that other nodes share.
     int best = binding.stream().mapToInt(this::rank).min().orElse(0);
@@ -532,12 +561,25 @@ final class VolumeAffinity {
     }
     if ((node.isDrained() || node.drain().filter(Drain::keepVolumes).isPresent())
         && !service.isSystem()) {
-      String remedy =
-          ", to become active"
-              + VolumeRemedy.ACTIVATE_NODE.suffix(NodeNames.argument(snapshot, node.id()));
-      return new Choice.Wait(describe(task, node) + remedy, Instant.MAX);
+      return onDrainedNode(task, node, move.filter(VolumeOperation::isUnsuccessful));
     }
     return place(task, node, needs, problem -> await(task, node, problem));
+  }
+
+  private Choice onDrainedNode(Task task, Node node, Optional<VolumeOperation> failed) {
+    String activate =
+        ", to become active"
+            + VolumeRemedy.ACTIVATE_NODE.suffix(NodeNames.argument(snapshot, node.id()));
+    if (!snapshot.has(ClusterFeature.DATA_SAFETY)) {
+      return new Choice.Wait(describe(task, node) + activate, Instant.MAX);
+    }
+    String reason =
+        describe(task, node)
+            + failed.map(move -> " that could not move (" + move.message() + ")").orElse("")
+            + activate
+            + ", or "
+            + VolumeRemedy.leaveData(snapshot, node);
+    return timeouts.waitForDrained(task, node, homes(task), reason);
   }
 
   /**
@@ -589,7 +631,8 @@ final class VolumeAffinity {
     }
     Filters filters = new Filters(wanted);
     if (!filters.admit(node)) {
-      return otherwise.apply(node.isActive() ? refusal(filters, node) : "is paused");
+      return otherwise.apply(
+          node.isActive() ? refusal(filters, node) : node.isDrained() ? "is drained" : "is paused");
     }
     Optional<String> obstacle = clusterObstacle(task, node);
     if (obstacle.isPresent()) {
@@ -658,8 +701,9 @@ final class VolumeAffinity {
       return timeouts.waitForData(task, node, homes(task), reason);
     }
     boolean takesAlong =
-        !node.isDown()
-            && volumesOn(task, node).stream().anyMatch(name -> rule.mustKeep(name, node.id()));
+        snapshot.has(ClusterFeature.DATA_SAFETY)
+            || (!node.isDown()
+                && volumesOn(task, node).stream().anyMatch(name -> rule.mustKeep(name, node.id())));
     boolean movable =
         node.isReady() && !node.lacksItsEngine() && snapshot.has(ClusterFeature.VOLUMES);
     String reason =

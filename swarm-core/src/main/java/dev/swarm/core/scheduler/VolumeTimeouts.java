@@ -2,6 +2,7 @@ package dev.swarm.core.scheduler;
 
 import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Cause;
+import dev.swarm.core.model.Drain;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.RestartDelay;
 import dev.swarm.core.model.Service;
@@ -10,8 +11,10 @@ import dev.swarm.core.scheduler.VolumeAffinity.Choice;
 import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.spec.Storage;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.SoleWriters;
 import dev.swarm.core.store.VolumeNames;
 import dev.swarm.core.store.VolumeUsers;
+import dev.swarm.core.volume.DataWaits;
 import dev.swarm.core.volume.VolumeRule;
 import dev.swarm.core.volume.VolumeRule.Home;
 import dev.swarm.core.volume.Volumes;
@@ -30,6 +33,28 @@ record VolumeTimeouts(Snapshot snapshot, Service service, VolumeRule rule, Insta
         wasDrainedFrom(task, node) || (!node.isDown() && !VolumeUsers.admits(service, node));
     return waitFor(
         task, node, reason, unlimited ? RescheduleDelay.NEVER : delay(task, node, homes));
+  }
+
+  /** A drain that was asked to keep the node's volumes has no time limit. */
+  Choice waitForDrained(Task task, Node node, List<Home> homes, String reason) {
+    boolean unlimited = node.drain().filter(Drain::keepVolumes).isPresent();
+    return waitFor(
+        task, node, reason, unlimited ? RescheduleDelay.NEVER : delay(task, node, homes));
+  }
+
+  /** A held task waits for its slot's earlier tasks after its assignment, with its image pulled. */
+  Optional<Choice.Wait> waitForEarlierWriter(Task task) {
+    return SoleWriters.earlierWriter(snapshot, service, task, now)
+        .filter(
+            old ->
+                !(task.isHeld()
+                    && old.serviceId().equals(service.id())
+                    && old.slot().equals(task.slot())))
+        .map(
+            old ->
+                new Choice.Wait(
+                    DataWaits.forEarlierWriter(snapshot, old),
+                    SoleWriters.freeAt(snapshot, service, old)));
   }
 
   /**

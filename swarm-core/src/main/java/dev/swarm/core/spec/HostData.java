@@ -3,8 +3,11 @@ package dev.swarm.core.spec;
 import dev.swarm.core.spec.internal.TaskData;
 import docker.swarmkit.v1.Driver;
 import docker.swarmkit.v1.Mount;
+import docker.swarmkit.v1.NodeDescription;
 import docker.swarmkit.v1.TaskSpec;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -13,6 +16,8 @@ import java.util.stream.Stream;
 public final class HostData {
   /** These trees have a machine's sockets and its engine's own files. */
   private static final List<String> RUNTIME_TREES = List.of("/run", "/var/run", "/var/lib/docker");
+
+  private static final Set<String> TEMPORARY_PATHS = Set.of("/tmp", "/var/tmp", "/tmp/.X11-unix");
 
   /** On a container that is no task: whether it is meant to write a task's volume or host path. */
   public static final String SHARED_WRITER_LABEL = "swarm.shared-writer";
@@ -39,6 +44,31 @@ public final class HostData {
                         .map(path -> new HostPathMount(path, !mount.getReadonly(), false))
                         .stream());
     return Stream.concat(HostPathMount.binds(task), bound).filter(HostData::isData);
+  }
+
+  /** Returns the sources of the bind mounts in which a task leaves data for its next task. */
+  public static List<String> writtenPaths(TaskSpec task) {
+    if (task.getContainer().getMountsCount() == 0) {
+      return List.of();
+    }
+    return HostPathMount.binds(task)
+        .filter(HostPathMount::writes)
+        .map(HostPathMount::path)
+        .filter(path -> !TEMPORARY_PATHS.contains(path) && !Storage.isPerTask(path))
+        // Any other template gives a replica the same path at each start.
+        .filter(path -> isData(new HostPathMount(path.replace("{{", ""), true, false)))
+        .distinct()
+        .toList();
+  }
+
+  /** Whether the node reports that the path is on a network or FUSE file system. */
+  public static boolean isOnSharedMount(NodeDescription node, String path) {
+    HostPathMount mount = new HostPathMount(path, true, false);
+    return node.getEngine().getSharedMountsMap().entrySet().stream()
+        .filter(entry -> mount.isInside(entry.getKey()))
+        .max(Comparator.comparingInt(entry -> entry.getKey().length()))
+        .map(Map.Entry::getValue)
+        .orElse(false);
   }
 
   public static boolean isData(HostPathMount mount) {

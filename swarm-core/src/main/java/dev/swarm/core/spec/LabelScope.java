@@ -66,7 +66,9 @@ public enum LabelScope {
                       DomainRoute.LABEL,
                       EmbeddedService.SHARDED,
                       HostAddresses.LABEL,
+                      LeaveVolumes.LABEL,
                       MoveVolumes.LABEL,
+                      MultipleWriters.LABEL,
                       OnDisconnect.LABEL,
                       PlacementRules.CONFLICTS_LABEL,
                       PlacementRules.WITH_LABEL,
@@ -80,7 +82,8 @@ public enum LabelScope {
           Stream.concat(
               Stream.of(RescheduleDelay.LABEL),
               Stream.of(ImagePrunePolicy.Setting.values()).map(ImagePrunePolicy.Setting::label));
-      case NETWORK, SECRET_OR_CONFIG, NODE -> Stream.empty();
+      case NODE -> Stream.of(LeaveVolumes.LABEL);
+      case NETWORK, SECRET_OR_CONFIG -> Stream.empty();
     };
   }
 

@@ -1,5 +1,6 @@
 package dev.swarm.core.spec;
 
+import dev.swarm.core.feature.internal.ClusterFeature;
 import docker.swarmkit.v1.Annotations;
 import java.math.BigDecimal;
 import java.time.Duration;
@@ -27,10 +28,10 @@ public record RescheduleDelay(Optional<Duration> limit) {
 
   public static final RescheduleDelay NEVER = new RescheduleDelay(Optional.empty());
 
-  /** The default delay for a task that writes a node-local volume; long enough for a reboot. */
+  /** Below feature level 12, the default delay for a task that writes a node-local volume. */
   public static final Duration LOCAL_VOLUME = Duration.ofMinutes(5);
 
-  /** The default delay for a task that writes a shared volume or bind mount. */
+  /** The default delay for a task that is not the only writer of a shared volume or bind mount. */
   public static final Duration SHARED_STORAGE = Duration.ofSeconds(30);
 
   /** The default delay for a task that {@linkplain #runsOnce must not be started twice}. */
@@ -49,11 +50,20 @@ public record RescheduleDelay(Optional<Duration> limit) {
    *
    * @param service the service's current labels, so that a change applies to existing tasks
    */
-  public static RescheduleDelay of(
-      Annotations service, Storage storage, Optional<RescheduleDelay> swarm) {
+  public static RescheduleDelay of(Annotations service, Storage storage, RescheduleDelay swarm) {
     return configured(service)
-        .or(() -> swarm.filter(delay -> storage == Storage.LOCAL))
-        .orElseGet(() -> after(defaultFor(storage)));
+        .orElseGet(
+            () ->
+                switch (storage) {
+                  case NONE -> after(Duration.ZERO);
+                  case SHARED -> after(SHARED_STORAGE);
+                  case LOCAL -> swarm;
+                });
+  }
+
+  /** Returns the default of a swarm that has set none. */
+  public static RescheduleDelay forLocalVolumes(int featureLevel) {
+    return ClusterFeature.DATA_SAFETY.isIn(featureLevel) ? NEVER : after(LOCAL_VOLUME);
   }
 
   /** Returns the delay for a task without storage that {@linkplain #runsOnce runs once}. */
@@ -103,14 +113,6 @@ public record RescheduleDelay(Optional<Duration> limit) {
 
   private static RescheduleDelay after(Duration limit) {
     return new RescheduleDelay(Optional.of(limit));
-  }
-
-  private static Duration defaultFor(Storage storage) {
-    return switch (storage) {
-      case NONE -> Duration.ZERO;
-      case SHARED -> SHARED_STORAGE;
-      case LOCAL -> LOCAL_VOLUME;
-    };
   }
 
   private static long millisOf(String unit) {

@@ -23,6 +23,8 @@ public enum Storage {
 
   private static final Set<String> NETWORK_FILE_SYSTEMS =
       Set.of("nfs", "nfs4", "cifs", "smb3", "smbfs", "ceph", "glusterfs", "lustre", "9p");
+  private static final Set<String> CLUSTER_FILE_SYSTEMS =
+      Set.of("beegfs", "gfs2", "gpfs", "ocfs2", "virtiofs");
 
   /** Classifies the task's mounts; LOCAL takes precedence over SHARED. */
   public static Storage of(TaskSpec spec) {
@@ -77,6 +79,15 @@ public enum Storage {
     return (names.size() == 1 ? "volume " : "volumes ") + String.join(", ", names);
   }
 
+  /** Whether a file system of this type may have the same files on other nodes. */
+  public static boolean isSharedFileSystem(String type) {
+    // The type fuseblk is for a local disk.
+    return NETWORK_FILE_SYSTEMS.contains(type)
+        || CLUSTER_FILE_SYSTEMS.contains(type)
+        || type.equals("fuse")
+        || type.startsWith("fuse.");
+  }
+
   private static boolean isEngineSocket(String path) {
     return ENGINE_SOCKETS.contains(path.substring(path.lastIndexOf('/') + 1));
   }
@@ -120,7 +131,7 @@ public enum Storage {
   }
 
   /** Whether every task gets a new volume: it is anonymous, or named after the task. */
-  private static boolean isPerTask(String name) {
+  static boolean isPerTask(String name) {
     return name.isEmpty()
         || (name.contains("{{") && (name.contains(".Task.ID") || name.contains(".Task.Name")));
   }

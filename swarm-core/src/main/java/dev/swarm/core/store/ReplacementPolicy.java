@@ -1,6 +1,5 @@
 package dev.swarm.core.store;
 
-import dev.swarm.core.model.ClusterVolume;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.RestartDelay;
 import dev.swarm.core.model.Service;
@@ -52,14 +51,13 @@ public final class ReplacementPolicy {
         && OnDisconnect.of(service.at(slot).spec().getAnnotations()).isEmpty()
         && !hasFencedTask(snapshot, service, slot)
         && snapshot.tasksIn(service.id(), slot).stream()
-            .noneMatch(task -> hasExclusiveVolume(snapshot, task));
+            .noneMatch(task -> allowsNoOverlap(snapshot, service, task));
   }
 
-  private static boolean hasExclusiveVolume(Snapshot snapshot, Task task) {
-    return task.occupiesNode()
-        && ClusterVolume.isMountedBy(task.template().spec())
-        && snapshot.table(StoredKinds.CLUSTER_VOLUMES).stream()
-            .anyMatch(volume -> volume.isExclusiveTo(task.id()));
+  private static boolean allowsNoOverlap(Snapshot snapshot, Service service, Task task) {
+    return SoleWriters.hasExclusiveVolume(snapshot, task)
+        || (task.occupiesNode()
+            && SoleWriters.forbidsOverlap(snapshot, service, task.template().spec()));
   }
 
   private static boolean hasFencedTask(Snapshot snapshot, Service service, Slot slot) {
@@ -155,7 +153,10 @@ public final class ReplacementPolicy {
    * @param afterNodeLoss the end of the wait for an unfenced task whose node went Down at that time
    */
   public static Instant startAt(
-      Snapshot snapshot, Task held, BiFunction<Task, Instant, Instant> afterNodeLoss) {
+      Snapshot snapshot,
+      Service service,
+      Task held,
+      BiFunction<Task, Instant, Instant> afterNodeLoss) {
     Instant startAt = RestartDelay.dueAt(held);
     for (Task stopping : StoppingTasks.before(snapshot, held)) {
       Node node = snapshot.nodes().get(stopping.node());
@@ -170,7 +171,7 @@ public final class ReplacementPolicy {
                         node.isDown()
                             ? afterNodeLoss.apply(stopping, node.status().since())
                             : killedBy(stopping));
-        startAt = later(startAt, free);
+        startAt = later(startAt, later(free, SoleWriters.freeAt(snapshot, service, stopping)));
       }
     }
     return startAt;

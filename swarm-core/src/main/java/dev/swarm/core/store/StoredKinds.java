@@ -14,6 +14,7 @@ import dev.swarm.core.model.Invitation;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.NodeVolume;
+import dev.swarm.core.model.PathHome;
 import dev.swarm.core.model.Project;
 import dev.swarm.core.model.ProxyObject;
 import dev.swarm.core.model.PushedImage;
@@ -41,6 +42,7 @@ import dev.swarm.log.v1.DeployRecord;
 import dev.swarm.log.v1.HostPathRecord;
 import dev.swarm.log.v1.ImageHeader;
 import dev.swarm.log.v1.InvitationRecord;
+import dev.swarm.log.v1.PathHomeRecord;
 import dev.swarm.log.v1.ProjectRecord;
 import dev.swarm.log.v1.ProxyRecord;
 import dev.swarm.log.v1.PushedImageRecord;
@@ -532,6 +534,26 @@ public final class StoredKinds {
                   Change.Builder::setRemoveClusterVolume),
               ImageHeader::getClusterVolumes,
               ImageHeader.Builder::setClusterVolumes));
+
+  public static final StoredKind<PathHome> PATH_HOMES =
+      define(
+          PathHome.class,
+          ClusterFeature.DATA_SAFETY.level(),
+          PathHome::id,
+          PathHome::meta,
+          PathHome::withMeta,
+          new KindCodec<>(
+              PathHomeRecord.parser(),
+              PathHomeCodec::encode,
+              PathHomeCodec::decode,
+              new Field<>(
+                  KindCase.PUT_PATH_HOME, Change::getPutPathHome, Change.Builder::setPutPathHome),
+              new Field<>(
+                  KindCase.REMOVE_PATH_HOME,
+                  Change::getRemovePathHome,
+                  Change.Builder::setRemovePathHome),
+              ImageHeader::getPathHomes,
+              ImageHeader.Builder::setPathHomes));
 
   private StoredKinds() {}
 

@@ -204,12 +204,18 @@ final class VolumeRecorder {
 
   /**
    * Forgets the copies on a removed node. A copy stays while a service has replicas that have not
-   * started elsewhere, so that their start reports the loss.
+   * started elsewhere, so that they wait for it, or their start reports the loss.
    */
   void nodeRemoved(NodeId node) {
     copiesOn(node).stream()
-        .filter(copy -> !isUsed(copy) || !store.volumes().writers().contains(copy.id()))
+        .filter(copy -> !isAwaited(copy) || !store.volumes().writers().contains(copy.id()))
         .forEach(this::forget);
+  }
+
+  /** From feature level 12, a service that is created again also waits. */
+  private boolean isAwaited(NodeVolume copy) {
+    return isUsed(copy)
+        || (copy.isLatest() && ClusterFeature.DATA_SAFETY.isIn(store.featureLevel()));
   }
 
   void serviceRemoved() {

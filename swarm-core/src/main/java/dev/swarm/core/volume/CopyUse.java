@@ -66,10 +66,6 @@ public enum CopyUse {
   /** A Docker Engine node reports no volumes, so it may have the data that a restore missed. */
   private static boolean isUnreported(Snapshot snapshot, NodeVolume copy) {
     return copy.mark().getDataId() == 0
-        && snapshot
-            .nodes()
-            .find(copy.node())
-            .filter(node -> !Volumes.areReportedBy(node))
-            .isPresent();
+        && snapshot.nodes().find(copy.node()).filter(node -> !node.runsDaemon()).isPresent();
   }
 }

@@ -1,5 +1,6 @@
 package dev.swarm.core.volume;
 
+import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.spec.HostPathMount;
 import dev.swarm.core.store.Snapshot;
@@ -25,8 +26,19 @@ public record HostPathLimits(List<Limit> limits) {
     NOWHERE
   }
 
-  /** What one path allows. */
-  public record Limit(HostPathMount mount, Kind kind, List<NodeId> nodes) {
+  /** What one path allows. No consent releases the service of a project from its path. */
+  public record Limit(HostPathMount mount, Kind kind, List<NodeId> nodes, boolean ofProject) {
+    Limit(HostPathMount mount, Kind kind, List<NodeId> nodes) {
+      this(mount, kind, nodes, true);
+    }
+
+    /** Returns the text to append to a problem of the path's node. */
+    public String remedy(Snapshot snapshot, Node node) {
+      return ofProject
+          ? VolumeRemedy.RECOVER_PATH_NODE.suffix()
+          : VolumeRemedy.COPY_PATH.suffix(VolumeRemedy.leaveData(snapshot, node));
+    }
+
     public boolean allows(NodeId node) {
       return switch (kind) {
         case ON -> nodes.contains(node);
@@ -73,10 +85,13 @@ public record HostPathLimits(List<Limit> limits) {
                 "%s, which each have data in host path %s".formatted(names(snapshot), path)
                     + VolumeRemedy.CHOOSE_PATH_NODE.suffix(path));
           }
+          String remedy =
+              ofProject
+                  ? VolumeRemedy.RESTORE_PATH.suffix()
+                  : VolumeRemedy.REPLACE_PATH.suffix(path);
           yield snapshot.nodes().contains(nodes.getFirst())
               ? Optional.empty()
-              : Optional.of(
-                  describe(snapshot) + " but was removed" + VolumeRemedy.RESTORE_PATH.suffix());
+              : Optional.of(describe(snapshot) + " but was removed" + remedy);
         }
       };
     }

@@ -34,6 +34,7 @@ import java.util.stream.Stream;
 /**
  * Finds the nodes of the host paths of a Compose project's service. A host path cannot be moved, so
  * only new constraints release a service from its node. No drain, timeout or node removal does.
+ * {@link PathHomes} gives the limits of other services.
  */
 public final class HostPathRule {
   private final Snapshot snapshot;
@@ -73,6 +74,9 @@ public final class HostPathRule {
 
   /** Like {@link #limits()}, for tasks that may have an earlier spec. */
   public HostPathLimits limits(TaskSpec task) {
+    if (PathHomes.appliesTo(snapshot, service)) {
+      return new PathHomes(snapshot, service).limits(task);
+    }
     List<HostPathMount> mounts = mounts(task);
     if (mounts.isEmpty()
         && !service.spec().getAnnotations().containsLabels(ProjectLabels.ON_NODE)) {

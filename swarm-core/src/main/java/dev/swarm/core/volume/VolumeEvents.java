@@ -104,6 +104,7 @@ public final class VolumeEvents {
 
   private static boolean changesHostPaths(Delta delta) {
     return !delta.of(StoredKinds.HOST_PATHS).isEmpty()
+        || !delta.of(StoredKinds.PATH_HOMES).isEmpty()
         || delta.services().stream()
             .flatMap(changed -> Stream.concat(changed.before().stream(), changed.after().stream()))
             .anyMatch(VolumeEvents::hasHostPaths);
@@ -121,7 +122,14 @@ public final class VolumeEvents {
         || delta.of(StoredKinds.VOLUME_WRITERS).stream()
             .anyMatch(writer -> writer.before().isPresent())
         || delta.services().stream().anyMatch(VolumeEvents::changesMounter)
-        || delta.tasks().stream().anyMatch(task -> leadsOthers(now, task));
+        || delta.tasks().stream().anyMatch(task -> leadsOthers(now, task) || endsWriter(task));
+  }
+
+  private static boolean endsWriter(Changed<Task> changed) {
+    Task task = changed.latest();
+    return !task.isRunnable()
+        && Delta.leftItsNode(changed)
+        && Storage.of(task.template().spec()) != Storage.NONE;
   }
 
   /** Ignores the new mark that each start of a writer brings. */

@@ -1,6 +1,9 @@
 package dev.swarm.core.volume;
 
+import dev.swarm.core.model.Node;
 import dev.swarm.core.spec.ProjectLabels;
+import dev.swarm.core.store.NodeNames;
+import dev.swarm.core.store.Snapshot;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -12,6 +15,16 @@ public enum VolumeRemedy {
   BRING_TOGETHER("bring them together with 'swarm volume move NAME NODE'"),
   ACTIVATE_NODE("run 'swarm node update --availability active %s'"),
   RECOVER_NODE("make the node available"),
+  CONFIRM_OFF("make sure that the node is off, and then run 'swarm node %s %s'"),
+  RECOVER_REMOVED(
+      "restore a backup with 'swarm volume restore %1$s', or start without the data with 'swarm"
+          + " volume resolve %1$s'"),
+  COPY_PATH(
+      "let that node run the task, or copy the path to another node and add the constraint"
+          + " node.hostname==NODE, or %s"),
+  REPLACE_PATH(
+      "put its files on another node and add the constraint node.hostname==NODE, or start without"
+          + " them with 'swarm volume resolve %s'"),
   RECOVER_PATH_NODE(
       "let that node run the task, or copy the path to another node and give its services the"
           + " constraint node.hostname==NODE"),
@@ -56,6 +69,18 @@ public enum VolumeRemedy {
 
   VolumeRemedy(String template) {
     this.template = template;
+  }
+
+  /** Returns the step that releases the shared storage of a Down node's tasks. */
+  public static String confirmOff(Snapshot snapshot, Node down) {
+    String command = down.isDrained() ? "rm" : "update --availability drain";
+    return CONFIRM_OFF.template.formatted(command, NodeNames.argument(snapshot, down.id()));
+  }
+
+  /** Returns the steps that let a node's tasks start elsewhere without their local data. */
+  public static String leaveData(Snapshot snapshot, Node node) {
+    return "run 'swarm node drain --allow-pending --leave-volumes %s' to start without the data"
+        .formatted(NodeNames.argument(snapshot, node.id()));
   }
 
   /** Returns the text to append to the problem. */

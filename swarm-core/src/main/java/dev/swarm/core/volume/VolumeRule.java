@@ -21,6 +21,7 @@ import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.spec.Storage;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.SoleWriters;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.VolumeNames;
 import dev.swarm.core.store.VolumeNodes;
@@ -45,7 +46,15 @@ public final class VolumeRule {
    *
    * @param inherited whether it is one of several copies, and the replica has not written it
    */
-  public record Home(String volume, NodeId node, boolean inherited) {}
+  public record Home(String volume, NodeId node, boolean inherited) {
+    /**
+     * Returns the problem and the remedy for a removed node. The text follows "waiting for node".
+     */
+    public String describeRemoved(Snapshot snapshot) {
+      return "%s, which has volume %s but was removed".formatted(snapshot.nodeName(node), volume)
+          + VolumeRemedy.RECOVER_REMOVED.suffix(volume);
+    }
+  }
 
   private final Snapshot snapshot;
 
@@ -140,10 +149,22 @@ public final class VolumeRule {
         && node.drain()
             .filter(Drain::moveVolumes)
             .filter(drain -> drain.keepVolumes() || mustKeep(volume, node.id()))
+            .filter(drain -> !givesUpMove(drain, volume, node.id()))
             .isPresent();
   }
 
-  /** Whether this is a Compose project's data, or a service waits for it indefinitely. */
+  /** Whether the move has failed, and the drain stops the volume's tasks, which then wait. */
+  private boolean givesUpMove(Drain drain, String volume, NodeId node) {
+    return snapshot.has(ClusterFeature.DATA_SAFETY)
+        && (!drain.paced() || drain.stopUnplaceable())
+        && Volumes.operations(snapshot, volume, node)
+            .anyMatch(move -> move.phase() == VolumeOperation.Phase.FAILED);
+  }
+
+  /**
+   * Whether a replica must not leave this data. Below feature level 12, that needs a Compose
+   * project, or a service that waits indefinitely.
+   */
   public boolean mustKeep(String volume, NodeId node) {
     return !Volumes.isShared(snapshot, volume, node)
         && Stream.concat(
@@ -153,7 +174,8 @@ public final class VolumeRule {
             .filter(service -> !service.mode().isGlobal())
             .anyMatch(
                 service ->
-                    ProjectLabels.isProject(service.spec().getAnnotations())
+                    snapshot.has(ClusterFeature.DATA_SAFETY)
+                        || ProjectLabels.isProject(service.spec().getAnnotations())
                         || delay(snapshot, service, Storage.LOCAL).equals(RescheduleDelay.NEVER));
   }
 
@@ -161,11 +183,54 @@ public final class VolumeRule {
   public boolean binds(Service service, Home home) {
     Node node = snapshot.nodes().get(home.node());
     return node != null
-        && (!node.isDrained()
-            || service.isSystem()
-            || node.drain().filter(Drain::keepVolumes).isPresent()
-            || drainMoves(node, home.volume()))
+        && (service.isSystem() || !drainLeaves(node, home.volume()))
         && !isGivenUp(service, home);
+  }
+
+  private boolean drainLeaves(Node node, String volume) {
+    if (snapshot.has(ClusterFeature.DATA_SAFETY)) {
+      return node.isDrainedWithoutData();
+    }
+    return node.isDrained()
+        && node.drain().filter(Drain::keepVolumes).isEmpty()
+        && !drainMoves(node, volume);
+  }
+
+  /**
+   * Whether the data has left with a removed node, and the service waits for a restore or the
+   * operator.
+   */
+  public boolean isLost(Service service, Home home) {
+    if (snapshot.nodes().contains(home.node())
+        || home.inherited()
+        || !snapshot.has(ClusterFeature.DATA_SAFETY)) {
+      return false;
+    }
+    boolean needed =
+        copy(home)
+            .filter(
+                copy ->
+                    copy.isLatest()
+                        && !copy.departs(service.name(), NodeVolume.Departure.WITHOUT_DATA))
+            .isPresent();
+    // The first writer that starts elsewhere takes a single volume's other writers along.
+    Stream<Service> others =
+        Volumes.users(snapshot, home.volume()).stream()
+            .filter(user -> user.writes() && Volumes.isSingle(snapshot, home.volume()))
+            .map(VolumeUsers.User::service);
+    return needed
+        && Stream.concat(Stream.of(service), others)
+            .anyMatch(one -> delay(snapshot, one, Storage.LOCAL).equals(RescheduleDelay.NEVER));
+  }
+
+  /** Returns data that the service's first replica would wait for, because its node was removed. */
+  public Optional<Home> lost(Service service) {
+    if (service.mode().isGlobal() || !Storage.mountsLocal(service.template().spec())) {
+      return Optional.empty();
+    }
+    return homes(trialTask(service, new Slot.Replica(1))).stream()
+        .filter(home -> isLost(service, home))
+        .findFirst();
   }
 
   /**
@@ -246,19 +311,39 @@ public final class VolumeRule {
   /** Returns how long the task waits for the node with its data. */
   public static RescheduleDelay delay(Snapshot snapshot, Service service, Storage storage) {
     return RescheduleDelay.of(
-        latestAnnotations(snapshot, service),
-        storage,
-        snapshot.cluster().flatMap(Cluster::rescheduleDelay));
+        latestAnnotations(snapshot, service), storage, defaultDelay(snapshot));
+  }
+
+  /** Returns how long a writer of a local volume waits, unless its service says otherwise. */
+  public static RescheduleDelay defaultDelay(Snapshot snapshot) {
+    return snapshot
+        .cluster()
+        .flatMap(Cluster::rescheduleDelay)
+        .orElseGet(() -> RescheduleDelay.forLocalVolumes(snapshot.featureLevel()));
   }
 
   /** Returns how long an assigned task waits for its Down node. */
   public static RescheduleDelay delay(Snapshot snapshot, Service service, Task task) {
+    if (awaitsOperator(snapshot, service, task)) {
+      return RescheduleDelay.configured(latestAnnotations(snapshot, service))
+          .orElse(RescheduleDelay.NEVER);
+    }
     // A global task's data cannot be left behind.
     Storage storage = task.slot() instanceof Slot.Replica ? storage(snapshot, task) : Storage.NONE;
     return storage == Storage.NONE
             && RescheduleDelay.runsOnce(service.mode(), task.template().policy())
         ? RescheduleDelay.ofSingleRun(latestAnnotations(snapshot, service))
         : delay(snapshot, service, storage);
+  }
+
+  /** Whether the task is the only writer of shared data, and its node would not stop it. */
+  public static boolean awaitsOperator(Snapshot snapshot, Service service, Task task) {
+    return SoleWriters.writesSharedData(snapshot, service, task)
+        && snapshot
+            .nodes()
+            .find(task.node())
+            .filter(node -> SoleWriters.isFenced(task, node))
+            .isEmpty();
   }
 
   /** A new delay applies without the canaries' promotion. */
@@ -376,15 +461,7 @@ public final class VolumeRule {
 
   /** Like {@link #homes(Service)}, for one replica. */
   public List<Home> homes(Service service, Slot slot) {
-    Task task =
-        new Task(
-            new TaskId("trial"),
-            Meta.NONE,
-            service.template(),
-            slot,
-            NodeId.NONE,
-            TaskState.RUNNING,
-            TaskStatus.of(TaskState.PENDING, snapshot.at(), ""));
+    Task task = trialTask(service, slot);
     List<Home> homes = new ArrayList<>();
     for (Mount mount : VolumeNames.local(task.template())) {
       String source = VolumeNames.of(mount, task.template(), slot, null);
@@ -401,6 +478,17 @@ public final class VolumeRule {
           .ifPresent(homes::add);
     }
     return homes;
+  }
+
+  private Task trialTask(Service service, Slot slot) {
+    return new Task(
+        new TaskId("trial"),
+        Meta.NONE,
+        service.template(),
+        slot,
+        NodeId.NONE,
+        TaskState.RUNNING,
+        TaskStatus.of(TaskState.PENDING, snapshot.at(), ""));
   }
 
   private Optional<Home> recorded(Task task, Mount mount, String source) {

@@ -224,12 +224,6 @@ public final class Volumes {
     return operations(snapshot, name, node).anyMatch(one -> one.phase() == Phase.FROZEN);
   }
 
-  /** Whether the node runs the Swarm daemon. Docker Engine reports no volumes. */
-  public static boolean areReportedBy(Node node) {
-    return node.description().getEngine().getPluginsList().stream()
-        .anyMatch(plugin -> plugin.getType().equals(Node.RUNTIME_PLUGIN));
-  }
-
   /** Whether the node reports that the volume's data is not on the node's own disk. */
   public static boolean isShared(Snapshot snapshot, String name, NodeId id) {
     Node node = snapshot.nodes().get(id);

@@ -14,6 +14,7 @@ import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.store.OrchestrationPause;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.Table;
+import dev.swarm.core.volume.PathHomes;
 import dev.swarm.v1.DrainNodeRequest;
 import dev.swarm.v1.PendingTask;
 import dev.swarm.v1.PredictedQuorum;
@@ -22,7 +23,6 @@ import dev.swarm.v1.PredictionOrBuilder;
 import dev.swarm.v1.StackPlan;
 import dev.swarm.v1.VolumeLeft;
 import dev.swarm.v1.WhatIfRequest;
-import docker.swarmkit.v1.ServiceSpec;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -198,11 +198,14 @@ public final class WhatIf {
     }
     // The snapshot has the previous spec of a rejected service.
     if (prediction.getErrorsCount() == 0) {
-      specs(simulation, deployed)
-          .forEach(spec -> MountWarnings.ofStartFirst(spec).ifPresent(prediction::addWarnings));
+      services(simulation, deployed)
+          .flatMap(service -> MountWarnings.ofStartFirst(simulation.snapshot(), service).stream())
+          .forEach(prediction::addWarnings);
     }
-    specs(simulation, moved)
-        .forEach(spec -> MountWarnings.ofMove(spec).ifPresent(prediction::addWarnings));
+    services(simulation, moved)
+        .filter(service -> !PathHomes.appliesTo(simulation.snapshot(), service))
+        .flatMap(service -> MountWarnings.ofMove(service.spec()).stream())
+        .forEach(prediction::addWarnings);
     prediction.setIncomplete(!prediction.getIncompleteReason().isEmpty());
     return prediction
         .setFits(
@@ -214,11 +217,10 @@ public final class WhatIf {
         .build();
   }
 
-  private static Stream<ServiceSpec> specs(Simulation simulation, Set<String> names) {
+  private static Stream<Service> services(Simulation simulation, Set<String> names) {
     return names.stream()
         .sorted()
-        .flatMap(name -> simulation.snapshot().serviceNamed(name).stream())
-        .map(Service::spec);
+        .flatMap(name -> simulation.snapshot().serviceNamed(name).stream());
   }
 
   /** Adds a prediction for the additional failure of each node, in the order of node names. */

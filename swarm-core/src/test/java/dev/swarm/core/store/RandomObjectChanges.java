@@ -14,6 +14,7 @@ import dev.swarm.core.model.Invitation;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
+import dev.swarm.core.model.PathHome;
 import dev.swarm.core.model.Project;
 import dev.swarm.core.model.ProxyObject;
 import dev.swarm.core.model.PushedImage;
@@ -42,6 +43,7 @@ import dev.swarm.v1.HostPathContent;
 import dev.swarm.v1.HostPathState;
 import dev.swarm.v1.ImageBlob;
 import dev.swarm.v1.ImageContent;
+import dev.swarm.v1.PathHomeState;
 import dev.swarm.v1.ProjectState;
 import dev.swarm.v1.ProxyData;
 import dev.swarm.v1.ReceiverInfo;
@@ -216,6 +218,17 @@ final class RandomObjectChanges {
                             .putContents(id, HostPathContent.PATH_DATA)
                             .build()))
                 : new Change.Remove(StoredKinds.HOST_PATHS, HostPath.idOf(id, "/srv")),
+            dice.nextBoolean()
+                ? new Change.Put<>(
+                    StoredKinds.PATH_HOMES,
+                    new PathHome(
+                        Meta.NONE,
+                        PathHomeState.newBuilder()
+                            .setService(id)
+                            .setNodeId(id)
+                            .addLocalPaths("/srv")
+                            .build()))
+                : new Change.Remove(StoredKinds.PATH_HOMES, id),
             new Change.SetDataVersion(
                 dice.nextBoolean() ? DataKind.DATA_KIND_SECRET : DataKind.DATA_KIND_CONFIG,
                 id,

@@ -12,7 +12,6 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.move.VolumeControl;
-import dev.swarm.core.move.VolumeOperations;
 import dev.swarm.core.store.Change;
 import dev.swarm.v1.VolumeClaim;
 import dev.swarm.v1.VolumeMark;
@@ -43,7 +42,7 @@ class VolumeInventoryTest extends MarkedVolumeScenario {
     assertEquals(List.of(), MissingData.of(cluster.snapshot()));
     assertTrue(
         new VolumeControl("data", c).refusalOfRemoval(cluster.snapshot(), false).isPresent());
-    assertEquals(Optional.of(SENT), VolumeOperations.overwritten(cluster.snapshot(), "data", c, a));
+    assertEquals(Optional.of(SENT), MoveObstacles.overwritten(cluster.snapshot(), "data", c, a));
   }
 
   @Test
@@ -114,7 +113,7 @@ class VolumeInventoryTest extends MarkedVolumeScenario {
     move(a, b);
     report(a, SENT);
     report(b, RECEIVED);
-    assertEquals(Optional.of(SENT), VolumeOperations.overwritten(cluster.snapshot(), "data", b, a));
+    assertEquals(Optional.of(SENT), MoveObstacles.overwritten(cluster.snapshot(), "data", b, a));
 
     cluster.availability(b, Availability.DRAIN);
     assertRunOn(c, "db");
@@ -125,7 +124,7 @@ class VolumeInventoryTest extends MarkedVolumeScenario {
             VolumeClaim.newBuilder().setGeneration(40).setReplaces(7).build(),
             () -> 1));
 
-    assertEquals(Optional.empty(), VolumeOperations.overwritten(cluster.snapshot(), "data", c, a));
-    assertEquals(Optional.empty(), VolumeOperations.overwritten(cluster.snapshot(), "data", c, b));
+    assertEquals(Optional.empty(), MoveObstacles.overwritten(cluster.snapshot(), "data", c, a));
+    assertEquals(Optional.empty(), MoveObstacles.overwritten(cluster.snapshot(), "data", c, b));
   }
 }

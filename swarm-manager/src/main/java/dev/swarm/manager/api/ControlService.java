@@ -1,5 +1,7 @@
 package dev.swarm.manager.api;
 
+import dev.swarm.core.control.RetriedRequest;
+import dev.swarm.core.control.UnchangedWrites;
 import dev.swarm.core.control.cluster.ClusterControl;
 import dev.swarm.core.control.config.ConfigControl;
 import dev.swarm.core.control.network.NetworkControl;
@@ -18,6 +20,7 @@ import dev.swarm.core.proxy.ProxyServiceGuard;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.host.Timeouts;
 import dev.swarm.host.internal.ManagedPlugins;
+import dev.swarm.manager.tls.RequestIds;
 import docker.swarmkit.v1.CreateConfigRequest;
 import docker.swarmkit.v1.CreateConfigResponse;
 import docker.swarmkit.v1.CreateNetworkRequest;
@@ -76,6 +79,7 @@ import docker.swarmkit.v1.RemoveTaskRequest;
 import docker.swarmkit.v1.RemoveTaskResponse;
 import docker.swarmkit.v1.RemoveVolumeRequest;
 import docker.swarmkit.v1.RemoveVolumeResponse;
+import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.UpdateClusterRequest;
 import docker.swarmkit.v1.UpdateClusterResponse;
 import docker.swarmkit.v1.UpdateConfigRequest;
@@ -109,6 +113,7 @@ public final class ControlService extends UnsupportedControlMethods {
 
   private final Function<Predicate<Snapshot>, CompletionStage<Snapshot>> when;
   private final Requests requests;
+  private final PathInspection paths;
   private final LinearizableReader linearizableReader;
   private final ControlSettings settings;
   private final SecretDriverCheck drivers;
@@ -118,7 +123,8 @@ public final class ControlService extends UnsupportedControlMethods {
         requests,
         settings,
         condition -> CompletableFuture.completedStage(requests.snapshot()),
-        ManagedPlugins.NONE);
+        ManagedPlugins.NONE,
+        PathInspection.NONE);
   }
 
   /** {@code when} completes with the first state that meets a condition. */
@@ -126,7 +132,9 @@ public final class ControlService extends UnsupportedControlMethods {
       Requests requests,
       ControlSettings settings,
       Function<Predicate<Snapshot>, CompletionStage<Snapshot>> when,
-      ManagedPlugins plugins) {
+      ManagedPlugins plugins,
+      PathInspection paths) {
+    this.paths = paths;
     this.drivers = new SecretDriverCheck(plugins);
     this.when = when;
     this.requests = requests;
@@ -187,13 +195,26 @@ public final class ControlService extends UnsupportedControlMethods {
   @Override
   public void createService(
       CreateServiceRequest request, StreamObserver<CreateServiceResponse> observer) {
-    Replies.submit(requests, ServiceControl.create(request), observer);
+    submitSpec(request.getSpec(), ServiceControl.create(request), observer);
   }
 
   @Override
   public void updateService(
       UpdateServiceRequest request, StreamObserver<UpdateServiceResponse> observer) {
-    Replies.submit(requests, ProxyServiceGuard.update(request), observer);
+    submitSpec(request.getSpec(), ProxyServiceGuard.update(request), observer);
+  }
+
+  /**
+   * Submits a request that gives a service a spec, with what the nodes say about its host paths.
+   */
+  private <R> void submitSpec(ServiceSpec spec, Decision<R> decision, StreamObserver<R> observer) {
+    Decision<R> permitted = UnchangedWrites.skip(Replies.caller().guard(decision));
+    RetriedRequest retried = RequestIds.current();
+    Replies.answer(
+        paths
+            .findCopies(requests.snapshot(), List.of(spec))
+            .thenCompose(copies -> requests.submit(retried.once(copies.before(permitted)))),
+        observer);
   }
 
   @Override

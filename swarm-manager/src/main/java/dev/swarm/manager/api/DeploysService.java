@@ -3,13 +3,11 @@ package dev.swarm.manager.api;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.RetriedRequest;
 import dev.swarm.core.control.service.ProjectControl;
-import dev.swarm.core.control.volume.HostPathSurvey;
 import dev.swarm.core.deploy.DeployCancellation;
 import dev.swarm.core.deploy.DeployControl;
 import dev.swarm.core.deploy.DeployRequests;
 import dev.swarm.core.deploy.HostPathPreparation;
 import dev.swarm.core.deploy.HostPathPreparation.Findings;
-import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.permission.Permissions;
 import dev.swarm.core.plan.Rejection;
@@ -30,7 +28,6 @@ import dev.swarm.v1.DeployResponse;
 import dev.swarm.v1.DeployStatus;
 import dev.swarm.v1.DeploysGrpc;
 import dev.swarm.v1.GetDeployRequest;
-import dev.swarm.v1.HostPathsResponse;
 import dev.swarm.v1.ListStacksRequest;
 import dev.swarm.v1.ListStacksResponse;
 import dev.swarm.v1.ServiceProgress;
@@ -38,10 +35,10 @@ import dev.swarm.v1.ServiceProgressRequest;
 import dev.swarm.v1.StackPlan;
 import dev.swarm.v1.UpdateProjectRequest;
 import dev.swarm.v1.UpdateProjectResponse;
+import docker.swarmkit.v1.ServiceSpec;
 import io.grpc.stub.StreamObserver;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -58,11 +55,6 @@ public final class DeploysService extends DeploysGrpc.DeploysImplBase {
   /** Adds the volumes of the services' images to a plan. */
   public interface ImageInspection {
     CompletionStage<StackPlan> addTo(StackPlan plan, Snapshot snapshot, DeployRequest request);
-  }
-
-  /** Asks nodes what they have at a project's host paths. */
-  public interface PathInspection {
-    CompletionStage<Map<NodeId, HostPathsResponse>> ask(HostPathSurvey survey);
   }
 
   private final Requests requests;
@@ -90,7 +82,7 @@ public final class DeploysService extends DeploysGrpc.DeploysImplBase {
         whatIf,
         images,
         inspection,
-        survey -> CompletableFuture.completedStage(Map.of()),
+        PathInspection.NONE,
         ManagedPlugins.NONE,
         clock,
         ids,
@@ -158,18 +150,32 @@ public final class DeploysService extends DeploysGrpc.DeploysImplBase {
   }
 
   private CompletionStage<Findings> findPaths(DeployRequest request, Permissions caller) {
-    CompletionStage<Findings> none = CompletableFuture.completedStage(Findings.NONE);
+    List<ServiceSpec> specs =
+        request.getSpec().getServicesList().stream().map(service -> service.getSpec()).toList();
+    return paths
+        .findCopies(requests.snapshot(), specs)
+        .thenCompose(copies -> findProjectPaths(request, caller, copies));
+  }
+
+  private CompletionStage<Findings> findProjectPaths(
+      DeployRequest request, Permissions caller, Findings copies) {
+    CompletionStage<Findings> none = CompletableFuture.completedStage(copies);
     if (!HostPathPreparation.concerns(request)) {
       return none;
     }
     return reader
-        .read(snapshot -> HostPathPreparation.of(snapshot, request, now(snapshot), caller))
+        .read(
+            snapshot ->
+                HostPathPreparation.of(copies.applyTo(snapshot), request, now(snapshot), caller))
         .thenCompose(
             valid ->
                 valid
                     .map(
                         deploy ->
-                            paths.ask(deploy.survey()).thenApplyAsync(deploy::findings, executor))
+                            paths
+                                .ask(deploy.survey())
+                                .thenApplyAsync(
+                                    answers -> copies.and(deploy.findings(answers)), executor))
                     .orElse(none));
   }
 

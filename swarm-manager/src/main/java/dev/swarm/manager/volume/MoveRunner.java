@@ -14,6 +14,7 @@ import dev.swarm.core.store.Generations;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.text.Printable;
+import dev.swarm.core.volume.MoveObstacles;
 import dev.swarm.core.wire.VolumeProtocol;
 import dev.swarm.host.VolumeStream;
 import dev.swarm.manager.loop.CommitListener;
@@ -218,7 +219,7 @@ public final class MoveRunner implements CommitListener {
       invitation.setRole(Role.RECEIVE).setSizeBytes(bytes).putAllLabels(volume.getLabelsMap());
       invitation.setHasRecord(volume.getHasRecord()).setKeyedHashes(volume.getKeyedHashes());
       if (volume.getCompares()) {
-        VolumeOperations.overwritten(snapshot, name, move.source(), move.destination())
+        MoveObstacles.overwritten(snapshot, name, move.source(), move.destination())
             .ifPresent(invitation::setOverwrites);
       }
       VolumeStream destination =

@@ -56,6 +56,7 @@ public final class Engines implements Engine {
     for (EngineOffer offer : offers) {
       plugins.addAll(offer.engine().getPluginsList());
       engine.addAllVolumes(offer.engine().getVolumesList());
+      engine.putAllSharedMounts(offer.engine().getSharedMountsMap());
       offer.engine().getLabelsMap().forEach(engine::putLabels);
     }
     return new EngineOffer(

@@ -72,6 +72,13 @@ public final class InfoFormatter {
     };
   }
 
+  private static String defaultDelay(int featureLevel) {
+    return RescheduleDelay.forLocalVolumes(featureLevel)
+        .limit()
+        .map(limit -> limit.toMinutes() + "m")
+        .orElse("never");
+  }
+
   private void cluster(JsonNode swarm, JsonNode cluster) {
     JsonNode spec = cluster.path("Spec");
     terminalTextBuilder.line("Swarm:");
@@ -113,7 +120,7 @@ public final class InfoFormatter {
         "Reschedule after",
         spec.path("Labels")
                 .path(RescheduleDelay.LABEL)
-                .asText(RescheduleDelay.LOCAL_VOLUME.toMinutes() + "m")
+                .asText(defaultDelay(cluster.path("FeatureLevel").asInt()))
             + " (tasks with local volumes)");
     for (Setting setting : Setting.values()) {
       JsonNode value = spec.path("Labels").path(setting.label());

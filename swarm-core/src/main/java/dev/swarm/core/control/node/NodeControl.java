@@ -22,6 +22,7 @@ import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.spec.LabelScope;
+import dev.swarm.core.spec.LeaveVolumes;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.ReplacementPolicy;
 import dev.swarm.core.store.Snapshot;
@@ -94,17 +95,18 @@ public final class NodeControl {
     if (refused.isPresent()) {
       return Verdict.reject(refused.get());
     }
-    Node updated = old.withSpec(request.getSpec());
-    boolean startsDrain =
-        updated.isDrained() && !old.isDrained() && draft.has(ClusterFeature.TASK_MOVES);
-    boolean movesData =
-        startsDrain
-            && draft.has(ClusterFeature.VOLUME_MARKS)
-            && !old.isDown()
-            && Volumes.hasData(draft, old.id());
-    Node made = startsDrain ? updated.withDrain(Drain.unpaced(context.now(), movesData)) : updated;
+    Node updated = old.withSpec(LeaveVolumes.without(request.getSpec()));
+    boolean leavesData = LeaveVolumes.isRequested(request.getSpec().getAnnotations());
+    if (leavesData && !updated.isDrained()) {
+      return Verdict.reject(
+          Refuse.invalid(
+              "the label %s applies to one drain: also set the availability to drain"
+                  .formatted(LeaveVolumes.LABEL)));
+    }
+    Optional<Drain> drain = newDrain(draft, old, updated, leavesData, context.now());
+    Node made = drain.map(updated::withDrain).orElse(updated);
     List<Change> changes = new ArrayList<>(List.of(new Change.PutNode(made)));
-    if (movesData) {
+    if (drain.filter(Drain::moveVolumes).isPresent()) {
       changes.addAll(VolumeChanges.forgetFailedMoves(draft, old.id()));
     }
     List<String> warnings = DataGate.warnings(draft, changes, old, context.now());
@@ -121,6 +123,22 @@ public final class NodeControl {
                     ToWire.node(
                         snapshot.nodes().find(made.id()).orElseGet(() -> made.withMeta(touched))))
                 .build());
+  }
+
+  /** Returns the drain that a node update begins. */
+  private static Optional<Drain> newDrain(
+      Snapshot draft, Node old, Node updated, boolean leavesData, Instant now) {
+    if (!updated.isDrained() || !draft.has(ClusterFeature.TASK_MOVES)) {
+      return Optional.empty();
+    }
+    if (leavesData) {
+      return Optional.of(Drain.withoutData(now));
+    }
+    boolean movesData =
+        draft.has(ClusterFeature.VOLUME_MARKS)
+            && (!old.isDown() || draft.has(ClusterFeature.DATA_SAFETY))
+            && Volumes.hasData(draft, old.id());
+    return old.isDrained() ? Optional.empty() : Optional.of(Drain.unpaced(now, movesData));
   }
 
   /** Returns why the node cannot get the desired role in {@code spec}, if it cannot. */
@@ -270,6 +288,7 @@ public final class NodeControl {
         .tasksOnInOrder(node.id())
         .filter(task -> !task.state().isTerminal())
         .forEach(task -> changes.add(Change.AdvanceTask.report(task.id(), givenUp)));
+    changes.addAll(VolumeChanges.beforeRemoval(draft, node));
     changes.add(new Change.RemoveNode(node.id()));
     return VolumeSettlement.after(
         draft, changes, Volumes.on(draft, node.id()).stream().map(NodeVolume::name).toList());

@@ -36,9 +36,11 @@ final class AdmissionRules {
           change -> SchedulingLabelValidator.check(change.spec(), change.state()),
           DomainAdmission::check,
           HostPathAdmission::check,
+          PathConstraintAdmission::check,
           HostPathAdmission::checkBackupLabel,
           JobLogin::inherit,
           ProjectControl::keepLeftTag,
+          SecondWriterAdmission::check,
           VolumeAdmission::check);
 
   private AdmissionRules() {}

@@ -10,10 +10,12 @@ import dev.swarm.core.model.Slot;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.rollout.LiveCopies;
 import dev.swarm.core.spec.CanaryPolicy;
+import dev.swarm.core.spec.MultipleWriters;
 import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.SoleWriters;
 import dev.swarm.core.store.UpdateRules;
 import dev.swarm.v1.Canary;
 import docker.swarmkit.v1.ServiceSpec;
@@ -84,10 +86,20 @@ record CanarySplit(Snapshot draft, Service old, Service made, Instant now) {
     return Checks.refuseIf(
             !shared,
             ("a canary update of service %s cannot change its ports, networks or placement rules"
-                 + " between services, because the old tasks share them: make that change with %s"
-                 + " set to 0")
+                    + " between services, because the old tasks share them: make that change with %s"
+                    + " set to 0")
                 .formatted(old.name(), CanaryLabelValidator.COUNT))
-        .or(() -> CanaryLabelValidator.unsuitable(stable.spec()).map(Refuse::invalid));
+        .or(() -> CanaryLabelValidator.unsuitable(stable.spec()).map(Refuse::invalid))
+        .or(this::secondWriter);
+  }
+
+  private Optional<Rejection> secondWriter() {
+    return Checks.refuseIf(
+        !MultipleWriters.areAllowed(made.spec().getAnnotations())
+            && SoleWriters.forbidsOverlap(draft, made, made.template().spec())
+            && SoleWriters.forbidsOverlap(draft, old, stable().template().spec()),
+        "a canary of service %s would be a second writer of its data: set %s to 0. %s"
+            .formatted(old.name(), CanaryLabelValidator.COUNT, MultipleWriters.REMEDY));
   }
 
   private static Set<String> networks(Service service) {

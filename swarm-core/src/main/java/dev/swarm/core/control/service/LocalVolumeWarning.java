@@ -25,9 +25,7 @@ public final class LocalVolumeWarning {
    * @param swarmDefault the swarm's {@code --reschedule-after} value; likewise
    */
   public static Optional<String> of(
-      ServiceSpec spec,
-      Supplier<List<Node>> nodes,
-      Supplier<Optional<RescheduleDelay>> swarmDefault) {
+      ServiceSpec spec, Supplier<List<Node>> nodes, Supplier<RescheduleDelay> swarmDefault) {
     if (Storage.of(spec.getTask()) != Storage.LOCAL
         // 'compose up' explains anonymous volumes itself.
         || spec.getTask().getContainer().getMountsList().stream()

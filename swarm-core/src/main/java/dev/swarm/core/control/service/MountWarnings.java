@@ -1,14 +1,18 @@
 package dev.swarm.core.control.service;
 
+import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Node;
+import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.VolumeWriter;
+import dev.swarm.core.spec.MultipleWriters;
 import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.core.spec.StoppedServices;
 import dev.swarm.core.spec.Storage;
 import dev.swarm.core.spec.TaskPolicy;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.SoleWriters;
 import dev.swarm.core.volume.Volumes;
 import docker.swarmkit.v1.Endpoint;
 import docker.swarmkit.v1.Mount;
@@ -23,8 +27,30 @@ import java.util.stream.Collectors;
 public final class MountWarnings {
   private MountWarnings() {}
 
+  /**
+   * Returns a warning if the order start-first has no effect, or would run two writers on one
+   * mount.
+   */
+  public static Optional<String> ofStartFirst(Snapshot snapshot, Service service) {
+    ServiceSpec spec = service.spec();
+    if (!snapshot.has(ClusterFeature.DATA_SAFETY) || service.mode().isGlobal()) {
+      return ofStartFirst(spec);
+    }
+    boolean asked =
+        spec.getUpdate().getOrder() == UpdateOrder.START_FIRST
+            || spec.getRollback().getOrder() == UpdateOrder.START_FIRST;
+    if (!asked || !SoleWriters.forbidsOverlap(snapshot, service, spec.getTask())) {
+      return Optional.empty();
+    }
+    return written(spec, mount -> true)
+        .map(
+            mounts ->
+                "service %s writes to %s, so each task stops before its replacement starts, despite the order start-first. %s."
+                    .formatted(service.name(), mounts, MultipleWriters.REMEDY));
+  }
+
   /** Returns a warning if an update or a rollback would run two writers on one mount. */
-  public static Optional<String> ofStartFirst(ServiceSpec spec) {
+  static Optional<String> ofStartFirst(ServiceSpec spec) {
     boolean update = spec.getUpdate().getOrder() == UpdateOrder.START_FIRST;
     boolean rollback = spec.getRollback().getOrder() == UpdateOrder.START_FIRST;
     if (!(update || rollback) || cannotOverlap(spec)) {
@@ -126,7 +152,7 @@ public final class MountWarnings {
     return names.isEmpty() ? Optional.empty() : Optional.of(names);
   }
 
-  private static String name(Mount mount) {
+  static String name(Mount mount) {
     if (mount.getSource().isEmpty()) {
       return "the volume at " + mount.getTarget();
     }

@@ -134,10 +134,7 @@ public final class ServiceAdmission {
         Stream.concat(Stream.of(new Change.PutService(made)), change.changes().stream()).toList();
     if (change.origin() != Origin.ADOPTION) {
       DataGate.warnings(state, changes, made, now).forEach(change::warn);
-      change
-          .old()
-          .flatMap(old -> MountWarnings.ofSecondWriter(old.spec(), made.spec()))
-          .ifPresent(change::warn);
+
       change.old().ifPresent(old -> StopWarnings.of(change, old).forEach(change::warn));
     }
     warnings(made).forEach(change::warn);
@@ -156,6 +153,7 @@ public final class ServiceAdmission {
     return !change.origin().isRollback()
         && change.origin() != Origin.ADOPTION
         && !change.movesVolumes()
+        && !change.leavesVolumes()
         && change.spec().equals(old.spec())
         && UnchangedWrites.keepsUpdateStatus(old)
         && !runsOnUpdate(old);

@@ -3,6 +3,7 @@ package dev.swarm.core.control.service;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.NameRules;
 import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.spec.MultipleWriters;
 import dev.swarm.core.spec.OnDisconnect;
 import dev.swarm.core.spec.RescheduleDelay;
 import docker.swarmkit.v1.Annotations;
@@ -77,7 +78,14 @@ final class ServiceSpecValidator {
                     annotations,
                     RescheduleDelay.LABEL,
                     RescheduleDelay::isValid,
-                    RescheduleDelay.REFUSAL));
+                    RescheduleDelay.REFUSAL))
+        .or(
+            () ->
+                label(
+                    annotations,
+                    MultipleWriters.LABEL,
+                    MultipleWriters::isValid,
+                    MultipleWriters.REFUSAL));
   }
 
   private static Optional<Rejection> label(

@@ -6,9 +6,9 @@ import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.spec.ImagePlatforms;
 import dev.swarm.core.spec.LabelScope;
-import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.VolumeUsers;
+import dev.swarm.core.volume.VolumeRule;
 import dev.swarm.core.wire.ToWire;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.ArrayList;
@@ -16,7 +16,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Collects the warnings about a service that is created or updated. */
@@ -36,8 +35,9 @@ public final class ServiceWarnings {
     List<String> warnings = new ArrayList<>(AttachmentWarnings.of(spec, networks));
     warnings.addAll(LabelScope.warnings(spec));
     warnings.addAll(RouteOptionAdmission.warnings(state, spec));
-    LocalVolumeWarning.of(spec, nodes, () -> rescheduleDefault(state)).ifPresent(warnings::add);
-    MountWarnings.ofStartFirst(spec).ifPresent(warnings::add);
+    LocalVolumeWarning.of(spec, nodes, () -> VolumeRule.defaultDelay(state))
+        .ifPresent(warnings::add);
+    MountWarnings.ofStartFirst(state, service).ifPresent(warnings::add);
     HostAddressWarning.of(ToWire.service(service), nodes).ifPresent(warnings::add);
     PushedImageResolver.warning(state, spec).ifPresent(warnings::add);
     if (service.mode().isGlobal()) {
@@ -81,12 +81,5 @@ public final class ServiceWarnings {
             .anyMatch(
                 network ->
                     hostname.equals(service.name()) || network.getAliasesList().contains(hostname));
-  }
-
-  private static Optional<RescheduleDelay> rescheduleDefault(Snapshot state) {
-    return state
-        .cluster()
-        .flatMap(
-            cluster -> RescheduleDelay.configured(cluster.object().getSpec().getAnnotations()));
   }
 }

@@ -1,14 +1,18 @@
 package dev.swarm.core.control.service;
 
+import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.plan.Decision;
+import dev.swarm.core.spec.LeaveVolumes;
 import dev.swarm.core.spec.MoveVolumes;
+import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.Endpoint;
 import docker.swarmkit.v1.JobStatus;
 import docker.swarmkit.v1.ServiceSpec;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -52,6 +56,7 @@ public final class SpecChange {
   private final List<Change> changes = new ArrayList<>();
   private final Set<String> warnings = new LinkedHashSet<>();
   private final boolean movesVolumes;
+  private final boolean leavesVolumes;
   private ServiceSpec spec;
   private boolean isDeclared;
   private Resubmissions.Sender sender = Resubmissions.Sender.OTHER;
@@ -67,7 +72,8 @@ public final class SpecChange {
     this.context = context;
     this.origin = origin;
     this.old = old;
-    this.spec = MoveVolumes.without(spec);
+    this.spec = LeaveVolumes.without(MoveVolumes.without(spec));
+    leavesVolumes = LeaveVolumes.isRequested(spec.getAnnotations());
     movesVolumes = MoveVolumes.isRequested(spec);
   }
 
@@ -111,6 +117,21 @@ public final class SpecChange {
 
   boolean movesVolumes() {
     return movesVolumes;
+  }
+
+  boolean leavesVolumes() {
+    return leavesVolumes;
+  }
+
+  /** Whether the service may start without its data on a node that its new constraints exclude. */
+  boolean mayLeaveData(Node node, RescheduleDelay delay) {
+    Instant now = context.now();
+    return leavesVolumes
+        || node.isDrainedWithoutData()
+        || (node.isDown() && !delay.endsAt(node.status().since()).isAfter(now))
+        || RescheduleDelay.configured(spec.getAnnotations())
+            .filter(own -> own.endsAt(now).equals(now))
+            .isPresent();
   }
 
   ServiceId oldId() {

@@ -10,6 +10,7 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.VolumeOperation;
 import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.spec.LeaveVolumes;
 import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.core.spec.Storage;
 import dev.swarm.core.spec.VolumeBackupLabel;
@@ -26,6 +27,7 @@ import dev.swarm.core.volume.Volumes;
 import dev.swarm.v1.VolumeBackup;
 import docker.swarmkit.v1.Mount;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -35,8 +37,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Says when a spec separates tasks from their data, and records what the operator chose. Only a
- * constraint that the operator sets now is consent to leaving data.
+ * Says when a spec separates tasks from their data, and records what the operator chose. The data
+ * follows a new constraint. Below feature level 12, that constraint is consent to leaving the data.
  */
 final class VolumeAdmission {
   /** Limits the warnings about a service whose replicas each have a volume. */
@@ -52,6 +54,10 @@ final class VolumeAdmission {
   private final Set<List<Home>> homes = new LinkedHashSet<>();
 
   private final Map<String, Departure> departures = new TreeMap<>();
+
+  /** The IDs of the copies that this request moves. */
+  private final Set<String> moved = new HashSet<>();
+
   private final Set<String> warnings = new LinkedHashSet<>();
 
   private VolumeAdmission(SpecChange change) {
@@ -66,17 +72,22 @@ final class VolumeAdmission {
       return Checks.OK;
     }
     Optional<Rejection> refusal = refusal(change);
-    if (refusal.isEmpty()) {
-      VolumeAdmission admission = new VolumeAdmission(change);
-      (change.origin().restores() && admission.keepConstraints()
-              ? new VolumeAdmission(change)
-              : admission)
-          .run();
+    if (refusal.isPresent()) {
+      return refusal;
     }
-    return refusal;
+    VolumeAdmission admission = new VolumeAdmission(change);
+    if (change.origin().restores() && admission.keepConstraints()) {
+      admission = new VolumeAdmission(change);
+    }
+    return admission.run();
   }
 
   private static Optional<Rejection> refusal(SpecChange change) {
+    if (change.movesVolumes() && change.leavesVolumes()) {
+      return Optional.of(
+          Refuse.invalid(
+              "--move-volumes takes the data along, and --leave-volumes does not: use only one"));
+    }
     if (change.movesVolumes() && !change.state().has(ClusterFeature.VOLUME_MARKS)) {
       return Optional.of(Refuse.precondition(ClusterFeature.VOLUME_MARKS.refusal()));
     }
@@ -146,8 +157,11 @@ final class VolumeAdmission {
             .isPresent();
   }
 
-  private void run() {
-    excluded().forEach(this::separate);
+  private Optional<Rejection> run() {
+    Optional<Rejection> refusal = Checks.each(excluded().toList(), this::separate);
+    if (refusal.isPresent()) {
+      return refusal;
+    }
     homes.forEach(this::unite);
     VolumeNames.local(service.template()).forEach(this::warnOfSplit);
     if (change.origin() != SpecChange.Origin.ROTATION) {
@@ -160,6 +174,7 @@ final class VolumeAdmission {
           .distinct()
           .forEach(this::store);
     }
+    return Checks.OK;
   }
 
   private Stream<Home> excluded() {
@@ -169,13 +184,21 @@ final class VolumeAdmission {
         .filter(home -> !VolumeUsers.admits(service, node(home)));
   }
 
-  private void separate(Home home) {
+  private Optional<Rejection> separate(Home home) {
     Optional<Departure> earlier = copy(home).map(copy -> copy.departures().get(service.name()));
     if (change.movesVolumes()) {
-      departures.put(id(home), Departure.WITH_DATA);
+      move(home);
+    } else if (change.leavesVolumes()) {
+      departures.put(id(home), Departure.WITHOUT_DATA);
     } else if (earlier.isPresent()
-        && (earlier.get() == Departure.WITH_DATA || !isChosenNow(home))) {
+        && (earlier.get() == Departure.WITHOUT_DATA
+            || !isChosenNow(home)
+            || !trial.has(ClusterFeature.DATA_SAFETY))) {
       departures.put(id(home), earlier.get());
+    } else if (trial.has(ClusterFeature.DATA_SAFETY)
+        && isChosenNow(home)
+        && new VolumeRule(trial).needsConsent(service, home)) {
+      return moveOrRefuse(home);
     } else if (isChosenNow(home)
         || undoesLoss(home)
         || !new VolumeRule(trial).needsConsent(service, home)) {
@@ -185,6 +208,34 @@ final class VolumeAdmission {
           "the tasks of service %s wait, because its constraints exclude the node with volume %s. To take the data along, update or deploy with --move-volumes."
               .formatted(service.name(), home.volume()));
     }
+    return Checks.OK;
+  }
+
+  private void move(Home home) {
+    departures.put(id(home), Departure.WITH_DATA);
+    moved.add(id(home));
+  }
+
+  private Optional<Rejection> moveOrRefuse(Home home) {
+    Optional<String> obstacle = new ConstraintMove(change, trial, service, home).obstacle();
+    if (obstacle.isEmpty()) {
+      move(home);
+      return Checks.OK;
+    }
+    if (change.origin() == SpecChange.Origin.ADOPTION
+        || change.mayLeaveData(node(home), VolumeRule.delay(trial, service, Storage.LOCAL))) {
+      departures.put(id(home), Departure.WITHOUT_DATA);
+      return Checks.OK;
+    }
+    return Optional.of(
+        Refuse.precondition(
+            "the constraints of service %s exclude node %s, and its volume %s cannot move: %s. %s"
+                .formatted(
+                    service.name(),
+                    node(home).name(),
+                    home.volume(),
+                    obstacle.get(),
+                    LeaveVolumes.REMEDY)));
   }
 
   /** Whether this request adds the mount, or a constraint that excludes the data's node. */
@@ -240,7 +291,7 @@ final class VolumeAdmission {
     Volumes.whyPerNode(trial, name)
         .or(
             () ->
-                change.movesVolumes() && !data.isEmpty()
+                (change.movesVolumes() || !moved.isEmpty()) && !data.isEmpty()
                     ? Optional.empty()
                     : users.stream()
                         .filter(
@@ -267,7 +318,7 @@ final class VolumeAdmission {
     if (!next.equals(copy.departures())) {
       change.add(new Change.Put<>(StoredKinds.VOLUMES, copy.withDepartures(next)));
     }
-    if (change.movesVolumes()) {
+    if (change.movesVolumes() || moved.contains(copy.id())) {
       Volumes.operations(trial, copy.name(), copy.node())
           .filter(VolumeOperation::isUnsuccessful)
           .forEach(

@@ -1,6 +1,7 @@
 package dev.swarm.core.control.task;
 
 import dev.swarm.core.csi.internal.TaskVolumes;
+import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Node;
@@ -15,7 +16,9 @@ import dev.swarm.core.model.WireMarker;
 import dev.swarm.core.spec.Storage;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoppingTasks;
+import dev.swarm.core.volume.DataWaits;
 import dev.swarm.core.volume.HostPathRule;
+import dev.swarm.core.volume.PathHomes;
 import dev.swarm.core.volume.VolumeRule;
 import dev.swarm.core.wire.ToWire;
 import java.time.Duration;
@@ -102,9 +105,16 @@ public final class TaskViews {
     }
     String waiting = TaskPhrase.AWAITS_NODE.text(node.name());
     Instant until = VolumeRule.delay(snapshot, service, task).endsAt(node.status().since());
-    if (service.mode().isGlobal()
-        || !until.isAfter(snapshot.at())
-        || new HostPathRule(snapshot, service).limits().home().isPresent()) {
+    boolean hasPath = new HostPathRule(snapshot, service).limits().home().isPresent();
+    boolean releasable =
+        hasPath ? PathHomes.appliesTo(snapshot, service) : until.equals(Instant.MAX);
+    if (releasable && !service.mode().isGlobal() && snapshot.has(ClusterFeature.DATA_SAFETY)) {
+      return Optional.of(
+          waiting
+              + ": bring the node back, or "
+              + DataWaits.release(snapshot, service, task, node));
+    }
+    if (service.mode().isGlobal() || !until.isAfter(snapshot.at()) || hasPath) {
       return Optional.of(waiting);
     }
     return Optional.of(
@@ -113,13 +123,20 @@ public final class TaskViews {
             : waiting + " (not rescheduled before " + time(until, snapshot.at()) + ")");
   }
 
-  /** Returns an error message if the task cannot start because its predecessor failed to stop. */
+  /**
+   * Returns an error message if the task cannot start because its predecessor has failed to stop.
+   */
   private static Optional<String> failedStop(Task task, Snapshot snapshot) {
-    return task.isHeld()
-        ? StoppingTasks.on(snapshot, task, task.node())
-            .filter(previous -> previous.state().isTerminal())
-            .map(previous -> StoppingTasks.explain(snapshot, previous))
-        : Optional.empty();
+    if (!task.isHeld()) {
+      return Optional.empty();
+    }
+    Optional<Task> unreachable = DataWaits.unreachableWriter(snapshot, task, snapshot.at());
+    if (unreachable.isPresent()) {
+      return unreachable.map(old -> DataWaits.forEarlierWriter(snapshot, old));
+    }
+    return StoppingTasks.on(snapshot, task, task.node())
+        .filter(previous -> previous.state().isTerminal())
+        .map(previous -> StoppingTasks.explain(snapshot, previous));
   }
 
   private static String time(Instant due, Instant from) {

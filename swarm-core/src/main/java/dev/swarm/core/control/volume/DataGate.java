@@ -19,6 +19,7 @@ import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.VolumeNames;
 import dev.swarm.core.store.VolumeUsers;
 import dev.swarm.core.store.internal.TableIndex;
+import dev.swarm.core.volume.PathHomes;
 import dev.swarm.core.volume.VolumeRule;
 import dev.swarm.core.volume.VolumeRule.Home;
 import dev.swarm.core.volume.Volumes;
@@ -80,6 +81,7 @@ public final class DataGate {
             one ->
                 Storage.mountsLocal(one.spec().getTask())
                     || ClusterVolume.isMountedBy(one.spec().getTask())
+                    || Storage.of(one.spec().getTask()) == Storage.SHARED
                     || !HostPathMount.of(one.spec()).isEmpty())) {
       return List.of();
     }
@@ -91,7 +93,9 @@ public final class DataGate {
   /** Returns the warnings about the changes that update, drain or remove one node. */
   public static List<String> warnings(
       Snapshot before, List<Change> changes, Node node, Instant now) {
-    if (!Volumes.hasData(before, node.id()) && before.table(StoredKinds.HOST_PATHS).isEmpty()) {
+    if (!Volumes.hasData(before, node.id())
+        && before.table(StoredKinds.HOST_PATHS).isEmpty()
+        && PathHomes.on(before, node.id()).findAny().isEmpty()) {
       return List.of();
     }
     DataGate gate = new DataGate(before, after(before, changes), now);
@@ -226,6 +230,7 @@ public final class DataGate {
         .forEach(home -> checkHome(service, home, has));
     checkLostWhileUnused(service);
     losses.addAll(ClusterVolumeLosses.of(before, service));
+    losses.addAll(new SingleReplicaLosses(before, after).of(service));
   }
 
   /**
@@ -314,7 +319,11 @@ public final class DataGate {
   private void checkHome(Service service, Home home, List<Home> has) {
     Node node = after.nodes().get(home.node());
     String text;
-    if (node == null) {
+    if (is.isLost(service, home)) {
+      text =
+          "node %3$s has volume %2$s, so without the node, the tasks of service %1$s wait until you"
+              + " restore the volume, or give up its data.";
+    } else if (node == null) {
       text =
           "node %3$s has volume %2$s, so without the node, the tasks of service %1$s "
               + (has.stream().anyMatch(other -> other.volume().equals(home.volume()))

@@ -112,7 +112,7 @@ public record HostPathSurvey(String stack, List<String> paths, List<NodeId> node
     return surveys;
   }
 
-  private static List<NodeId> readyNodes(Snapshot snapshot) {
+  static List<NodeId> readyNodes(Snapshot snapshot) {
     return snapshot.nodes().stream().filter(Node::isReady).map(Node::id).sorted().toList();
   }
 

@@ -16,6 +16,7 @@ import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.VolumeUsers;
 import dev.swarm.core.volume.CopyUse;
+import dev.swarm.core.volume.PathHomes;
 import dev.swarm.core.volume.UnfinishedInstalls;
 import dev.swarm.core.volume.VolumeConflict;
 import dev.swarm.core.volume.VolumeMarks;
@@ -157,6 +158,27 @@ public final class VolumeChanges {
   }
 
   /**
+   * Releases the tasks from the data that none must wait for after the node's removal. Only the
+   * node tells which volumes are shared, and whether the operator has given its data up.
+   */
+  public static List<Change> beforeRemoval(Snapshot snapshot, Node node) {
+    List<Change> changes = new ArrayList<>();
+    if (!snapshot.has(ClusterFeature.DATA_SAFETY)) {
+      return changes;
+    }
+    for (NodeVolume copy : Volumes.on(snapshot, node.id())) {
+      if (Volumes.isShared(snapshot, copy.name(), node.id())
+          || (node.isDrainedWithoutData() && copy.isLatest())) {
+        changes.addAll(removed(snapshot, copy.name(), node.id()));
+      }
+    }
+    if (node.isDrainedWithoutData()) {
+      PathHomes.on(snapshot, node.id()).map(PathHomes::release).forEach(changes::add);
+    }
+    return changes;
+  }
+
+  /**
    * Ends the conflicts and the warnings about tasks that run without their earlier data, and
    * replies with what changed.
    *
@@ -182,6 +204,16 @@ public final class VolumeChanges {
     }
     if (keep.isPresent()) {
       return keep(snapshot, name, copies, keep.get());
+    }
+    List<Change> givenUp =
+        copies.stream()
+            .filter(copy -> copy.isLatest() && !snapshot.nodes().contains(copy.node()))
+            .flatMap(copy -> removed(snapshot, name, copy.node()).stream())
+            .toList();
+    if (!givenUp.isEmpty() && snapshot.has(ClusterFeature.DATA_SAFETY)) {
+      return Verdict.accept(
+          givenUp,
+          unused -> "the tasks of volume " + name + " start without the removed node's data");
     }
     List<VolumeConflict> conflicts = VolumeConflict.of(snapshot, name);
     if (conflicts.stream().anyMatch(VolumeConflict::isUndecided)) {

@@ -13,6 +13,7 @@ import dev.swarm.core.model.TaskState;
 import dev.swarm.core.plan.Command;
 import dev.swarm.core.plan.Plan;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.volume.VolumeRemedy;
 import dev.swarm.v1.ClusterVolumeState;
 import dev.swarm.v1.ClusterVolumeState.Attachment;
 import dev.swarm.v1.ClusterVolumeState.Attachment.Phase;
@@ -322,7 +323,10 @@ final class Attachments {
       return where;
     }
     return new LostNodeWait(state, volume, node).needsOperator(holdersOn(id))
-        ? where + ", which is down, and its driver cannot detach it"
+        ? where
+            + ", which is down and may still write to it"
+            + ": "
+            + VolumeRemedy.confirmOff(state, node)
         : where + ", which is down";
   }
 }

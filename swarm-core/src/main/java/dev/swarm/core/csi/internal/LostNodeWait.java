@@ -1,5 +1,6 @@
 package dev.swarm.core.csi.internal;
 
+import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.ClusterVolume;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Service;
@@ -28,7 +29,7 @@ record LostNodeWait(Snapshot state, ClusterVolume volume, Node node) {
     if (needsOperator(holders)) {
       return Instant.MAX;
     }
-    Instant withoutTask = isGivenUp() ? Instant.MIN : afterBriefOutage();
+    Instant withoutTask = node.isDrainedWhileDown() ? Instant.MIN : afterBriefOutage();
     Instant end =
         holders.stream()
             .map(
@@ -38,19 +39,37 @@ record LostNodeWait(Snapshot state, ClusterVolume volume, Node node) {
                         .orElse(withoutTask))
             .max(Comparator.naturalOrder())
             .orElse(withoutTask);
-    return isGivenUp() ? end : Collections.max(List.of(end, node.status().holdUntil()));
+    return node.isDrainedWhileDown()
+        ? end
+        : Collections.max(List.of(end, node.status().holdUntil()));
   }
 
   private Instant endsAt(UseOrBuilder use, Task task) {
     Instant fenced = ReplacementPolicy.fencedUntil(task, node).orElse(Instant.MIN);
-    return isGivenUp() ? fenced : Collections.max(List.of(fenced, afterDelay(use, task)));
+    return node.isDrainedWhileDown()
+        ? fenced
+        : Collections.max(List.of(fenced, afterDelay(use, task)));
   }
 
-  /** Whether a task may still write, and neither the driver nor the node will stop it. */
+  /** Whether a task may still write, and its node will not stop it. */
   boolean needsOperator(List<? extends UseOrBuilder> holders) {
-    return !isGivenUp()
-        && !volume.state().getAttaches()
-        && holders.stream().anyMatch(use -> use.getWrites() && !stopsByItself(use));
+    return !node.isDrainedWhileDown()
+        && holders.stream()
+            .anyMatch(use -> use.getWrites() && !stopsByItself(use) && !mayBeCutOff(use));
+  }
+
+  /** Some drivers only change a record when they detach, so the service must accept that risk. */
+  private boolean mayBeCutOff(UseOrBuilder use) {
+    if (!state.has(ClusterFeature.DATA_SAFETY)) {
+      return volume.state().getAttaches();
+    }
+    return state
+        .tasks()
+        .find(new TaskId(use.getTaskId()))
+        .flatMap(task -> state.serviceNamed(task.template().service().getName()))
+        .flatMap(service -> RescheduleDelay.configured(service.spec().getAnnotations()))
+        .flatMap(RescheduleDelay::limit)
+        .isPresent();
   }
 
   private boolean stopsByItself(UseOrBuilder use) {
@@ -77,13 +96,5 @@ record LostNodeWait(Snapshot state, ClusterVolume volume, Node node) {
 
   private Instant afterBriefOutage() {
     return node.status().since().plus(RescheduleDelay.SHARED_STORAGE);
-  }
-
-  /** A drain of a node that is already Down is the operator's word that the node is off. */
-  private boolean isGivenUp() {
-    return node.isDrained()
-        && node.drain()
-            .filter(drain -> drain.startedAt().isBefore(node.status().since()))
-            .isEmpty();
   }
 }

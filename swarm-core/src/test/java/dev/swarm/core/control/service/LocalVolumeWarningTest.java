@@ -23,7 +23,7 @@ class LocalVolumeWarningTest {
   private final ClusterFixture clusterFixture = new ClusterFixture();
   private final List<Node> nodes =
       Stream.of("a", "b").map(id -> clusterFixture.node(clusterFixture.node(id))).toList();
-  private Optional<RescheduleDelay> swarmDefault = Optional.empty();
+  private RescheduleDelay swarmDefault = RescheduleDelay.forLocalVolumes(11);
 
   private Optional<String> warning(ServiceSpec spec) {
     return LocalVolumeWarning.of(spec, () -> nodes, () -> swarmDefault);
@@ -31,7 +31,7 @@ class LocalVolumeWarningTest {
 
   @Test
   void swarmDefaultOfNeverSilencesTheWarningUnlessTheServiceOverridesIt() {
-    swarmDefault = Optional.of(RescheduleDelay.NEVER);
+    swarmDefault = RescheduleDelay.NEVER;
 
     assertEquals(Optional.empty(), warning(DB));
     assertTrue(warning(ServiceSpecFixtures.label(DB, RescheduleDelay.LABEL, "1m")).isPresent());

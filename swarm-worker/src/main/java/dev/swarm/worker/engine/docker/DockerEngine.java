@@ -298,10 +298,19 @@ public final class DockerEngine implements Engine {
         new EngineOffer(
             offer.platform(),
             offer.resources(),
-            offer.engine().toBuilder().addAllVolumes(volumeDescriptions.get()).build());
+            offer.engine().toBuilder()
+                .addAllVolumes(volumeDescriptions.get())
+                .putAllSharedMounts(sharedMounts(info))
+                .build());
     return recordSwarmMode(info).isPresent()
         ? offer.away()
         : offer.withConditions(new OtherWriters(api).conditions());
+  }
+
+  private Map<String, Boolean> sharedMounts(JsonNode info) {
+    return DockerVolumeStore.sharesHostPaths(api, info)
+        ? SharedMounts.ofHost(info.path("DockerRootDir").asText())
+        : Map.of();
   }
 
   /** Returns why this node must not use the engine, if the engine is the same swarm node. */

@@ -74,8 +74,12 @@ record DockerVolumeStore(
 
   @Override
   public boolean sharesHostPaths() {
+    return sharesHostPaths(api, api.settings().info());
+  }
+
+  static boolean sharesHostPaths(EngineApi api, JsonNode info) {
     // A socket can also lead out of a container, or into a virtual machine.
-    Path root = Path.of(api.settings().info().path("DockerRootDir").asText());
+    Path root = Path.of(info.path("DockerRootDir").asText());
     return "unix".equals(api.address().getScheme()) && root.isAbsolute() && Files.isDirectory(root);
   }
 

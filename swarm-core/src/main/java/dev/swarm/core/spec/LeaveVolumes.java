@@ -1,0 +1,45 @@
+package dev.swarm.core.spec;
+
+import docker.swarmkit.v1.Annotations;
+import docker.swarmkit.v1.NodeSpec;
+import docker.swarmkit.v1.ServiceSpec;
+
+/**
+ * {@code --leave-volumes} as a label of a service or a node: the consent that tasks start without
+ * their data. It applies to one request and is not stored, so no later request inherits it.
+ */
+public final class LeaveVolumes {
+  public static final String LABEL = "dev.swarm.leave-volumes";
+
+  /** Ends the refusal of a constraint. */
+  public static final String REMEDY =
+      "To start without the data, use --leave-volumes, or set the service label " + LABEL + "=true";
+
+  private LeaveVolumes() {}
+
+  public static void request(ServiceSpec.Builder spec) {
+    spec.getAnnotationsBuilder().putLabels(LABEL, "true");
+  }
+
+  public static boolean isRequested(Annotations object) {
+    return object.getLabelsOrDefault(LABEL, "").equals("true");
+  }
+
+  /** Returns the spec to store. */
+  public static ServiceSpec without(ServiceSpec spec) {
+    return isRequested(spec.getAnnotations())
+        ? spec.toBuilder().setAnnotations(without(spec.getAnnotations())).build()
+        : spec;
+  }
+
+  /** Returns the spec to store. */
+  public static NodeSpec without(NodeSpec spec) {
+    return isRequested(spec.getAnnotations())
+        ? spec.toBuilder().setAnnotations(without(spec.getAnnotations())).build()
+        : spec;
+  }
+
+  private static Annotations without(Annotations object) {
+    return object.toBuilder().removeLabels(LABEL).build();
+  }
+}

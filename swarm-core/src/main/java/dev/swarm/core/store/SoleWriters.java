@@ -1,0 +1,186 @@
+package dev.swarm.core.store;
+
+import dev.swarm.core.feature.internal.ClusterFeature;
+import dev.swarm.core.model.ClusterVolume;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.model.Slot;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.spec.HostData;
+import dev.swarm.core.spec.HostPathMount;
+import dev.swarm.core.spec.MultipleWriters;
+import dev.swarm.core.spec.RescheduleDelay;
+import dev.swarm.core.spec.StoppedServices;
+import dev.swarm.core.spec.Storage;
+import docker.swarmkit.v1.Mount;
+import docker.swarmkit.v1.TaskSpec;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Decides which tasks must be the only writer of their data. A task on a Down node may still run,
+ * so no other task may write what that task can reach on shared storage.
+ */
+public final class SoleWriters {
+  private SoleWriters() {}
+
+  /** Whether the service runs one task at a time, or would after a start. */
+  public static boolean isSingleReplica(Service service) {
+    if (service.mode().isGlobal()) {
+      return false;
+    }
+    if (service.isJob()) {
+      return Math.min(service.concurrent(), service.replicas()) <= 1;
+    }
+    return service.replicas() == 1
+        || (service.replicas() == 0 && StoppedServices.startedReplicas(service.spec()) <= 1);
+  }
+
+  private static boolean appliesTo(Snapshot snapshot, Service service) {
+    return snapshot.has(ClusterFeature.DATA_SAFETY)
+        && !service.mode().isGlobal()
+        && !MultipleWriters.areAllowed(latest(snapshot, service).spec().getAnnotations());
+  }
+
+  /** A consent applies without the canaries' promotion. */
+  private static Service latest(Snapshot snapshot, Service version) {
+    return snapshot.services().find(version.id()).orElse(version);
+  }
+
+  /** Whether a task with this spec must stop before the replica's next task starts. */
+  public static boolean forbidsOverlap(Snapshot snapshot, Service service, TaskSpec task) {
+    if (task.getContainer().getMountsCount() == 0 || !appliesTo(snapshot, service)) {
+      return false;
+    }
+    return Storage.of(task) == Storage.LOCAL
+        || (isSingleReplica(service) && !HostData.writtenPaths(task).isEmpty())
+        || ownVolumes(service, task).findAny().isPresent();
+  }
+
+  /** Returns the writable volumes that no other replica mounts. */
+  private static Stream<Mount> ownVolumes(Service service, TaskSpec task) {
+    boolean single = isSingleReplica(service);
+    return task.getContainer().getMountsList().stream()
+        .filter(mount -> mount.getType() != Mount.Type.BIND && Storage.of(mount) != Storage.NONE)
+        .filter(mount -> single || mount.getSource().contains(".Task.Slot"));
+  }
+
+  /** Whether an assigned task is the only writer of data that other nodes can reach. */
+  public static boolean writesSharedData(Snapshot snapshot, Service service, Task task) {
+    return snapshot.has(ClusterFeature.DATA_SAFETY)
+        && task.slot() instanceof Slot.Replica
+        && (hasExclusiveVolume(snapshot, task)
+            || sharedSources(snapshot, service, task).findAny().isPresent());
+  }
+
+  static boolean hasExclusiveVolume(Snapshot snapshot, Task task) {
+    return task.occupiesNode()
+        && ClusterVolume.isMountedBy(task.template().spec())
+        && snapshot.table(StoredKinds.CLUSTER_VOLUMES).stream()
+            .anyMatch(volume -> volume.isExclusiveTo(task.id()));
+  }
+
+  /** The attachments of an exclusive cluster volume keep its writers apart, so it is left out. */
+  private static Stream<String> sharedSources(Snapshot snapshot, Service service, Task task) {
+    TaskSpec spec = task.template().spec();
+    Node node = snapshot.nodes().get(task.node());
+    if (spec.getContainer().getMountsCount() == 0
+        || node == null
+        || !appliesTo(snapshot, service)) {
+      return Stream.empty();
+    }
+    Stream<String> volumes =
+        ownVolumes(service, spec)
+            .filter(mount -> isSharedVolume(snapshot, task, mount, node))
+            .map(Mount::getSource);
+    Stream<String> paths =
+        HostData.writtenPaths(spec).stream()
+            .filter(
+                path -> isSingleReplica(service) && isSharedPath(snapshot, service, path, node));
+    return Stream.concat(volumes, paths);
+  }
+
+  private static boolean isSharedVolume(Snapshot snapshot, Task task, Mount mount, Node node) {
+    if (mount.getType() == Mount.Type.CLUSTER) {
+      return !hasExclusiveVolume(snapshot, task);
+    }
+    return Storage.of(mount) == Storage.SHARED
+        || Storage.isShared(
+            node.description(), VolumeNames.of(mount, task.template(), task.slot(), node));
+  }
+
+  /** Whether the node, the service's record or its label says that other nodes have the path. */
+  public static boolean isSharedPath(Snapshot snapshot, Service service, String path, Node node) {
+    return HostData.isOnSharedMount(node.description(), path)
+        || new HostPathMount(path, true, false).isSharedBy(service.spec())
+        || snapshot
+            .table(StoredKinds.PATH_HOMES)
+            .find(service.name())
+            .filter(home -> home.state().getSharedPathsList().contains(path))
+            .isPresent();
+  }
+
+  /** Whether the task's node ends it after {@code --on-disconnect}. Docker Engine does not. */
+  public static boolean isFenced(Task task, Node node) {
+    return ReplacementPolicy.fence(task).isPresent() && node.runsDaemon();
+  }
+
+  /**
+   * Returns from when the service's next task may write the shared data of a task whose end has not
+   * been reported; {@link Instant#MAX} if only that report or the operator can end the wait.
+   */
+  public static Instant freeAt(Snapshot snapshot, Service service, Task old) {
+    Node node = snapshot.nodes().get(old.node());
+    // A held task has not started.
+    if (node == null
+        || !old.occupiesNode()
+        || old.isHeld()
+        || sharedSources(snapshot, service, old).findAny().isEmpty()
+        || node.isDrainedWhileDown()) {
+      return Instant.MIN;
+    }
+    if (!node.isDown()) {
+      return Instant.MAX;
+    }
+    if (isFenced(old, node)) {
+      return ReplacementPolicy.fencedUntil(old, node).orElseThrow();
+    }
+    return RescheduleDelay.configured(latest(snapshot, service).spec().getAnnotations())
+        .orElse(RescheduleDelay.NEVER)
+        .endsAt(node.status().since());
+  }
+
+  /**
+   * Returns a task that was marked for shutdown, but may still write the shared data of {@code
+   * next}. It may belong to a slot that was scaled away, or to a removed service of the same name.
+   */
+  public static Optional<Task> earlierWriter(
+      Snapshot snapshot, Service service, Task next, Instant now) {
+    TaskSpec spec = next.template().spec();
+    if (!forbidsOverlap(snapshot, service, spec)) {
+      return Optional.empty();
+    }
+    Set<String> written = new HashSet<>(HostData.writtenPaths(spec));
+    ownVolumes(service, spec).forEach(mount -> written.add(mount.getSource()));
+    return snapshot.tasksOf().keys().stream()
+        .filter(id -> id.equals(service.id()) || !snapshot.services().contains(id))
+        .flatMap(id -> tasksOfReplica(snapshot, id, service, next.slot()))
+        .filter(
+            old -> !old.isRunnable() && old.template().service().getName().equals(service.name()))
+        .filter(old -> freeAt(snapshot, service, old).isAfter(now))
+        .filter(old -> sharedSources(snapshot, service, old).anyMatch(written::contains))
+        .min(Comparator.comparing(Task::id));
+  }
+
+  private static Stream<Task> tasksOfReplica(
+      Snapshot snapshot, ServiceId id, Service service, Slot slot) {
+    Stream<Slot> slots =
+        isSingleReplica(service) ? snapshot.tasksOf(id).slots().keys().stream() : Stream.of(slot);
+    return slots.flatMap(one -> snapshot.tasksIn(id, one).stream());
+  }
+}
