@@ -77,6 +77,7 @@ public record PathHomes(Snapshot snapshot, Service service) {
             home ->
                 home.state().getLocalPathsList().contains(path)
                     && !snapshot.nodes().contains(home.node()))
+        .filter(home -> !home.state().getReleased())
         .sorted(Comparator.comparing(PathHome::id))
         .map(PathHomes::release)
         .toList();
