@@ -1,0 +1,233 @@
+package dev.swarm.core.volume;
+
+import static dev.swarm.core.stage.ServiceSpecFixtures.bind;
+import static dev.swarm.core.stage.ServiceSpecFixtures.constraint;
+import static dev.swarm.core.stage.ServiceSpecFixtures.replicas;
+import static dev.swarm.core.stage.ServiceSpecFixtures.replicated;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.core.backup.PathConflicts;
+import dev.swarm.core.control.service.ServiceControl;
+import dev.swarm.core.control.volume.PathCopySurvey;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskState;
+import dev.swarm.core.spec.LeaveVolumes;
+import dev.swarm.core.stage.ClusterFixture;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.StoredKinds;
+import dev.swarm.v1.HostPathContent;
+import dev.swarm.v1.HostPathsResponse;
+import dev.swarm.v1.KeepData;
+import docker.swarmkit.v1.ServiceSpec;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** With default settings, a single replica never starts without the host path that it wrote. */
+class PathHomesTest extends DataSafetyScenario {
+  private static final ServiceSpec APP = bind(replicated("app", 1), "/srv/app");
+
+  @BeforeEach
+  void removeDatabase() {
+    remove("db");
+    cluster.run();
+  }
+
+  private void survey(ServiceSpec spec, Map<NodeId, HostPathContent> contents) {
+    Map<NodeId, HostPathsResponse> answers = new HashMap<>();
+    contents.forEach(
+        (node, content) ->
+            answers.put(node, HostPathsResponse.newBuilder().addContents(content).build()));
+    PathCopySurvey survey = PathCopySurvey.of(cluster.snapshot(), spec).orElseThrow();
+    cluster.apply(survey.changes(cluster.snapshot(), answers).toArray(Change[]::new));
+  }
+
+  @Test
+  void replicaWaitsForItsDownNodeDespiteTheSwarmsDelay() {
+    setSwarmDelay("0s");
+    startOnA(APP);
+    fail(a);
+    assertStartsNowhereElse("app");
+    assertAdvises("app", "--leave-volumes a");
+    drain(a);
+    assertStartsNowhereElse("app");
+    drain(a, LeaveVolumes.LABEL);
+    assertStartsElsewhere("app", Duration.ZERO);
+  }
+
+  @Test
+  void ownDelayIsConsent() {
+    startOnA(waiting(APP, "1m"));
+    fail(a);
+    assertStartsElsewhere("app", Duration.ofMinutes(1));
+  }
+
+  @Test
+  void replicaWithItsOwnDelayWaitsThatLongForADrainedNode() {
+    startOnA(waiting(APP, "10m"));
+    drain(a);
+    settle(Duration.ofMinutes(9));
+    assertEquals(List.of(), writersOf("app"));
+    assertStartsElsewhere("app", Duration.ofMinutes(2));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"/var/run/docker.sock", "/dev/snd", "/etc/localtime", "/run/app", "/tmp"})
+  void systemPathTiesNothing(String path) {
+    startOnA(bind(replicated("app", 1), path));
+    fail(a);
+    assertStartsElsewhere("app", Duration.ofSeconds(30));
+  }
+
+  @Test
+  void severalReplicasAreReplacedAfterThirtySeconds() {
+    startOnA(replicas(APP, 2));
+    fail(a);
+    assertStartsElsewhere("app", Duration.ofSeconds(30));
+  }
+
+  @Test
+  void drainStopsTheReplicaLast() {
+    startOnA(APP);
+    drain(a);
+    assertEquals(TaskState.RUNNING, task("app").state());
+    assertWaits("app", "host path /srv/app, to become active");
+  }
+
+  @Test
+  void recordOutlivesTheServiceAndTheLeader() {
+    startOnA(APP);
+    remove("app");
+    cluster.run();
+    cluster.failOver();
+    cluster.submit(APP);
+    assertRunOn(a, "app");
+  }
+
+  @Test
+  void upgradeRecordsARunningTaskWithoutRestartingIt() {
+    cluster.cluster(11, 5);
+    startOnA(APP);
+    Task running = task("app");
+    assertTrue(cluster.snapshot().table(StoredKinds.PATH_HOMES).isEmpty());
+
+    cluster.cluster(12, 5);
+    cluster.run();
+    assertEquals(running, task("app"));
+    fail(a);
+    assertStartsNowhereElse("app");
+  }
+
+  @Test
+  void replicaWaitsForARemovedNodeUntilThePathIsResolved() {
+    startOnA(APP);
+    remove(a);
+    assertWaits("app", "was removed");
+    assertAdvises("app", "swarm volume resolve /srv/app");
+    accept(PathConflicts.resolve("/srv/app", NodeId.NONE));
+    assertStartsElsewhere("app", Duration.ZERO);
+  }
+
+  @Test
+  void constraintChoosesAnotherNodeIfTheOldOneIsGone() {
+    startOnA(APP);
+    remove(a);
+    cluster.submit(on(APP, c));
+    assertRunOn(c, "app");
+  }
+
+  @Test
+  void constraintIsRefusedUntilThePathIsCopied() {
+    startOnA(APP);
+    ServiceSpec elsewhere = constraint(APP, "node.hostname!=a");
+    survey(elsewhere, Map.of(a, HostPathContent.PATH_DATA, b, HostPathContent.PATH_EMPTY));
+    assertRefused(elsewhere, "no other node that they allow reports a copy");
+    survey(
+        elsewhere,
+        Map.of(
+            a,
+            HostPathContent.PATH_DATA,
+            b,
+            HostPathContent.PATH_DATA,
+            c,
+            HostPathContent.PATH_DATA));
+    assertRefused(elsewhere, "several nodes");
+
+    survey(
+        elsewhere,
+        Map.of(
+            a,
+            HostPathContent.PATH_DATA,
+            b,
+            HostPathContent.PATH_EMPTY,
+            c,
+            HostPathContent.PATH_DATA));
+    cluster.submit(elsewhere);
+    assertRunOn(c, "app");
+  }
+
+  @Test
+  void emptyPathNeedsNoCopy() {
+    startOnA(APP);
+    survey(on(APP, c), Map.of(a, HostPathContent.PATH_EMPTY));
+    cluster.submit(on(APP, c));
+    assertRunOn(c, "app");
+  }
+
+  @Test
+  void rollbackStaysWithTheNewestData() {
+    cluster.submit(on(APP, a));
+    cluster.submit(leavingVolumes(on(APP, c)));
+    rollBack("app");
+    assertRunOn(c, "app");
+  }
+
+  @Test
+  void changedNodeLabelIsNoConsent() {
+    cluster.label(a, "disk", "ssd");
+    cluster.submit(constraint(APP, "node.labels.disk==ssd"));
+    cluster.label(b, "disk", "ssd");
+    cluster.label(a, "disk", "none");
+    assertWaits("app", "host path /srv/app");
+  }
+
+  @Test
+  void sharedPathMovesOnlyToANodeThatHasItsFileSystem() {
+    List.of(a, c).forEach(node -> mount(node, "/srv", true));
+    startOnA(APP);
+    drain(a);
+    assertRunOn(c, "app");
+  }
+
+  @Test
+  void localDiskInsideASharedFileSystemIsLocal() {
+    List.of(a, b, c).forEach(node -> mount(node, "/srv", true));
+    mount(a, "/srv/app", false);
+    startOnA(APP);
+    drain(a);
+    assertWaits("app", "to become active");
+  }
+
+  @Test
+  void renamedPathIsALossThatAClientCanRefuse() {
+    startOnA(APP);
+    ServiceSpec renamed = bind(replicated("app", 1), "/srv/apq");
+    var request =
+        ClusterFixture.updateOf(service("app"))
+            .setSpec(renamed)
+            .setKeepData(KeepData.KEEP_DATA_MOUNTED)
+            .build();
+    assertContains(
+        "no longer mounts host path /srv/app",
+        assertThrows(AssertionError.class, () -> cluster.accept(ServiceControl.update(request)))
+            .toString());
+  }
+}
