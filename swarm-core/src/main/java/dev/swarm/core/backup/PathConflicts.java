@@ -65,18 +65,19 @@ public final class PathConflicts {
         return Verdict.reject(
             Refuse.precondition("cannot resolve host path %s during a restore".formatted(path)));
       }
-      List<Change> givenUp = keep.isNone() ? PathHomes.giveUp(draft, path) : List.of();
-      if (!givenUp.isEmpty()) {
-        return Verdict.accept(
-            givenUp,
-            after ->
-                "the tasks of host path %s start without the removed node's data".formatted(path));
-      }
+
       List<Change> changes =
           HeldPaths.all(draft)
               .filter(held -> held.getPath().equals(path))
               .flatMap(held -> settle(draft, held, keep).stream())
               .toList();
+      List<Change> givenUp = keep.isNone() ? PathHomes.giveUp(draft, path) : List.of();
+      if (!givenUp.isEmpty()) {
+        return Verdict.accept(
+            Stream.concat(changes.stream(), givenUp.stream()).toList(),
+            after ->
+                "the tasks of host path %s start without the removed node's data".formatted(path));
+      }
       if (changes.isEmpty()) {
         String where = keep.isNone() ? "without --keep" : "on that node";
         return Verdict.reject(

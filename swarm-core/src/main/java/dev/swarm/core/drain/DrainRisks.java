@@ -3,6 +3,7 @@ package dev.swarm.core.drain;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.service.MountWarnings;
 import dev.swarm.core.model.Cause;
+import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
@@ -73,9 +74,11 @@ public final class DrainRisks {
   public static List<String> warnings(Snapshot snapshot, NodeId node, boolean stopPinned) {
     DrainRisks risks =
         new DrainRisks(snapshot, DrainNodeRequest.newBuilder().setNodeId(node.value()).build());
+    boolean leavesData = snapshot.nodes().find(node).filter(Node::isDrainedWithoutData).isPresent();
     return risks
         .replicatedServices()
-        .filter(service -> !risks.hasHostPath(service) && !PathHomes.appliesTo(snapshot, service))
+        .filter(service -> !risks.hasHostPath(service))
+        .filter(service -> leavesData || !PathHomes.appliesTo(snapshot, service))
         .flatMap(
             service ->
                 MountWarnings.ofMove(service.spec())

@@ -2,6 +2,8 @@ package dev.swarm.core.health;
 
 import dev.swarm.core.backup.NodeData;
 import dev.swarm.core.feature.internal.ClusterFeature;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.orchestrator.NodeWaits;
 import dev.swarm.core.orchestrator.NodeWaits.Wait;
@@ -10,6 +12,7 @@ import dev.swarm.core.text.DurationAndSizeFormatter;
 import dev.swarm.core.volume.DataWaits;
 import dev.swarm.core.volume.HostPathRule;
 import dev.swarm.core.volume.PathHomes;
+import dev.swarm.core.volume.VolumeRemedy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -77,17 +80,16 @@ final class DownNodeMessageFormatter {
   }
 
   private static String release(Wait wait, Snapshot state) {
-    Task task =
+    Service service = state.services().get(wait.service());
+    Node node = state.nodes().get(wait.node());
+    Optional<Task> task =
         state
             .tasksOnInOrder(wait.node())
             .filter(one -> one.serviceId().equals(wait.service()) && one.occupiesNode())
-            .findFirst()
-            .orElseThrow();
-    return DataWaits.release(
-        state,
-        state.services().find(wait.service()).orElseThrow(),
-        task,
-        state.nodes().find(wait.node()).orElseThrow());
+            .findFirst();
+    return service == null || node == null || task.isEmpty()
+        ? VolumeRemedy.leaveData(state, wait.node())
+        : DataWaits.release(state, service, task.get(), node);
   }
 
   /** Neither a drain nor a timeout releases tasks from a project's host path. */

@@ -42,6 +42,7 @@ record HostPathAffinity(Snapshot snapshot, HostPathLimits limits) {
     }
     Node node = snapshot.nodes().find(home.nodes().getFirst()).orElseThrow();
     String where = home.describe(snapshot);
+    String orLeave = home.ofProject() ? "" : ", or " + VolumeRemedy.leaveData(snapshot, node.id());
     Optional<VolumeRule.Home> apart =
         volumes.stream().filter(volume -> !volume.node().equals(node.id())).findFirst();
     if (apart.isPresent() && !(byVolumes instanceof Choice.TimedOut)) {
@@ -49,7 +50,8 @@ record HostPathAffinity(Snapshot snapshot, HostPathLimits limits) {
       return waitFor(
           "%s, and node %s, which has volume %s"
                   .formatted(where, snapshot.nodeName(apart.get().node()), volume)
-              + VolumeRemedy.MOVE_TO_PATH.suffix(volume, NodeNames.argument(snapshot, node.id())));
+              + VolumeRemedy.MOVE_TO_PATH.suffix(volume, NodeNames.argument(snapshot, node.id()))
+              + orLeave);
     }
     if (byVolumes instanceof Choice.Return(Room room) && room.node().id().equals(node.id())) {
       return byVolumes;
@@ -59,7 +61,7 @@ record HostPathAffinity(Snapshot snapshot, HostPathLimits limits) {
           where
               + ", to become active"
               + VolumeRemedy.ACTIVATE_NODE.suffix(NodeNames.argument(snapshot, node.id()))
-              + (home.ofProject() ? "" : ", or " + VolumeRemedy.leaveData(snapshot, node)));
+              + orLeave);
     }
     // The remedies for a volume's node would not release the task from its path.
     Choice byPath =

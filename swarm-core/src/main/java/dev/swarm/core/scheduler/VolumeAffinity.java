@@ -299,6 +299,11 @@ final class VolumeAffinity {
     if (needs.hostPaths().limits().isEmpty()) {
       return byHeldPath(task).orElseGet(() -> byVolumes(task));
     }
+    Optional<Choice> held =
+        PathHomes.appliesTo(snapshot, service) ? byHeldPath(task) : Optional.empty();
+    if (held.isPresent()) {
+      return held.get();
+    }
     List<Home> binding =
         homes(task).stream()
             .filter(home -> rule.binds(service, home) && !rule.isShared(home))
@@ -510,8 +515,14 @@ final class VolumeAffinity {
     Optional<Home> lost =
         homes(task).stream().filter(home -> rule.isLost(service, home)).findFirst();
     if (lost.isPresent()) {
-      return new Choice.Wait(
-          VolumeNodes.WAITING + lost.get().describeRemoved(snapshot), Instant.MAX);
+      // A restore that has installed some of the volumes says best how to continue.
+      String reason =
+          homes(task).stream()
+              .flatMap(home -> snapshot.nodes().find(home.node()).stream())
+              .flatMap(node -> VolumeRule.hold(snapshot, task, node).stream())
+              .findFirst()
+              .orElseGet(() -> VolumeNodes.WAITING + lost.get().describeRemoved(snapshot));
+      return new Choice.Wait(reason, Instant.MAX);
     }
     List<Home> binding = homes(task).stream().filter(home -> rule.binds(service, home)).toList();
     // Node-local data outranks data that is inherited or that other nodes share.
@@ -578,7 +589,7 @@ final class VolumeAffinity {
             + failed.map(move -> " that could not move (" + move.message() + ")").orElse("")
             + activate
             + ", or "
-            + VolumeRemedy.leaveData(snapshot, node);
+            + VolumeRemedy.leaveData(snapshot, node.id());
     return timeouts.waitForDrained(task, node, homes(task), reason);
   }
 

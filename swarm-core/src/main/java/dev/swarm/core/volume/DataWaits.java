@@ -49,7 +49,7 @@ public final class DataWaits {
     if (!local) {
       return VolumeRemedy.confirmOff(snapshot, down);
     }
-    String leave = VolumeRemedy.leaveData(snapshot, down);
+    String leave = VolumeRemedy.leaveData(snapshot, down.id());
     return SoleWriters.writesSharedData(snapshot, service, task)
         ? "make sure that the node is off, and then " + leave
         : leave;

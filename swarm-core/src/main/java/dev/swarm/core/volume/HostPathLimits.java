@@ -36,7 +36,7 @@ public record HostPathLimits(List<Limit> limits) {
     public String remedy(Snapshot snapshot, Node node) {
       return ofProject
           ? VolumeRemedy.RECOVER_PATH_NODE.suffix()
-          : VolumeRemedy.COPY_PATH.suffix(VolumeRemedy.leaveData(snapshot, node));
+          : VolumeRemedy.COPY_PATH.suffix(VolumeRemedy.leaveData(snapshot, node.id()));
     }
 
     public boolean allows(NodeId node) {

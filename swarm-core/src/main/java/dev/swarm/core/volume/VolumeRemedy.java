@@ -1,6 +1,7 @@
 package dev.swarm.core.volume;
 
 import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
 import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.store.NodeNames;
 import dev.swarm.core.store.Snapshot;
@@ -78,9 +79,9 @@ public enum VolumeRemedy {
   }
 
   /** Returns the steps that let a node's tasks start elsewhere without their local data. */
-  public static String leaveData(Snapshot snapshot, Node node) {
+  public static String leaveData(Snapshot snapshot, NodeId node) {
     return "run 'swarm node drain --allow-pending --leave-volumes %s' to start without the data"
-        .formatted(NodeNames.argument(snapshot, node.id()));
+        .formatted(NodeNames.argument(snapshot, node));
   }
 
   /** Returns the text to append to the problem. */

@@ -16,6 +16,7 @@ import static dev.swarm.v1.HostPathContent.PATH_SPECIAL;
 import static dev.swarm.v1.HostPathContent.PATH_UNCHECKED;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.access.Principal;
@@ -25,6 +26,7 @@ import dev.swarm.core.control.service.ServiceControl;
 import dev.swarm.core.control.volume.DataGate;
 import dev.swarm.core.control.volume.HostPathSurvey;
 import dev.swarm.core.control.volume.InventoryControl;
+import dev.swarm.core.control.volume.PathCopySurvey;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.HostPath;
 import dev.swarm.core.model.Meta;
@@ -289,6 +291,9 @@ class ProjectHostPathsTest {
   void copiedPathPassesTheGateAndNothingReturnsToTheOldCopy() {
     put(a, PATH, PATH_DATA);
     up(WEB, WORKER, READER);
+    assertContains(
+        "no other node that they allow has a copy",
+        assertThrows(AssertionError.class, () -> up(on(b, WEB), on(b, WORKER), READER)).toString());
     put(b, PATH, PATH_DATA);
     assertContains("exclude node n1, which has host path /srv/app", refusal(on(b, WEB)));
     up(on(b, WEB), on(b, WORKER), READER);
@@ -606,9 +611,23 @@ class ProjectHostPathsTest {
   }
 
   private HostPathPreparation.Findings findings(DeployRequest request) throws RejectedException {
-    return HostPathPreparation.of(cluster.snapshot(), request, cluster.now(), stack.caller)
-        .map(valid -> valid.findings(answers(valid.survey())))
-        .orElse(HostPathPreparation.Findings.NONE);
+    HostPathPreparation.Findings copies = copies(request);
+    return HostPathPreparation.of(
+            copies.applyTo(cluster.snapshot()), request, cluster.now(), stack.caller)
+        .map(valid -> copies.and(valid.findings(answers(valid.survey()))))
+        .orElse(copies);
+  }
+
+  private HostPathPreparation.Findings copies(DeployRequest request) {
+    HostPathPreparation.Findings all = HostPathPreparation.Findings.NONE;
+    for (var service : request.getSpec().getServicesList()) {
+      for (PathCopySurvey survey :
+          PathCopySurvey.of(cluster.snapshot(), service.getSpec()).stream().toList()) {
+        Map<NodeId, HostPathsResponse> answers = answers(survey.questions());
+        all = all.and(state -> survey.changes(state, answers));
+      }
+    }
+    return all;
   }
 
   private Decision<DeployControl.Started> deploy(DeployRequest request) {

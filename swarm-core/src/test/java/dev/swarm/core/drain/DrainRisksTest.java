@@ -134,7 +134,7 @@ class DrainRisksTest {
     assertEquals(List.of("files"), warnedServices(request().setStopPinned(true)));
     assertEquals(List.of("db", "files"), warnedServices(request().setLeaveVolumes(true)));
     cluster.runtimes(a, "container");
-    assertEquals(List.of("db", "files"), warnedServices(request().setMoveVolumes(true)));
+    assertEquals(List.of("files"), warnedServices(request().setMoveVolumes(true)));
   }
 
   @Test

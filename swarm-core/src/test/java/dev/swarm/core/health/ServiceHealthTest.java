@@ -177,6 +177,7 @@ class ServiceHealthTest {
 
   @Test
   void taskWithAVolumeOnADownNodeReportsTheTimeUntilRescheduling() {
+    clusterFixture.rescheduleAfter("5m");
     loseNodeOf(
         ServiceSpecFixtures.with(
             WEB,
@@ -188,7 +189,7 @@ class ServiceHealthTest {
                     .setSource("data")
                     .setTarget("/data")));
     assertOnlyProblem(
-        "service web: 1 task waits for node a for another 3 minutes", "--availability drain a");
+        "service web: 1 task waits for node a for another 3 minutes", "--leave-volumes a");
     assertTrue(health().isBelowReplicas());
   }
 

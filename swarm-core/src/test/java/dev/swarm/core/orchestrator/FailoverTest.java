@@ -161,6 +161,7 @@ class FailoverTest {
 
   @Test
   void replicaReturnsToItsVolumeEvenIfItsTaskHasCrashed() {
+    cluster.rescheduleAfter("5m");
     start(volume(WEB, "data"));
     outage(RescheduleDelay.LOCAL_VOLUME);
     register("");
@@ -231,6 +232,7 @@ class FailoverTest {
 
   @Test
   void originalKeepsItsVolumeIfItReturnsFirst() {
+    cluster.rescheduleAfter("5m");
     start(volume(WEB, "data"));
     outage(RescheduleDelay.LOCAL_VOLUME);
     state(READY);

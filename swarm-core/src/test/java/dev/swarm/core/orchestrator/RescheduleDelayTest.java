@@ -67,9 +67,10 @@ class RescheduleDelayTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"volume,,300", "bind,,30", "volume,20s,20", "bind,1h,3600", "none,1m30s,90"})
+  @CsvSource({"volume,,300", "volume,20s,20", "bind,1h,3600", "none,1m30s,90"})
   void taskIsReplacedWhenItsDelayEndsDespiteALeaderChange(
       String mount, @Nullable String label, int seconds) {
+    clusterFixture.rescheduleAfter("5m");
     ServiceSpec spec =
         switch (mount) {
           case "volume" -> DB;
@@ -125,6 +126,7 @@ class RescheduleDelayTest {
 
   @Test
   void taskOnDownNodeReportsRescheduleTimeAndIsNotCountedAsRunning() {
+    clusterFixture.rescheduleAfter("5m");
     Task task = lose(DB);
     Instant until = clusterFixture.now().plus(Duration.ofMinutes(5));
     String node = task.node().value();
@@ -148,7 +150,7 @@ class RescheduleDelayTest {
 
   @Test
   void rescheduleAfterNeverWaitsUntilNodeIsRemoved() {
-    Task task = lose(after(DB, "never"));
+    Task task = lose(after(STATELESS, "never"));
     clusterFixture.advanceTime(Duration.ofDays(30));
     assertWaits(task);
     assertEquals(
@@ -170,7 +172,7 @@ class RescheduleDelayTest {
 
   @Test
   void drainingDownNodeReplacesWaitingTask() {
-    Task task = lose(after(DB, "never"));
+    Task task = lose(after(STATELESS, "never"));
     clusterFixture.availability(task.node(), Availability.DRAIN);
     clusterFixture.settle();
     assertEquals(TaskState.RUNNING, assertReplaced(task).desired());

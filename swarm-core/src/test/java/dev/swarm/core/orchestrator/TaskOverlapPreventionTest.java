@@ -111,6 +111,7 @@ class TaskOverlapPreventionTest {
   @ParameterizedTest
   @EnumSource
   void replicaWithAVolumeStartsOnlyAfterTheOldOneStopped(Trigger trigger) {
+    clusterFixture.rescheduleAfter("5m");
     assertNoOverlap(trigger, ServiceSpecFixtures.volume(WEB, "data"));
   }
 

@@ -16,6 +16,7 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.permission.Permissions;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.spec.MultipleWriters;
 import dev.swarm.core.spec.StackLabel;
 import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.v1.DrainNodeRequest;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.Test;
 class RequestPreviewTest {
   private static final ServiceSpec DB =
       label(volume(replicated("shop_db", 1), "shop_data"), StackLabel.KEY, "shop");
+  private static final ServiceSpec SCALED = label(replicas(DB, 2), MultipleWriters.LABEL, "true");
 
   private final ClusterFixture cluster = new ClusterFixture();
   private ServiceId db = ServiceId.NONE;
@@ -47,6 +49,7 @@ class RequestPreviewTest {
     cluster.historyLimit(5);
     cluster.node("n1");
     db = cluster.running(DB);
+    cluster.node("n2");
   }
 
   private Preview preview(Permissions caller, PreviewedOperation.Builder... operations)
@@ -59,7 +62,7 @@ class RequestPreviewTest {
 
   private PreviewedOperation.Builder scale() {
     return PreviewedOperation.newBuilder()
-        .setUpdateService(ClusterFixture.updateOf(cluster.service(db)).setSpec(replicas(DB, 2)));
+        .setUpdateService(ClusterFixture.updateOf(cluster.service(db)).setSpec(SCALED));
   }
 
   private PreviewedOperation.Builder restart() {
@@ -83,8 +86,8 @@ class RequestPreviewTest {
     ServiceOutcome outcome = preview.getServices(0);
     assertEquals(cluster.service(db).spec(), outcome.getBefore().getSpec());
 
-    String warnings = cluster.submit(replicas(DB, 2));
-    assertTrue(warnings.contains("second writer"), warnings);
+    String warnings = cluster.submit(SCALED);
+    assertTrue(warnings.contains("is split"), warnings);
     assertEquals(warnings, String.join("\n", preview.getWarningsList()));
     assertEquals(cluster.service(db).spec(), outcome.getService().getSpec());
   }

@@ -115,7 +115,7 @@ class VolumeAffinityTest {
     clusterFixture.advanceTime(Duration.ofSeconds(50));
     assertEquals(
         "waiting for node home, which has volume pgdata but is not ready: make the node available,"
-            + " or run 'swarm node update --availability drain home' to start without the data",
+            + " or run 'swarm node drain --allow-pending --leave-volumes home' to start without the data",
         clusterFixture.liveTasks(id).getLast().status().err());
     clusterFixture.state(home, Node.State.READY);
     clusterFixture.run();
@@ -125,6 +125,7 @@ class VolumeAffinityTest {
 
   @Test
   void replacementWaitsForDownVolumeNodeUntilRescheduleDelayEnds() {
+    clusterFixture.rescheduleAfter("5m");
     ServiceId id = start(DB);
     clusterFixture.state(home, Node.State.DISCONNECTED);
     crash(id);
@@ -139,11 +140,11 @@ class VolumeAffinityTest {
   @Test
   void drainedTaskReportsAbandonedVolumeAndStaysOnNewNode() {
     ServiceId id = start(DB);
-    clusterFixture.availability(home, Availability.DRAIN);
+    clusterFixture.drainWithoutData(home);
     clusterFixture.run();
     clusterFixture.failOver();
     assertEquals(
-        "replaces a task: node drained: home; volume pgdata stayed behind on node home",
+        "replaces a task: drain deadline passed: home; volume pgdata stayed behind on node home",
         clusterFixture.apiTask(current(id).id()).getReason());
     clusterFixture.availability(home, Availability.ACTIVE);
     crash(id);
@@ -152,6 +153,7 @@ class VolumeAffinityTest {
 
   @Test
   void taskRescheduledFromDownNodeReportsAbandonedVolume() {
+    clusterFixture.rescheduleAfter("5m");
     ServiceId id = start(DB);
     clusterFixture.state(home, Node.State.DOWN);
     clusterFixture.advanceTime(RescheduleDelay.LOCAL_VOLUME);

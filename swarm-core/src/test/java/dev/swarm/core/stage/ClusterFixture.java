@@ -14,6 +14,7 @@ import dev.swarm.core.loop.KeyQueue;
 import dev.swarm.core.loop.Rules;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Cluster;
+import dev.swarm.core.model.Drain;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Network;
@@ -33,6 +34,7 @@ import dev.swarm.core.plan.Plan;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.port.IdSource;
+import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.SlotAttempts;
 import dev.swarm.core.store.Snapshot;
@@ -150,6 +152,26 @@ public final class ClusterFixture {
     apply(
         new Change.PutNode(
             node.withSpec(node.spec().toBuilder().setAvailability(availability).build())));
+  }
+
+  /** Drains the node with {@code --leave-volumes}, and stops its tasks immediately. */
+  public void drainWithoutData(NodeId id) {
+    Node node = node(id);
+    NodeSpec drained = node.spec().toBuilder().setAvailability(Availability.DRAIN).build();
+    apply(
+        new Change.PutNode(
+            node.withSpec(drained).withDrain(new Drain(now, now, true, true, false))));
+  }
+
+  /** Sets the swarm's {@code --reschedule-after}. */
+  public void rescheduleAfter(String delay) {
+    if (snapshot.cluster().isEmpty()) {
+      historyLimit(5);
+    }
+    Cluster old = snapshot.cluster().orElseThrow();
+    var changed = old.object().toBuilder();
+    changed.getSpecBuilder().getAnnotationsBuilder().putLabels(RescheduleDelay.LABEL, delay);
+    apply(new Change.PutCluster(old.withObject(changed.build())));
   }
 
   public void runtimes(NodeId id, String... names) {

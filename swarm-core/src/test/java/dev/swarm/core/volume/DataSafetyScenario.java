@@ -11,8 +11,6 @@ import dev.swarm.core.control.node.NodeControl;
 import dev.swarm.core.control.node.Voters;
 import dev.swarm.core.control.service.ServiceControl;
 import dev.swarm.core.health.Diagnoses;
-import dev.swarm.core.model.Cluster;
-import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
@@ -188,13 +186,5 @@ abstract class DataSafetyScenario extends VolumeScenario {
     NodeDescription.Builder description = node.description().toBuilder();
     description.getEngineBuilder().putSharedMounts(point, shared);
     cluster.apply(new Change.PutNode(node.withDescription(description.build())));
-  }
-
-  void setSwarmDelay(String delay) {
-    cluster.cluster(FeatureLevel.known(), 5);
-    Cluster old = cluster.snapshot().cluster().orElseThrow();
-    var changed = old.object().toBuilder();
-    changed.getSpecBuilder().getAnnotationsBuilder().putLabels(RescheduleDelay.LABEL, delay);
-    cluster.apply(new Change.PutCluster(old.withObject(changed.build())));
   }
 }

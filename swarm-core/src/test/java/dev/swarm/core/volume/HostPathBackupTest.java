@@ -469,6 +469,8 @@ class HostPathBackupTest extends BackupScenario {
     beginRestore("wal");
     NodeId refuge = new NodeId(operation().getWork().getRestores(0).getNodeId());
     install();
+    assertWaits("pg", "--leave-volumes a");
+    cluster.drainWithoutData(a);
     assertRunOn(refuge, "pg");
     assertContains("host path " + PATH, allNotes());
   }

@@ -33,7 +33,7 @@ class LocalDataSafetyTest extends DataSafetyScenario {
 
   @Test
   void swarmsDelayIsConsent() {
-    setSwarmDelay("1h");
+    cluster.rescheduleAfter("1h");
     fail(a);
     settle(Duration.ofMinutes(59));
     assertEquals(List.of(a), writersOf("db"));

@@ -52,7 +52,7 @@ class PathHomesTest extends DataSafetyScenario {
 
   @Test
   void replicaWaitsForItsDownNodeDespiteTheSwarmsDelay() {
-    setSwarmDelay("0s");
+    cluster.rescheduleAfter("0s");
     startOnA(APP);
     fail(a);
     assertStartsNowhereElse("app");

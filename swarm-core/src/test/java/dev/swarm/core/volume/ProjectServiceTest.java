@@ -84,6 +84,7 @@ class ProjectServiceTest extends VolumeScenario {
 
   @Test
   void drainMustKeepAnAnonymousVolumeThatAFailureGivesUp() {
+    cluster.rescheduleAfter("5m");
     cluster.submit(anonymous(web(1), "own", "new"));
     NodeId home = task("web").node();
     assertTrue(new VolumeRule(cluster.snapshot()).mustKeep("own-1", home));

@@ -265,6 +265,7 @@ class RepositoryBackupTest extends BackupScenario {
 
   @Test
   void backupOfAnEmptyReplacementCostsNoGoodBackupItsDay() {
+    cluster.rescheduleAfter("5m");
     enable();
     nights(3);
     List<String> good = backupsOfData().stream().map(one -> one.getSnapshot().getId()).toList();
@@ -289,6 +290,7 @@ class RepositoryBackupTest extends BackupScenario {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void healthNamesTheBackupThatARestoreUsesAfterASecondLoss(boolean acceptsLoss) {
+    cluster.rescheduleAfter("5m");
     enable();
     VolumeBackup good = backupsOfData().getFirst();
     lose(a);

@@ -156,6 +156,7 @@ class RepositoryRestoreTest extends BackupScenario {
 
   /** Returns the node on which the tasks had started empty, and that has half of the backup. */
   private NodeId installHalfAfterFailover() {
+    cluster.rescheduleAfter("5m");
     enableWithGroup();
     lose(a);
     pass(Duration.ofHours(1));
@@ -643,6 +644,7 @@ class RepositoryRestoreTest extends BackupScenario {
 
   @Test
   void restoredSwarmStillKnowsThatAVolumeLacksItsEarlierData() throws RejectedException {
+    cluster.rescheduleAfter("5m");
     enable();
     String good = status().getVolumes(0).getSnapshot().getId();
     lose(a);

@@ -33,7 +33,7 @@ class SecondWriterTest extends DataSafetyScenario {
 
   @Test
   void singleReplicaWaitsUntilItsDownNodeIsDrained() {
-    setSwarmDelay("0s");
+    cluster.rescheduleAfter("0s");
     startOnA(ON_NFS);
     fail(a);
     assertStartsNowhereElse("app");

@@ -28,6 +28,7 @@ import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.move.VolumeControl;
 import dev.swarm.core.rebalance.Rebalancer;
+import dev.swarm.core.spec.LeaveVolumes;
 import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.spec.VolumeKind;
@@ -148,6 +149,7 @@ class SingleVolumeTest extends VolumeScenario {
 
   @Test
   void usersLeaveADownNodeTogetherAfterTheLongestWait() {
+    cluster.rescheduleAfter("5m");
     List.of(label(CRON, RescheduleDelay.LABEL, "1h"), WEB).forEach(cluster::submit);
     cluster.state(a, Node.State.DOWN);
 
@@ -189,7 +191,7 @@ class SingleVolumeTest extends VolumeScenario {
   void writersThatConstraintsKeepApartLoseNothing() {
     assertContains(
         "exclude node a, which has volume data",
-        cluster.submit(constraint(CRON, "node.hostname==b")));
+        cluster.submit(label(constraint(CRON, "node.hostname==b"), LeaveVolumes.LABEL, "true")));
 
     assertRunOn(a, "db");
     assertRunOn(b, "cron");
@@ -249,7 +251,7 @@ class SingleVolumeTest extends VolumeScenario {
     assertRunOn(a, "pg");
 
     cluster.availability(b, Availability.PAUSE);
-    cluster.availability(a, Availability.DRAIN);
+    cluster.drainWithoutData(a);
     assertRunOn(c, "pg");
   }
 
@@ -269,6 +271,7 @@ class SingleVolumeTest extends VolumeScenario {
 
   @Test
   void clockJumpDoesNotEndTheWaitForADownNode() {
+    cluster.rescheduleAfter("5m");
     cluster.state(a, Node.State.DOWN);
     cluster.apply(
         VolumeWaits.extend(cluster.snapshot(), Duration.ofHours(1)).toArray(Change[]::new));
@@ -285,7 +288,7 @@ class SingleVolumeTest extends VolumeScenario {
     Task cron = task("cron");
     cluster.submit(replicas(CRON, 0));
     Task old = task("db");
-    cluster.availability(a, Availability.DRAIN);
+    cluster.drainWithoutData(a);
     cluster.settle();
     cluster.report(task("db").id(), TaskState.READY);
     cluster.settle();

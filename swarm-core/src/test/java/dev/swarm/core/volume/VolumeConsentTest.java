@@ -3,6 +3,7 @@ package dev.swarm.core.volume;
 import static dev.swarm.core.stage.ServiceSpecFixtures.constraint;
 import static dev.swarm.core.stage.ServiceSpecFixtures.global;
 import static dev.swarm.core.stage.ServiceSpecFixtures.image;
+import static dev.swarm.core.stage.ServiceSpecFixtures.label;
 import static dev.swarm.core.stage.ServiceSpecFixtures.replicas;
 import static dev.swarm.core.stage.ServiceSpecFixtures.replicated;
 import static dev.swarm.core.stage.ServiceSpecFixtures.volume;
@@ -23,6 +24,7 @@ import dev.swarm.core.model.TaskState;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.progress.ServiceConvergence;
+import dev.swarm.core.spec.LeaveVolumes;
 import dev.swarm.core.spec.MoveVolumes;
 import dev.swarm.core.spec.VolumeKind;
 import dev.swarm.core.stage.ClusterFixture;
@@ -69,7 +71,9 @@ class VolumeConsentTest extends VolumeScenario {
   void newConstraintNamesTheVolumeAndItsRollbackReturnsToTheData() {
     cluster.submit(ON_A);
     pass(Duration.ofMinutes(1));
-    assertContains("exclude node a, which has volume data", cluster.submit(ON_C));
+    assertContains(
+        "exclude node a, which has volume data",
+        cluster.submit(label(ON_C, LeaveVolumes.LABEL, "true")));
     assertRunOn(c, "db");
 
     assertContains("exclude node c, which has volume data", rollBack());
@@ -166,7 +170,7 @@ class VolumeConsentTest extends VolumeScenario {
     cluster.submit(replicas(one, 2));
     cluster.submit(one);
     assertRunOn(a, "db");
-    cluster.availability(a, NodeSpec.Availability.DRAIN);
+    cluster.drainWithoutData(a);
     cluster.settle();
     while (task("db").node().isNone() || task("db").isHeld()) {
       cluster.simulateAgents();
@@ -209,7 +213,7 @@ class VolumeConsentTest extends VolumeScenario {
     accept(
         InventoryControl.record(a, VolumeInventory.newBuilder().putMarks("data", created).build()));
 
-    cluster.submit(ON_A);
+    cluster.submit(label(ON_A, LeaveVolumes.LABEL, "true"));
 
     assertRunOn(a, "db");
     NodeVolume copy = Volumes.find(cluster.snapshot(), "data", a).orElseThrow();

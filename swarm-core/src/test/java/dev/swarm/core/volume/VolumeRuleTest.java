@@ -27,7 +27,9 @@ import dev.swarm.core.model.NodeVolume.State;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.move.VolumeControl;
 import dev.swarm.core.orchestrator.TaskMoves;
+import dev.swarm.core.spec.LeaveVolumes;
 import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.spec.Storage;
@@ -96,7 +98,7 @@ class VolumeRuleTest {
   }
 
   private void drainAndActivate(NodeId node) {
-    cluster.availability(node, Availability.DRAIN);
+    cluster.drainWithoutData(node);
     cluster.run();
     cluster.availability(node, Availability.ACTIVE);
   }
@@ -242,6 +244,7 @@ class VolumeRuleTest {
 
   @Test
   void timeoutNeverUsesAnOlderCopyButADrainDoesAsALastChoice() {
+    cluster.rescheduleAfter("5m");
     ServiceId id = start(DB);
     drainAndActivate(home);
     assertEquals(State.LEFT_BEHIND, stateOn(home));
@@ -250,7 +253,7 @@ class VolumeRuleTest {
     cluster.state(SPARE, Node.State.DOWN);
     cluster.advanceTime(Duration.ofHours(1));
     assertEquals(SPARE, current(id).node());
-    cluster.availability(SPARE, Availability.DRAIN);
+    cluster.drainWithoutData(SPARE);
     assertRunsOn(home, id);
     assertEquals(
         List.of(new MissingData("data", "home", List.of("db"), "spare", true, true)), missing());
@@ -262,7 +265,7 @@ class VolumeRuleTest {
     drainAndActivate(home);
     NodeId busy = cluster.node("busy");
     cluster.running(constraint(replicated("load", 9), "node.hostname==busy"));
-    cluster.availability(SPARE, Availability.DRAIN);
+    cluster.drainWithoutData(SPARE);
     assertRunsOn(busy, id);
   }
 
@@ -299,7 +302,7 @@ class VolumeRuleTest {
   void noTaskUsesAnIncompleteCopy() {
     ServiceId id = start(DB);
     apply(VolumeChanges.incomplete(cluster.snapshot(), "data", SPARE));
-    cluster.availability(home, Availability.DRAIN);
+    cluster.drainWithoutData(home);
     assertWaits(id, "incomplete copy");
     ServiceId everywhere = cluster.service(volume(global("agent"), "data"));
     assertWaits(everywhere, "whose copy of volume data is incomplete");
@@ -329,12 +332,15 @@ class VolumeRuleTest {
     }
     cluster.state(home, Node.State.DOWN);
     cluster.advanceTime(RescheduleDelay.SHARED_STORAGE);
+    assertEquals(home, current(id).node());
+    cluster.availability(home, Availability.DRAIN);
     assertRunsOn(sharing, id);
     assertEquals(List.of(), missing());
   }
 
   @Test
   void removedNodeIsForgottenOnceTheLossIsReported() {
+    cluster.rescheduleAfter("5m");
     ServiceId id = start(DB);
     cluster.apply(new Change.RemoveNode(home));
     assertRunsOn(SPARE, id);
@@ -342,6 +348,7 @@ class VolumeRuleTest {
     assertEquals(List.of(), Volumes.on(cluster.snapshot(), home));
     remove(id);
     cluster.apply(new Change.RemoveNode(SPARE));
+    cluster.accept(VolumeControl.resolve("data", NodeId.NONE));
     assertEquals(List.of(), Volumes.all(cluster.snapshot()));
     assertTrue(cluster.snapshot().table(StoredKinds.VOLUME_WRITERS).isEmpty());
   }
@@ -373,7 +380,7 @@ class VolumeRuleTest {
     assertRunsOn(home, id);
     assertEquals(List.of(), missing());
     cluster.advanceTime(Duration.ofMinutes(1));
-    cluster.submit(constraint(DB, "node.hostname==home"));
+    cluster.submit(label(constraint(DB, "node.hostname==home"), LeaveVolumes.LABEL, "true"));
     assertRunsOn(SPARE, id);
   }
 

@@ -197,7 +197,8 @@ public final class VolumeChanges {
             .orElse(List.of());
     if (!abandoned.isEmpty()) {
       return Verdict.accept(
-          abandoned, unused -> "volume " + name + " no longer waits for its restore");
+          Stream.concat(abandoned.stream(), giveUpLost(snapshot, copies).stream()).toList(),
+          unused -> "volume " + name + " no longer waits for its restore");
     }
     if (copies.isEmpty()) {
       return Verdict.reject(Refuse.notFound("volume", name));
@@ -205,12 +206,8 @@ public final class VolumeChanges {
     if (keep.isPresent()) {
       return keep(snapshot, name, copies, keep.get());
     }
-    List<Change> givenUp =
-        copies.stream()
-            .filter(copy -> copy.isLatest() && !snapshot.nodes().contains(copy.node()))
-            .flatMap(copy -> removed(snapshot, name, copy.node()).stream())
-            .toList();
-    if (!givenUp.isEmpty() && snapshot.has(ClusterFeature.DATA_SAFETY)) {
+    List<Change> givenUp = giveUpLost(snapshot, copies);
+    if (!givenUp.isEmpty()) {
       return Verdict.accept(
           givenUp,
           unused -> "the tasks of volume " + name + " start without the removed node's data");
@@ -229,6 +226,17 @@ public final class VolumeChanges {
             .toList();
     String outcome = changes.isEmpty() ? "has nothing to resolve" : "keeps the data now in use";
     return Verdict.accept(changes, unused -> "volume " + name + " " + outcome);
+  }
+
+  /** Forgets the copies of removed nodes, for which tasks wait from feature level 12. */
+  private static List<Change> giveUpLost(Snapshot snapshot, List<NodeVolume> copies) {
+    if (!snapshot.has(ClusterFeature.DATA_SAFETY)) {
+      return List.of();
+    }
+    return copies.stream()
+        .filter(copy -> copy.isLatest() && !snapshot.nodes().contains(copy.node()))
+        .flatMap(copy -> removed(snapshot, copy.name(), copy.node()).stream())
+        .toList();
   }
 
   private static Verdict<String> keep(

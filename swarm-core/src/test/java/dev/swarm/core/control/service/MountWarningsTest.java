@@ -44,8 +44,9 @@ class MountWarningsTest {
   }
 
   @Test
-  void scalingAWriterBeyondOneReplicaWarnsOnce() {
+  void scalingAWriterBeyondOneReplicaWarnsOnceAtFeatureLevel11() {
     ClusterFixture cluster = new ClusterFixture();
+    cluster.cluster(11, 5);
     cluster.node("only");
     cluster.submit(DB);
 
