@@ -1,6 +1,7 @@
 package dev.swarm.core.health;
 
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.store.NodeNames;
 import dev.swarm.core.store.Snapshot;
@@ -31,7 +32,7 @@ public record MissingData(
   /** Returns all such copies, sorted by volume and node. */
   public static List<MissingData> of(Snapshot state) {
     return state.table(StoredKinds.VOLUMES).stream()
-        .filter(NodeVolume::isUnresolved)
+        .filter(copy -> copy.isUnresolved() && !sharesEarlierData(state, copy))
         .map(
             copy ->
                 new MissingData(
@@ -44,5 +45,13 @@ public record MissingData(
                         && Volumes.find(state, copy.name(), copy.dataLeftOn()).isPresent()))
         .sorted(Comparator.comparing(MissingData::volume).thenComparing(MissingData::node))
         .toList();
+  }
+
+  /** The record does not know that a bound volume's directory is on a shared file system. */
+  private static boolean sharesEarlierData(Snapshot state, NodeVolume copy) {
+    return state.has(ClusterFeature.DATA_SAFETY)
+        && Volumes.isShared(state, copy.name(), copy.node())
+        && (Volumes.isShared(state, copy.name(), copy.dataLeftOn())
+            || !state.nodes().contains(copy.dataLeftOn()));
   }
 }

@@ -25,6 +25,13 @@ public final class LeaveVolumes {
     return object.getLabelsOrDefault(LABEL, "").equals("true");
   }
 
+  /**
+   * Clients send back a label that Docker's managers or a join have stored, which is no consent.
+   */
+  public static boolean isAdded(Annotations stored, Annotations requested) {
+    return isRequested(requested) && !isRequested(stored);
+  }
+
   /** Returns the spec to store. */
   public static ServiceSpec without(ServiceSpec spec) {
     return isRequested(spec.getAnnotations())

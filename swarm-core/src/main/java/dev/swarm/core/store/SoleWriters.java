@@ -110,8 +110,17 @@ public final class SoleWriters {
       return !hasExclusiveVolume(snapshot, task);
     }
     return Storage.of(mount) == Storage.SHARED
+        || isBoundToSharedPath(snapshot, mount, node)
         || Storage.isShared(
             node.description(), VolumeNames.of(mount, task.template(), task.slot(), node));
+  }
+
+  /** Whether the volume has the option {@code o: bind}, and a directory on a shared file system. */
+  public static boolean isBoundToSharedPath(Snapshot snapshot, Mount mount, Node node) {
+    return snapshot.has(ClusterFeature.DATA_SAFETY)
+        && HostData.boundPath(mount)
+            .filter(path -> HostData.isOnSharedMount(node.description(), path))
+            .isPresent();
   }
 
   /** Whether the node, the service's record or its label says that other nodes have the path. */

@@ -33,6 +33,14 @@ public final class MoveObstacles {
     if (Volumes.isShared(snapshot, name, source)) {
       return Optional.of("volume %s is shared, so its data is not on the node".formatted(name));
     }
+    // Only a volume without options has a mark, and the options in a mount may have come too late.
+    if (copy.mark().getDataId() == 0
+        && Volumes.users(snapshot, name).stream()
+            .anyMatch(
+                user -> user.mount().getVolumeOptions().getDriverConfig().getOptionsCount() > 0)) {
+      return Optional.of(
+          "volume %s has driver options, so its node cannot transfer it".formatted(name));
+    }
     Optional<String> unfit = CopyUse.MOVE.obstacle(snapshot, name, source);
     if (unfit.isPresent()) {
       return unfit;

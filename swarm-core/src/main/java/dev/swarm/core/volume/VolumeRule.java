@@ -360,7 +360,7 @@ public final class VolumeRule {
             && node != null
             && VolumeNames.written(task.template()).stream()
                 .map(mount -> VolumeNames.of(mount, task.template(), task.slot(), node))
-                .allMatch(name -> Storage.isShared(node.description(), name));
+                .allMatch(name -> Volumes.isShared(snapshot, name, node.id()));
     return shared ? Storage.SHARED : declared;
   }
 
@@ -578,7 +578,7 @@ public final class VolumeRule {
       String name = VolumeNames.of(mount, task.template(), task.slot(), node);
       NodeVolume copy = Volumes.find(snapshot, name, node.id()).orElse(null);
       if (copy != null
-          && !Storage.isShared(node.description(), name)
+          && !Volumes.isShared(snapshot, name, node.id())
           && (copy.state() == State.LEFT_BEHIND
               || writer(snapshot, task, mount)
                   .filter(writer -> writer.formerNodes().contains(node.id()))

@@ -14,6 +14,7 @@ import dev.swarm.core.spec.Storage;
 import dev.swarm.core.spec.VolumeKind;
 import dev.swarm.core.spec.internal.TaskData;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.SoleWriters;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.VolumeIndex;
 import dev.swarm.core.store.VolumeNames;
@@ -227,6 +228,12 @@ public final class Volumes {
   /** Whether the node reports that the volume's data is not on the node's own disk. */
   public static boolean isShared(Snapshot snapshot, String name, NodeId id) {
     Node node = snapshot.nodes().get(id);
-    return node != null && Storage.isShared(node.description(), name);
+    if (node == null) {
+      return false;
+    }
+    return Storage.isShared(node.description(), name)
+        || (node.description().getEngine().getSharedMountsCount() > 0
+            && users(snapshot, name).stream()
+                .anyMatch(user -> SoleWriters.isBoundToSharedPath(snapshot, user.mount(), node)));
   }
 }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.swarm.core.health.Diagnoses;
+import dev.swarm.core.health.MissingData;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.TaskState;
@@ -108,6 +109,37 @@ class LocalDataSafetyTest extends DataSafetyScenario {
     drain(a, LeaveVolumes.LABEL);
     assertStartsElsewhere("db", Duration.ZERO);
     assertFalse(cluster.node(a).spec().getAnnotations().containsLabels(LeaveVolumes.LABEL));
+  }
+
+  @Test
+  void storedLabelIsNoConsent() {
+    cluster.label(a, LeaveVolumes.LABEL, "true");
+    drain(a);
+    assertRunOn(finishMove(), "db");
+  }
+
+  @Test
+  void boundVolumeIsLocalUnlessItsDirectoryIsShared() {
+    ServiceSpec bound =
+        lastMount(
+            volume(replicated("app", 1), "bound"),
+            mount ->
+                mount
+                    .getVolumeOptionsBuilder()
+                    .getDriverConfigBuilder()
+                    .putOptions("o", "bind")
+                    .putOptions("device", "/mnt/app"));
+    remove("db");
+    startOnA(bound);
+    assertRefused(on(bound, c), "has driver options");
+
+    List.of(a, c).forEach(node -> mount(node, "/mnt", true));
+    drain(a);
+    assertRunOn(c, "app");
+    assertEquals(List.of(), MissingData.of(cluster.snapshot()));
+    fail(c);
+    settle(Duration.ofDays(1));
+    assertAdvises("app", "make sure that the node is off");
   }
 
   @Test

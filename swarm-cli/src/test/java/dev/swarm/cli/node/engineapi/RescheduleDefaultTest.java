@@ -73,14 +73,14 @@ class RescheduleDefaultTest {
 
   @Test
   void settingSurvivesOtherClientsUpdatesUntilItIsReset() throws IOException {
-    run("update --reschedule-after never");
+    run("update --reschedule-after 1h");
     // Docker's CLI sends back the spec that it read, and other clients send only their changes.
     update(http.get("/swarm").json().path("Spec").toString());
     update("{\"Orchestration\":{\"TaskHistoryRetentionLimit\":2}}");
-    assertTrue(run("info").contains("Reschedule after: never"));
+    assertTrue(run("info").contains("Reschedule after: 1h"));
 
     run("update --reschedule-after default");
-    assertTrue(run("info").contains("Reschedule after: 5m"));
+    assertTrue(run("info").contains("Reschedule after: never"));
   }
 
   @Test

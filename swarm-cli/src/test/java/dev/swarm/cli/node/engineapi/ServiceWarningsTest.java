@@ -32,14 +32,15 @@ class ServiceWarningsTest {
 
   private static String database(String constraints) {
     return """
-    {"Name":"db","TaskTemplate":{"Placement":{"Constraints":[%s]},"ContainerSpec":
+    {"Name":"db","Labels":{"dev.swarm.reschedule-after":"5m"},
+     "TaskTemplate":{"Placement":{"Constraints":[%s]},"ContainerSpec":
       {"Image":"b","Mounts":[{"Type":"volume","Source":"pgdata","Target":"/data"}]}}}
     """
         .formatted(constraints);
   }
 
   @Test
-  void serviceWithVolumeButNoNodeConstraintGetsAWarning() throws IOException {
+  void serviceThatMayLeaveItsVolumeGetsAWarning() throws IOException {
     JsonNode created = client.post("/services/create", database("")).json();
     assertTrue(created.at("/Warnings/0").asText().contains("volume pgdata"), created::toString);
     long version = client.get("/services/db").json().at("/Version/Index").asLong();

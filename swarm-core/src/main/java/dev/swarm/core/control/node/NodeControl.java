@@ -96,7 +96,8 @@ public final class NodeControl {
       return Verdict.reject(refused.get());
     }
     Node updated = old.withSpec(LeaveVolumes.without(request.getSpec()));
-    boolean leavesData = LeaveVolumes.isRequested(request.getSpec().getAnnotations());
+    boolean leavesData =
+        LeaveVolumes.isAdded(old.spec().getAnnotations(), request.getSpec().getAnnotations());
     if (leavesData && !updated.isDrained()) {
       return Verdict.reject(
           Refuse.invalid(

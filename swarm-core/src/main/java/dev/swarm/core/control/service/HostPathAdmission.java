@@ -23,7 +23,7 @@ final class HostPathAdmission {
 
   static Optional<Rejection> check(SpecChange change) {
     if (!ProjectLabels.isProject(change.spec().getAnnotations())) {
-      return Checks.OK;
+      return checkSharedPaths(change);
     }
     if (!HostPathMount.of(change.spec()).isEmpty()) {
       Service service = change.trialService();
@@ -98,6 +98,11 @@ final class HostPathAdmission {
         && !old.getAnnotations().containsLabels(ProjectLabels.NODE)) {
       return Optional.of(Refuse.precondition(ClusterFeature.HOST_PATHS.refusal()));
     }
+    return checkSharedPaths(change);
+  }
+
+  private static Optional<Rejection> checkSharedPaths(SpecChange change) {
+    ServiceSpec old = change.old().map(Service::spec).orElse(ServiceSpec.getDefaultInstance());
     return Checks.refuseIf(
         HostPathMount.sharedPaths(change.spec()).stream()
             .anyMatch(

@@ -82,7 +82,7 @@ final class SecondWriterAdmission {
     if (!Storage.isLocal(mount)
         || mount.getVolumeOptions().containsLabels(VolumeKind.LABEL)
         || !VolumeNames.mayWrite(old, name)
-        || state.nodes().stream().anyMatch(node -> Storage.isShared(node.description(), name))) {
+        || state.nodes().stream().anyMatch(node -> Volumes.isShared(state, name, node.id()))) {
       return false;
     }
     long writers =

@@ -73,7 +73,11 @@ public final class SpecChange {
     this.origin = origin;
     this.old = old;
     this.spec = LeaveVolumes.without(MoveVolumes.without(spec));
-    leavesVolumes = LeaveVolumes.isRequested(spec.getAnnotations());
+    leavesVolumes =
+        !origin.restores()
+            && LeaveVolumes.isAdded(
+                old.map(Service::spec).orElse(ServiceSpec.getDefaultInstance()).getAnnotations(),
+                spec.getAnnotations());
     movesVolumes = MoveVolumes.isRequested(spec);
   }
 

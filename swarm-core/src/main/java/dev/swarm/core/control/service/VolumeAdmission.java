@@ -285,7 +285,7 @@ final class VolumeAdmission {
         || users.stream().allMatch(user -> user.service().mode().isGlobal())
         || users.stream().anyMatch(user -> VolumeKind.PER_NODE.isChosenBy(user.mount()))
         || (data.isEmpty() && users.stream().noneMatch(User::writes))
-        || trial.nodes().stream().anyMatch(node -> Storage.isShared(node.description(), name))) {
+        || trial.nodes().stream().anyMatch(node -> Volumes.isShared(trial, name, node.id()))) {
       return;
     }
     Volumes.whyPerNode(trial, name)
