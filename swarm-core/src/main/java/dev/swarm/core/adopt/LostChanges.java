@@ -232,6 +232,12 @@ public final class LostChanges {
     if (!current.table(StoredKinds.CLUSTER_VOLUMES).isEmpty()) {
       add(Kind.CLUSTER, "cluster volumes", "will be forgotten, but their drivers keep the data");
     }
+    if (!current.table(StoredKinds.KEPT_VOLUMES).isEmpty()) {
+      add(
+          Kind.CLUSTER,
+          "kept anonymous volumes",
+          "will stay on their nodes, but no task will mount them");
+    }
     if (!current.stackRevisions().isEmpty()) {
       add(Kind.CLUSTER, "stack revisions", "will be deleted");
     }

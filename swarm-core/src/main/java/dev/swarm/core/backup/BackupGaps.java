@@ -7,13 +7,16 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.plan.Decision;
+import dev.swarm.core.spec.AnonymousVolumePolicy;
 import dev.swarm.core.spec.BackupPathsLabel;
 import dev.swarm.core.spec.HostData;
 import dev.swarm.core.spec.HostPathMount;
+import dev.swarm.core.spec.KeptMounts;
 import dev.swarm.core.spec.Storage;
 import dev.swarm.core.spec.VolumeBackupLabel;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.volume.AnonymousVolumeRule;
 import dev.swarm.core.volume.VolumeConflict;
 import dev.swarm.core.volume.Volumes;
 import dev.swarm.core.wire.Excerpt;
@@ -150,7 +153,7 @@ public final class BackupGaps {
   }
 
   private Stream<String> mounts(Service service) {
-    return service.spec().getTask().getContainer().getMountsList().stream()
+    return service.template().spec().getContainer().getMountsList().stream()
         .filter(mount -> !mount.getReadonly())
         .flatMap(
             mount ->
@@ -177,7 +180,9 @@ public final class BackupGaps {
       return Optional.of("cluster volume " + mount.getSource());
     }
     if (mount.getType() == Mount.Type.VOLUME && mount.getSource().isEmpty()) {
-      return Optional.of("an anonymous volume");
+      return isKeptOnceWritten(state, service, mount.getTarget())
+          ? Optional.empty()
+          : Optional.of("an anonymous volume");
     }
     boolean shared =
         Storage.of(mount) == Storage.SHARED
@@ -211,9 +216,19 @@ public final class BackupGaps {
         .serviceNamed(data.getService())
         .filter(
             service ->
-                service.spec().getTask().getContainer().getMountsList().stream()
+                service.template().spec().getContainer().getMountsList().stream()
                     .noneMatch(mount -> declares(mount, data)))
+        .filter(
+            service ->
+                data.getKind() != UnsavedData.Kind.ANONYMOUS_VOLUME
+                    || !isKeptOnceWritten(state, service, data.getName()))
         .isPresent();
+  }
+
+  private static boolean isKeptOnceWritten(Snapshot state, Service service, String target) {
+    return AnonymousVolumeRule.covers(state, service)
+        && KeptMounts.isAnonymousAt(service.spec().getTask(), target)
+        && !AnonymousVolumePolicy.isTemporary(target);
   }
 
   private static boolean declares(Mount mount, UnsavedData data) {

@@ -237,7 +237,7 @@ public final class DrainRisks {
    * other node.
    */
   private boolean isTied(Service service) {
-    return Storage.of(service.spec().getTask()) == Storage.LOCAL
+    return Storage.of(service.template().spec()) == Storage.LOCAL
         || new VolumeRule(snapshot).hasData(service)
         || hasHostPath(service)
         || matchesNoOtherNode(service);

@@ -3,6 +3,7 @@ package dev.swarm.core.model;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.spec.ContainerOption;
 import dev.swarm.core.spec.ExecLabels;
+import dev.swarm.core.spec.KeptMounts;
 import dev.swarm.core.spec.Privilege;
 import dev.swarm.core.spec.ReadOnlySocket;
 import dev.swarm.core.spec.TaskPolicy;
@@ -20,6 +21,7 @@ import java.util.Set;
  *
  * @param specVersion the log sequence at which the service got this spec
  * @param service name and labels of the service
+ * @param spec the task spec, with the mounts of the anonymous volumes that its replica keeps
  * @param endpoint published ports and addresses, as allocated
  * @param policy the spec, parsed
  * @param jobIteration the job run that the tasks belong to; absent if the service is not a job
@@ -52,7 +54,7 @@ public record TaskTemplate(
         endpoint,
         policy,
         jobIteration,
-        withContainerOptions(withPlainMounts(runtimeSettings(spec)), service));
+        withContainerOptions(withPlainMounts(runtimeSettings(KeptMounts.remove(spec))), service));
   }
 
   public static TaskTemplate of(
@@ -74,6 +76,13 @@ public record TaskTemplate(
             .needingPlugins(
                 ExecLabels.awaitsClient(service) ? List.of(ExecLabels.PLUGIN) : List.of()),
         OptionalLong.empty());
+  }
+
+  /** Returns a template of the same service version with another spec, or this one. */
+  TaskTemplate withSpec(TaskSpec changed) {
+    return changed.equals(spec)
+        ? this
+        : of(serviceId, specVersion, service, changed, endpoint).withJobIteration(jobIteration);
   }
 
   /** Returns a copy whose tasks belong to the given run of a job. */

@@ -12,6 +12,7 @@ import dev.swarm.core.placement.Neighbors;
 import dev.swarm.core.spec.internal.TaskData;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.VolumeNames;
+import dev.swarm.core.volume.AnonymousVolumeRule;
 import dev.swarm.core.volume.Volumes;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -137,7 +138,12 @@ final class VolumeTies {
     Node node = snapshot.nodes().get(source);
     return snapshot
         .serviceNamed(replica.service())
-        .map(service -> VolumeNames.mounted(service.template(), replica.slot(), node))
+        .map(
+            service ->
+                VolumeNames.mounted(
+                    AnonymousVolumeRule.template(snapshot, service, replica.slot()),
+                    replica.slot(),
+                    node))
         .orElse(List.of());
   }
 }

@@ -13,6 +13,7 @@ import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.UpdateRules;
+import dev.swarm.core.volume.AnonymousVolumeRule;
 import docker.swarmkit.v1.UpdateStatus;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -109,7 +110,11 @@ public record Canaries(Snapshot snapshot, Service service) {
     changes.add(
         new Change.PutService(
             ServiceAdmission.promoted(snapshot, service, now).withUpdateStatus(rolling)));
-    changes.addAll(UpdateRules.removals(snapshot, service, old.stream().limit(surplus)));
+    Optional<Slot> owner =
+        AnonymousVolumeRule.owner(snapshot, service)
+            .filter(unused -> AnonymousVolumeRule.hasKeptVolumes(service));
+    Stream<Slot> replaced = old.stream().filter(slot -> owner.filter(slot::equals).isEmpty());
+    changes.addAll(UpdateRules.removals(snapshot, service, replaced.limit(surplus)));
     return changes;
   }
 }

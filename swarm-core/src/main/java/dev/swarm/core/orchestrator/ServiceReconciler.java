@@ -19,6 +19,7 @@ import dev.swarm.core.store.ReplacementPolicy;
 import dev.swarm.core.store.ServiceTasks;
 import dev.swarm.core.store.SlotAttempts;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.volume.AnonymousVolumeRule;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -27,6 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Plans the task changes that make a service match its spec: adds missing replicas, removes surplus
@@ -161,13 +163,21 @@ public final class ServiceReconciler {
     }
     int canaries = service.canaries().size();
     if (filled < wanted) {
-      tasks.numbers().free(wanted - filled + canaries, wanted + canaries, dead).stream()
+      Optional<Slot> owner =
+          AnonymousVolumeRule.owner(snapshot, service)
+              .filter(slot -> !tasks.runnable().contains(slot) && !finished.contains(slot));
+      List<Slot> free = tasks.numbers().free(wanted - filled + canaries, wanted + canaries, dead);
+      owner.ifPresent(dead::remove);
+      Stream.concat(owner.stream(), free.stream())
+          .distinct()
           .filter(slot -> !service.isCanary(slot))
           .limit(wanted - filled)
           .forEach(slot -> create(snapshot, service, slot, plan));
     } else if (filled > wanted) {
       List<Slot> surplus = new ArrayList<>(finished);
       surplus.addAll(surplusFirst(snapshot, service));
+      AnonymousVolumeRule.owner(snapshot, service)
+          .ifPresent(owner -> surplus.sort(Comparator.comparing(owner::equals)));
       Cause cause = new Cause.ScaledDown(wanted);
       surplus
           .subList(0, filled - wanted)

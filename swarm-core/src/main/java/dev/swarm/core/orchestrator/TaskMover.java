@@ -155,7 +155,7 @@ final class TaskMover {
     if (moving.replacement().isEmpty()) {
       // The scheduler chooses for a task with a local volume, because its data decides.
       boolean local =
-          Storage.of(service.spec().getTask()) == Storage.LOCAL
+          Storage.of(service.template().spec()) == Storage.LOCAL
               || (move.kind() == Move.Kind.RESTART
                   && Storage.writtenHostPath(service.spec().getTask()).isPresent())
               || moving
@@ -237,7 +237,7 @@ final class TaskMover {
 
   private boolean staysWithVolume(MovingSlot moving) {
     return moving.move().kind() == Move.Kind.RESTART
-        && Storage.of(service.spec().getTask()) == Storage.LOCAL;
+        && Storage.of(service.template().spec()) == Storage.LOCAL;
   }
 
   /** Whether the node will be either Ready or Down soon. */

@@ -3,6 +3,7 @@ package dev.swarm.core.permission;
 import com.google.protobuf.Message;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Payload;
+import dev.swarm.core.spec.AnonymousVolumePolicy;
 import dev.swarm.core.spec.AutoRebalance;
 import dev.swarm.core.spec.CanaryPolicy;
 import dev.swarm.core.spec.ContainerOption;
@@ -99,6 +100,7 @@ final class SpecRules {
                   PlacementRules.WITH_LABEL,
                   PlacementRules.CONFLICTS_LABEL,
                   OnDisconnect.LABEL,
+                  AnonymousVolumePolicy.LABEL,
                   AutoRebalance.LABEL,
                   CanaryPolicy.COUNT_LABEL,
                   CanaryPolicy.PROMOTE_LABEL,

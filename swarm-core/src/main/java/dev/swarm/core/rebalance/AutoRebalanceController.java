@@ -89,7 +89,7 @@ public final class AutoRebalanceController implements Controller<RebalanceKey> {
     return (spreadsByDefault(service)
             ? Optional.of(Copies.SPREAD_AFTER)
             : AutoRebalance.delay(service.spec()))
-        .filter(duration -> Storage.of(service.spec().getTask()) != Storage.LOCAL);
+        .filter(duration -> Storage.of(service.template().spec()) != Storage.LOCAL);
   }
 
   @Override

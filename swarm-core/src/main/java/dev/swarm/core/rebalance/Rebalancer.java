@@ -134,7 +134,7 @@ public final class Rebalancer {
   }
 
   private Optional<String> storageObstacle(Service service) {
-    TaskSpec spec = service.spec().getTask();
+    TaskSpec spec = service.template().spec();
     if (Storage.of(spec) == Storage.LOCAL || new VolumeRule(reserved).hasData(service)) {
       return Optional.of("its tasks use the local " + Storage.describeLocal(spec));
     }

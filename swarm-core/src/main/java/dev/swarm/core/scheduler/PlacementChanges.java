@@ -132,7 +132,7 @@ public final class PlacementChanges {
     return service != null
         && (hasOutdatedTasks(id)
             || service.stable().isPresent()
-            || (volumesMayMove && service.spec().getTask().getContainer().getMountsCount() > 0)
+            || (volumesMayMove && service.template().spec().getContainer().getMountsCount() > 0)
             || Filters.couldTake(now, changedNodes.values(), service));
   }
 

@@ -32,6 +32,7 @@ public enum LabelScope {
       Stream.concat(
               Stream.of(ContainerOption.values()).map(ContainerOption::deferredLabel),
               Stream.of(
+                  KeptMounts.LABEL,
                   StackLabel.FORMER_KEY,
                   UpgradePin.LABEL,
                   "dev.swarm.backup.helper",
@@ -59,6 +60,7 @@ public enum LabelScope {
                   Schedule.LABELS.stream(),
                   Stream.of(RouteOption.values()).map(RouteOption::label),
                   Stream.of(
+                      AnonymousVolumePolicy.LABEL,
                       AutoRebalance.LABEL,
                       BackupPathsLabel.KEY,
                       CanaryPolicy.COUNT_LABEL,

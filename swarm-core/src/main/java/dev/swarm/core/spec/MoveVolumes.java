@@ -17,6 +17,15 @@ public final class MoveVolumes {
     }
   }
 
+  /**
+   * Also covers the kept anonymous volumes of an existing service, which its spec does not show.
+   */
+  public static void requestForUpdate(ServiceSpec.Builder spec) {
+    if (Storage.mountsLocal(spec.getTask()) || AnonymousVolumePolicy.appliesTo(spec.build())) {
+      spec.getAnnotationsBuilder().putLabels(LABEL, "true");
+    }
+  }
+
   public static boolean isRequested(ServiceSpec spec) {
     return spec.getAnnotations().getLabelsOrDefault(LABEL, "").equals("true");
   }

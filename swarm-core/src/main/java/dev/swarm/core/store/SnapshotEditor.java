@@ -6,6 +6,7 @@ import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.Config;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.IssuedCertificates;
+import dev.swarm.core.model.KeptVolumes;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Node;
@@ -294,7 +295,26 @@ final class SnapshotEditor {
     changedObjects.add(store(kind, id, kind.withMeta.apply(put.object(), meta)));
     if (put.object() instanceof BackupObject object && object.data().hasHeldPath()) {
       hostPaths.follow(object.data().getHeldPath());
+    } else if (put.object() instanceof KeptVolumes kept) {
+      mountKeptVolumes(kept);
     }
+  }
+
+  /**
+   * Changes only templates. The service keeps its version, so that no client's update conflicts.
+   */
+  private void mountKeptVolumes(KeptVolumes kept) {
+    Service old = services.get(new ServiceId(kept.id()));
+    if (old == null) {
+      return;
+    }
+    Service made = kept.mountedIn(old);
+    if (made.template() != old.template()) {
+      services.put(made.id(), made);
+      tasks.serviceChanged(made.id(), old, made);
+      changedServices.add(changed(old, made));
+    }
+    edit.mountInWriters(kept);
   }
 
   private void removeObject(StoredKind<?> kind, String id) {
@@ -346,7 +366,7 @@ final class SnapshotEditor {
   }
 
   private void createTask(Change.CreateTask create) {
-    Task task = edit.create(create);
+    Task task = edit.create(create, table(StoredKinds.KEPT_VOLUMES).get(create.service().value()));
     if (task == null
         || !TaskInstances.areReadBy(task.template().spec())
         || featureLevel() < ClusterFeature.TASK_INSTANCES.level()) {
@@ -517,6 +537,10 @@ final class SnapshotEditor {
   private void putService(Service put) {
     Service old = services.get(put.id());
     Service made = put.withMeta(touch(old == null ? Meta.NONE : old.meta()));
+    KeptVolumes kept = table(StoredKinds.KEPT_VOLUMES).get(put.id().value());
+    if (kept != null) {
+      made = kept.mountedIn(made);
+    }
     if (old != null && made.template() != old.template()) {
       made = made.keepingTemplate(old.template());
     }

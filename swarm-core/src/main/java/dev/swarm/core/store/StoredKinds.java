@@ -11,6 +11,7 @@ import dev.swarm.core.model.DeployPart;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.HostPath;
 import dev.swarm.core.model.Invitation;
+import dev.swarm.core.model.KeptVolumes;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.NodeVolume;
@@ -42,6 +43,7 @@ import dev.swarm.log.v1.DeployRecord;
 import dev.swarm.log.v1.HostPathRecord;
 import dev.swarm.log.v1.ImageHeader;
 import dev.swarm.log.v1.InvitationRecord;
+import dev.swarm.log.v1.KeptVolumesRecord;
 import dev.swarm.log.v1.PathHomeRecord;
 import dev.swarm.log.v1.ProjectRecord;
 import dev.swarm.log.v1.ProxyRecord;
@@ -554,6 +556,28 @@ public final class StoredKinds {
                   Change.Builder::setRemovePathHome),
               ImageHeader::getPathHomes,
               ImageHeader.Builder::setPathHomes));
+
+  public static final StoredKind<KeptVolumes> KEPT_VOLUMES =
+      define(
+          KeptVolumes.class,
+          ClusterFeature.DATA_SAFETY.level(),
+          KeptVolumes::id,
+          KeptVolumes::meta,
+          KeptVolumes::withMeta,
+          new KindCodec<>(
+              KeptVolumesRecord.parser(),
+              KeptVolumesCodec::encode,
+              KeptVolumesCodec::decode,
+              new Field<>(
+                  KindCase.PUT_KEPT_VOLUMES,
+                  Change::getPutKeptVolumes,
+                  Change.Builder::setPutKeptVolumes),
+              new Field<>(
+                  KindCase.REMOVE_KEPT_VOLUMES,
+                  Change::getRemoveKeptVolumes,
+                  Change.Builder::setRemoveKeptVolumes),
+              ImageHeader::getKeptVolumes,
+              ImageHeader.Builder::setKeptVolumes));
 
   private StoredKinds() {}
 

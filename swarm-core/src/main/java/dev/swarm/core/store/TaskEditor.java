@@ -2,6 +2,7 @@ package dev.swarm.core.store;
 
 import dev.swarm.core.model.Attempt;
 import dev.swarm.core.model.Cause;
+import dev.swarm.core.model.KeptVolumes;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -13,6 +14,7 @@ import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
 import dev.swarm.core.model.TaskTemplate;
+import dev.swarm.v1.AnonymousVolume;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.Endpoint;
 import docker.swarmkit.v1.PortStatus;
@@ -69,12 +71,14 @@ final class TaskEditor {
   }
 
   /** Returns the new task, or null if its service is gone or its ID is taken. */
-  @Nullable Task create(Change.CreateTask create) {
+  @Nullable Task create(Change.CreateTask create, @Nullable KeptVolumes kept) {
     Service service = services.get(create.service());
     if (service == null || index.get(create.id()) != null) {
       return null;
     }
-    TaskTemplate template = service.at(create.slot()).template();
+    Service version = service.at(create.slot());
+    TaskTemplate template =
+        kept == null ? version.template() : kept.template(version, create.slot());
     ServiceTasksBuilder edit = index.tasksOf(service.id());
     SlotTasks slot = edit.slot(create.slot()).with(create.id());
     if (create.attempt().restart()) {
@@ -95,6 +99,32 @@ final class TaskEditor {
             shared(create.attempt()));
     index.store(null, task);
     return task;
+  }
+
+  /** Gives the tasks that created the volumes the mounts that their containers already have. */
+  void mountInWriters(KeptVolumes kept) {
+    for (AnonymousVolume volume : kept.state().getVolumesList()) {
+      Task old = index.get(new TaskId(volume.getTaskId()));
+      if (old == null) {
+        continue;
+      }
+      TaskTemplate template = kept.templateOfWriter(old);
+      if (template != old.template()) {
+        index.store(
+            old,
+            new Task(
+                old.id(),
+                old.meta(),
+                template,
+                old.slot(),
+                old.node(),
+                old.desired(),
+                old.status(),
+                old.networks(),
+                old.claims(),
+                old.attempt()));
+      }
+    }
   }
 
   void advance(Change.AdvanceTask advance) {

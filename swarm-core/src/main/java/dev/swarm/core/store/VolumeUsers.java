@@ -7,6 +7,7 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.TaskTemplate;
 import dev.swarm.core.spec.ImagePlatforms;
+import dev.swarm.core.spec.KeptMounts;
 import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.spec.TaskPolicy;
 import dev.swarm.core.spec.VolumeKind;
@@ -44,7 +45,8 @@ public final class VolumeUsers {
   /**
    * A service's mount of a volume.
    *
-   * @param only the replica that mounts it, if the name depends on the replica
+   * @param only the replica that mounts it, if the name depends on the replica, or if it is a kept
+   *     anonymous volume
    */
   public record User(Service service, Mount mount, Optional<Slot> only) {
     public boolean writes() {
@@ -85,12 +87,18 @@ public final class VolumeUsers {
   private VolumeUsers(Table<ServiceId, Service> services) {
     this.services = services;
     services.stream()
-        .filter(service -> service.spec().getTask().getContainer().getMountsCount() > 0)
+        .filter(service -> service.template().spec().getContainer().getMountsCount() > 0)
         .sorted(Comparator.comparing(Service::name))
         .forEach(
             service ->
                 VolumeNames.local(service.template())
-                    .forEach(mount -> add(new User(service, mount, Optional.empty()))));
+                    .forEach(
+                        mount ->
+                            add(
+                                new User(
+                                    service,
+                                    mount,
+                                    KeptMounts.replica(mount).map(Slot.Replica::new)))));
   }
 
   public static VolumeUsers of(Table<ServiceId, Service> services) {

@@ -3,6 +3,7 @@ package dev.swarm.core.volume;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
+import dev.swarm.core.spec.AnonymousVolumePolicy;
 import dev.swarm.core.store.NodeNames;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.VolumeMark;
@@ -71,6 +72,12 @@ public final class MoveObstacles {
     Node node = snapshot.nodes().find(destination).orElseThrow();
     if (!node.isActive()) {
       return Optional.of("the availability of node %s is not active".formatted(node.name()));
+    }
+    if (volumes.stream().anyMatch(AnonymousVolumePolicy::isGeneratedName)
+        && !AnonymousVolumeRule.isSupportedBy(node)) {
+      return Optional.of(
+          "the daemon of node %s is too old to keep an anonymous volume; upgrade it"
+              .formatted(node.name()));
     }
     for (String name : volumes) {
       // An unfinished move may have left nothing. The node checks that.

@@ -143,7 +143,7 @@ public final class VolumeEvents {
 
   private static boolean changesMounter(Changed<Service> changed) {
     return Stream.concat(changed.before().stream(), changed.after().stream())
-            .anyMatch(service -> Storage.mountsLocal(service.spec().getTask()))
+            .anyMatch(service -> Storage.mountsLocal(service.template().spec()))
         && !changed.before().map(Service::spec).equals(changed.after().map(Service::spec));
   }
 

@@ -442,7 +442,7 @@ public final class VolumeRule {
 
   /** Returns the data that each replica's next task will wait for, also if it has no task now. */
   public List<List<Home>> needed(Service service) {
-    return !Storage.mountsLocal(service.spec().getTask())
+    return !Storage.mountsLocal(service.template().spec())
         ? List.of()
         : homes(service).stream()
             .limit(Math.max(1, service.replicas()))
@@ -453,7 +453,7 @@ public final class VolumeRule {
 
   /** Whether data on a node's disk decides where a replica of the service runs. */
   public boolean hasData(Service service) {
-    return Storage.mountsLocal(service.spec().getTask())
+    return Storage.mountsLocal(service.template().spec())
         && homes(service).stream()
             .flatMap(List::stream)
             .anyMatch(home -> !isGivenUp(service, home));
@@ -484,7 +484,7 @@ public final class VolumeRule {
     return new Task(
         new TaskId("trial"),
         Meta.NONE,
-        service.template(),
+        AnonymousVolumeRule.template(snapshot, service, slot),
         slot,
         NodeId.NONE,
         TaskState.RUNNING,

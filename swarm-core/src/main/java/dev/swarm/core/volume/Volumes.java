@@ -138,7 +138,7 @@ public final class Volumes {
 
   /** Returns a copy that must move before the service's update is complete. */
   public static Optional<NodeVolume> awaitedBy(Snapshot snapshot, Service service) {
-    return !Storage.mountsLocal(service.spec().getTask())
+    return !Storage.mountsLocal(service.template().spec())
         ? Optional.empty()
         : snapshot.table(StoredKinds.VOLUMES).stream()
             .filter(

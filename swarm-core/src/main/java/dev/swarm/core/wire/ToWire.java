@@ -12,6 +12,7 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskStatus;
 import dev.swarm.core.spec.Durations;
+import dev.swarm.core.spec.KeptMounts;
 import docker.swarmkit.v1.ContainerStatus;
 import docker.swarmkit.v1.DiscreteGenericResource;
 import docker.swarmkit.v1.Driver;
@@ -223,7 +224,7 @@ public final class ToWire {
         docker.swarmkit.v1.Task.newBuilder()
             .setId(task.id().value())
             .setMeta(meta(task.meta()))
-            .setSpec(task.template().spec())
+            .setSpec(KeptMounts.remove(task.template().spec()))
             .setSpecVersion(version(task.template().specVersion()))
             .setServiceId(task.serviceId().value())
             .setNodeId(task.node().value())

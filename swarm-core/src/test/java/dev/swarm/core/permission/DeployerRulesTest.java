@@ -187,6 +187,7 @@ class DeployerRulesTest {
                 spec -> {
                   spec.getAnnotationsBuilder()
                       .putLabels("dev.swarm.with", "db")
+                      .putLabels("dev.swarm.keep-anonymous-volumes", "false")
                       .putLabels("dev.swarm.security-opt", "no-new-privileges:true");
                   container(spec).addCapabilityDrop("ALL").addCapabilityAdd("CAP_NET_BIND_SERVICE");
                   spec.getTaskBuilder()

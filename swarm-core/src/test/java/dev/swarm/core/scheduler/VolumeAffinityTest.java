@@ -115,7 +115,8 @@ class VolumeAffinityTest {
     clusterFixture.advanceTime(Duration.ofSeconds(50));
     assertEquals(
         "waiting for node home, which has volume pgdata but is not ready: make the node available,"
-            + " or run 'swarm node drain --allow-pending --leave-volumes home' to start without the data",
+            + " or run 'swarm node drain --allow-pending --leave-volumes home' to start without the"
+            + " data",
         clusterFixture.liveTasks(id).getLast().status().err());
     clusterFixture.state(home, Node.State.READY);
     clusterFixture.run();

@@ -11,6 +11,7 @@ import dev.swarm.core.model.Deploy;
 import dev.swarm.core.model.DeployPart;
 import dev.swarm.core.model.HostPath;
 import dev.swarm.core.model.Invitation;
+import dev.swarm.core.model.KeptVolumes;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
@@ -43,6 +44,7 @@ import dev.swarm.v1.HostPathContent;
 import dev.swarm.v1.HostPathState;
 import dev.swarm.v1.ImageBlob;
 import dev.swarm.v1.ImageContent;
+import dev.swarm.v1.KeptVolumeSet;
 import dev.swarm.v1.PathHomeState;
 import dev.swarm.v1.ProjectState;
 import dev.swarm.v1.ProxyData;
@@ -186,6 +188,9 @@ final class RandomObjectChanges {
                         Declaration.newBuilder().setVersion(dice.nextInt(9)).build()))
                 : new Change.Remove(StoredKinds.DECLARATIONS, id),
             put
+                ? new Change.Put<>(StoredKinds.KEPT_VOLUMES, keptVolumes(id, dice))
+                : new Change.Remove(StoredKinds.KEPT_VOLUMES, id),
+            put
                 ? new Change.Put<>(StoredKinds.CLUSTER_VOLUMES, clusterVolume(id, dice))
                 : new Change.Remove(StoredKinds.CLUSTER_VOLUMES, id),
             put
@@ -237,6 +242,18 @@ final class RandomObjectChanges {
                     .setSuperseded(dice.nextBoolean())
                     .build()));
     return changes.get(dice.nextInt(changes.size()));
+  }
+
+  private static KeptVolumes keptVolumes(String service, Random dice) {
+    KeptVolumeSet.Builder state =
+        KeptVolumeSet.newBuilder().setServiceId(service).setReplica(1).addFormer("b".repeat(64));
+    state
+        .addVolumesBuilder()
+        .setName("a".repeat(64))
+        .setTarget("/data")
+        .setTaskId("writer")
+        .setDeclared(dice.nextBoolean());
+    return new KeptVolumes(Meta.NONE, state.build());
   }
 
   private static ClusterVolume clusterVolume(String name, Random dice) {

@@ -9,6 +9,7 @@ import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Delta.Changed;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.volume.AnonymousVolumeRule;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -58,6 +59,10 @@ final class AgentChangeBuffer {
             tasks.computeIfAbsent(task.node(), key -> new ArrayList<>()).add(task.id());
           }
         }
+        AnonymousVolumeRule.affectedTasks(snapshot, delta)
+            .forEach(
+                task ->
+                    tasks.computeIfAbsent(task.node(), key -> new ArrayList<>()).add(task.id()));
         TaskVolumes.changedUses(delta)
             .forEach(
                 use ->

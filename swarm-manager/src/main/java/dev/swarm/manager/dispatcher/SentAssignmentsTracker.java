@@ -8,10 +8,12 @@ import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskInstance;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.spec.ImagePrunePolicy;
+import dev.swarm.core.spec.KeptMounts;
 import dev.swarm.core.spec.TaskFiles;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.volume.AnonymousVolumeRule;
 import dev.swarm.core.volume.VolumeMarks;
 import dev.swarm.core.wire.ContainerOptionFallback;
 import dev.swarm.core.wire.ToWire;
@@ -24,6 +26,7 @@ import docker.swarmkit.v1.ClusterSpec;
 import docker.swarmkit.v1.Config;
 import docker.swarmkit.v1.ConfigReference;
 import docker.swarmkit.v1.Driver;
+import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.Secret;
 import docker.swarmkit.v1.SecretReference;
 import docker.swarmkit.v1.TaskSpec;
@@ -56,7 +59,13 @@ final class SentAssignmentsTracker {
   private final Map<String, Integer> secrets = new HashMap<>();
   private final Map<String, Integer> configs = new HashMap<>();
   private final Map<TaskId, List<VolumeAssignment>> clusterVolumes = new HashMap<>();
+  private final Map<TaskId, SentKeeping> keeping = new HashMap<>();
   private long sequence;
+
+  /** What the agent knows about a task's anonymous volumes. */
+  private record SentKeeping(boolean watched, List<Mount> mounts) {
+    static final SentKeeping NONE = new SentKeeping(false, List.of());
+  }
 
   /** Supplies the values of secrets that have a driver. */
   @FunctionalInterface
@@ -190,17 +199,28 @@ final class SentAssignmentsTracker {
         uses ? driverValues.of(snapshot, task) : Optional.of(Map.of());
     // An agent would remove an omitted task that it has. It keeps this one, but does not start it.
     TaskState desired = fetched.isPresent() ? task.desired() : TaskState.ACCEPTED;
+    SentKeeping keeps =
+        new SentKeeping(
+            AnonymousVolumeRule.isWatched(snapshot, task), KeptMounts.in(task.template().spec()));
     // The status comes from the agent, so it never needs sending.
     boolean changed =
         before == null
             || before.desired() != desired
+            || (task.occupiesNode()
+                && !keeps.equals(keeping.getOrDefault(task.id(), SentKeeping.NONE)))
             || (!volumes.isEmpty() && !volumes.equals(clusterVolumes.get(task.id())));
     Map<String, Secret> own = fetched.orElse(Map.of());
     List<String> secretIds = uses ? secretsOf(snapshot, task, volumes, own.keySet()) : List.of();
     List<String> configIds = uses ? configsOf(task) : List.of();
     if (changed) {
       docker.swarmkit.v1.Task wire =
-          withDefaults(snapshot, ToWire.task(task, snapshot.networks()::find));
+          withDefaults(
+              snapshot,
+              ToWire.taskBuilder(task, snapshot.networks()::find, ToWire::network)
+                  .setSpec(task.template().spec())
+                  .setKeepsAnonymousVolumes(keeps.watched())
+                  .build());
+      keeping.compute(task.id(), (id, old) -> keeps.equals(SentKeeping.NONE) ? null : keeps);
       wire = ContainerOptionFallback.forNode(wire, snapshot.nodes().get(task.node()));
       if (desired != task.desired()) {
         wire = wire.toBuilder().setDesiredState(ToWire.state(desired)).build();
@@ -255,6 +275,7 @@ final class SentAssignmentsTracker {
       TaskId id, Map<String, AssignmentChange> dependencies, List<AssignmentChange> changes) {
     SentTask sentTask = tasks.remove(id);
     clusterVolumes.remove(id);
+    keeping.remove(id);
     if (sentTask != null) {
       release(sentTask, List.of(), List.of(), dependencies);
       changes.add(

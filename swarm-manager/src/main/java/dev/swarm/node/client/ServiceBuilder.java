@@ -6,6 +6,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.StringValue;
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.spec.AnonymousVolumePolicy;
 import dev.swarm.core.spec.AutoRebalance;
 import dev.swarm.core.spec.CanaryPolicy;
 import dev.swarm.core.spec.ContainerOption;
@@ -128,6 +129,11 @@ public final class ServiceBuilder {
           "the disconnection limit must be from 10 s to 24 hours, but is " + limit);
     }
     return label(OnDisconnect.LABEL, value);
+  }
+
+  /** Sets whether a single replica keeps the anonymous volumes that it writes, as by default. */
+  public ServiceBuilder keepAnonymousVolumes(boolean keep) {
+    return label(AnonymousVolumePolicy.LABEL, String.valueOf(keep));
   }
 
   /** Sets how long a task waits for its Down node before it is replaced; at most 365 days. */

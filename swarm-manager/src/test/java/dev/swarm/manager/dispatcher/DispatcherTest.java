@@ -100,6 +100,7 @@ class DispatcherTest {
     List<Change> changes = new ArrayList<>(List.of(node(NODE), node(OTHER)));
     ServiceSpec.Builder spec = ServiceSpec.newBuilder();
     spec.getAnnotationsBuilder().setName("web");
+    spec.getReplicatedBuilder().setReplicas(2);
     spec.getTaskBuilder().getContainerBuilder().setImage("nginx");
     ServiceId web = new ServiceId("web");
     changes.add(

@@ -9,6 +9,7 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.rollout.LiveCopies;
+import dev.swarm.core.spec.AnonymousVolumePolicy;
 import dev.swarm.core.spec.CanaryPolicy;
 import dev.swarm.core.spec.MultipleWriters;
 import dev.swarm.core.spec.PlacementRules;
@@ -17,6 +18,7 @@ import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.SoleWriters;
 import dev.swarm.core.store.UpdateRules;
+import dev.swarm.core.volume.AnonymousVolumeRule;
 import dev.swarm.v1.Canary;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.UpdateStatus;
@@ -86,11 +88,21 @@ record CanarySplit(Snapshot draft, Service old, Service made, Instant now) {
     return Checks.refuseIf(
             !shared,
             ("a canary update of service %s cannot change its ports, networks or placement rules"
-                    + " between services, because the old tasks share them: make that change with %s"
-                    + " set to 0")
+                 + " between services, because the old tasks share them: make that change with %s"
+                 + " set to 0")
                 .formatted(old.name(), CanaryLabelValidator.COUNT))
         .or(() -> CanaryLabelValidator.unsuitable(stable.spec()).map(Refuse::invalid))
-        .or(this::secondWriter);
+        .or(this::secondWriter)
+        .or(this::keptVolumes);
+  }
+
+  /** A canary has a slot of its own, so it would start empty and then replace the writer. */
+  private Optional<Rejection> keptVolumes() {
+    return Checks.refuseIf(
+        old.stable().isEmpty()
+            && AnonymousVolumeRule.hasKeptVolumes(AnonymousVolumeRule.withKeptVolumes(draft, made)),
+        "a canary of service %s would lack the data in its anonymous volumes: set %s to 0, or set the label %s=false"
+            .formatted(old.name(), CanaryLabelValidator.COUNT, AnonymousVolumePolicy.LABEL));
   }
 
   private Optional<Rejection> secondWriter() {

@@ -17,6 +17,7 @@ import dev.swarm.core.spec.RoutePorts;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.UpdateRules;
+import dev.swarm.core.volume.AnonymousVolumeRule;
 import dev.swarm.log.v1.Resubmission;
 import dev.swarm.v1.ServiceRollout;
 import docker.swarmkit.v1.Endpoint;
@@ -128,7 +129,9 @@ public final class ServiceAdmission {
     Refuse.ifPresent(AdmissionRules.check(change));
     Endpoint endpoint = EndpointAllocator.allocate(change);
     Service made =
-        change.old().isPresent() ? update(change.old().get(), endpoint) : create(endpoint);
+        change.old().isPresent()
+            ? AnonymousVolumeRule.withKeptVolumes(state, update(change.old().get(), endpoint))
+            : create(endpoint);
     change.old().flatMap(old -> RouteChanges.record(state, old, made)).ifPresent(change::add);
     List<Change> changes =
         Stream.concat(Stream.of(new Change.PutService(made)), change.changes().stream()).toList();

@@ -3,6 +3,7 @@ package dev.swarm.core.control.service;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.NameRules;
 import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.spec.AnonymousVolumePolicy;
 import dev.swarm.core.spec.MultipleWriters;
 import dev.swarm.core.spec.OnDisconnect;
 import dev.swarm.core.spec.RescheduleDelay;
@@ -85,7 +86,14 @@ final class ServiceSpecValidator {
                     annotations,
                     MultipleWriters.LABEL,
                     MultipleWriters::isValid,
-                    MultipleWriters.REFUSAL));
+                    MultipleWriters.REFUSAL))
+        .or(
+            () ->
+                label(
+                    annotations,
+                    AnonymousVolumePolicy.LABEL,
+                    AnonymousVolumePolicy::isValid,
+                    AnonymousVolumePolicy.REFUSAL));
   }
 
   private static Optional<Rejection> label(

@@ -9,6 +9,7 @@ import dev.swarm.core.spec.MoveVolumes;
 import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.volume.AnonymousVolumeRule;
 import docker.swarmkit.v1.Endpoint;
 import docker.swarmkit.v1.JobStatus;
 import docker.swarmkit.v1.ServiceSpec;
@@ -171,7 +172,9 @@ public final class SpecChange {
     Service made =
         Service.create(
             old.map(Service::id).orElse(new ServiceId("new")), spec, ports, state.index() + 1);
-    return made.mode().isJob() ? made.withJob(JobStatus.getDefaultInstance()) : made;
+    return made.mode().isJob()
+        ? made.withJob(JobStatus.getDefaultInstance())
+        : AnonymousVolumeRule.withKeptVolumes(state, made);
   }
 
   Snapshot stateWith(Service service) {

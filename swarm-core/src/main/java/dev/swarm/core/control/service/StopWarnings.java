@@ -10,6 +10,7 @@ import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.spec.StackLabel;
 import dev.swarm.core.spec.StoppedServices;
 import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.volume.AnonymousVolumeRule;
 import dev.swarm.v1.DeployStep;
 import dev.swarm.v1.Deployment;
 import docker.swarmkit.v1.TaskSpec;
@@ -74,9 +75,11 @@ final class StopWarnings {
         : Optional.empty();
   }
 
-  /** Only a Compose project gives its anonymous volumes names that outlast a task. */
+  /** Only a Compose project and a single replica have anonymous volumes that outlast a task. */
   private static Optional<String> ofAnonymousVolumes(SpecChange change, Service old) {
-    return stops(change, old) && !ProjectLabels.isProject(old.spec().getAnnotations())
+    return stops(change, old)
+            && !ProjectLabels.isProject(old.spec().getAnnotations())
+            && !AnonymousVolumeRule.covers(change.state(), old)
         ? Optional.of(
             "service %s is not in a Compose project, so a stop deletes its anonymous volumes, including those of its image's VOLUME instructions"
                 .formatted(old.name()))

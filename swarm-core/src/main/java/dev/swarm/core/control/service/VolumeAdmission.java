@@ -21,6 +21,7 @@ import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.VolumeNames;
 import dev.swarm.core.store.VolumeUsers;
 import dev.swarm.core.store.VolumeUsers.User;
+import dev.swarm.core.volume.AnonymousVolumeRule;
 import dev.swarm.core.volume.VolumeRule;
 import dev.swarm.core.volume.VolumeRule.Home;
 import dev.swarm.core.volume.Volumes;
@@ -68,7 +69,8 @@ final class VolumeAdmission {
   }
 
   static Optional<Rejection> check(SpecChange change) {
-    if (!Storage.mountsLocal(change.spec().getTask())) {
+    if (!Storage.mountsLocal(change.spec().getTask())
+        && AnonymousVolumeRule.find(change.state(), change.oldId()).isEmpty()) {
       return Checks.OK;
     }
     Optional<Rejection> refusal = refusal(change);

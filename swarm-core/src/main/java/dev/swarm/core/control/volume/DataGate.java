@@ -9,7 +9,9 @@ import dev.swarm.core.model.Task;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.spec.AnonymousVolumePolicy;
 import dev.swarm.core.spec.HostPathMount;
+import dev.swarm.core.spec.KeptMounts;
 import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.spec.Storage;
 import dev.swarm.core.store.Change;
@@ -79,9 +81,9 @@ public final class DataGate {
     if (Stream.concat(before.services().find(service.id()).stream(), Stream.of(service))
         .noneMatch(
             one ->
-                Storage.mountsLocal(one.spec().getTask())
+                Storage.mountsLocal(one.template().spec())
                     || ClusterVolume.isMountedBy(one.spec().getTask())
-                    || Storage.of(one.spec().getTask()) == Storage.SHARED
+                    || Storage.of(one.template().spec()) == Storage.SHARED
                     || !HostPathMount.of(one.spec()).isEmpty())) {
       return List.of();
     }
@@ -238,7 +240,7 @@ public final class DataGate {
    * left behind may then be all that remains of the data.
    */
   private void checkLostWhileUnused(Service service) {
-    if (!Storage.mountsLocal(service.spec().getTask())) {
+    if (!Storage.mountsLocal(service.template().spec())) {
       return;
     }
     List<Home> remnants =
@@ -264,7 +266,7 @@ public final class DataGate {
   }
 
   private static List<Home> homes(VolumeRule rule, Service service) {
-    return Storage.mountsLocal(service.spec().getTask())
+    return Storage.mountsLocal(service.template().spec())
         ? rule.homes(service).stream().flatMap(List::stream).distinct().toList()
         : List.of();
   }
@@ -288,6 +290,10 @@ public final class DataGate {
                 next ->
                     dropped.stream().anyMatch(mount -> mount.getTarget().equals(next.getTarget())))
             .toList();
+    if (dropped.stream().anyMatch(KeptMounts::isKept)
+        && AnonymousVolumePolicy.isOptedOut(service.spec().getAnnotations())) {
+      return false;
+    }
     if (dropped.stream().anyMatch(ProjectLabels::isAnonymous)
         && instead.stream().anyMatch(ProjectLabels::isAnonymous)) {
       return false;

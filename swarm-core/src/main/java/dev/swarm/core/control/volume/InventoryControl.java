@@ -57,9 +57,22 @@ public final class InventoryControl {
               && draft.nodes().contains(node)
               && !RestoredNodes.isNew(draft, node);
       return Verdict.accept(
-          stored ? new InventoryControl(draft, node).compare(inventory) : List.of(),
-          snapshot -> stored);
+          stored ? changes(draft, node, inventory, context) : List.of(), snapshot -> stored);
     };
+  }
+
+  private static List<Change> changes(
+      Snapshot draft, NodeId node, VolumeInventory inventory, Decision.Context context) {
+    List<Change> all =
+        new ArrayList<>(
+            AnonymousVolumeControl.record(
+                draft,
+                draft.nodes().find(node).orElseThrow(),
+                inventory.getAnonymousList(),
+                context));
+    Snapshot recorded = all.isEmpty() ? draft : DataGate.after(draft, all);
+    all.addAll(new InventoryControl(recorded, node).compare(inventory));
+    return all;
   }
 
   /** Records when a copy was last written, unless a writer has started on it since the request. */

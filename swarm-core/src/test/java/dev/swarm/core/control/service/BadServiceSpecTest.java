@@ -81,6 +81,9 @@ class BadServiceSpecTest {
         bad(
             "--reschedule-after",
             s -> s.getAnnotationsBuilder().putLabels("dev.swarm.reschedule-after", "soon")),
+        bad(
+            "must be true or false",
+            s -> s.getAnnotationsBuilder().putLabels("dev.swarm.keep-anonymous-volumes", "no")),
         bad("needs a name", s -> s.getAnnotationsBuilder().setName("")),
         bad("is not a valid service name", s -> s.getAnnotationsBuilder().setName("-web")),
         bad("is not a valid service name", s -> s.getAnnotationsBuilder().setName("web\nserver")),

@@ -97,7 +97,7 @@ public final class ServiceSpecUpdater {
     replicas(spec);
     ports(spec);
     if (flags.on("move-volumes")) {
-      MoveVolumes.request(spec);
+      MoveVolumes.requestForUpdate(spec);
     }
   }
 
