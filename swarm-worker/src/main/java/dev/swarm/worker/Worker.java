@@ -182,7 +182,9 @@ public final class Worker implements AutoCloseable {
             inventory -> loop.execute(() -> reporter.report(inventory)));
     clusterVolumes = given.csi().map(host -> new NodeClusterVolumes(host, loop, this::mayRunWith));
     clusterVolumes.ifPresent(present -> requests.register(DriverCalls.METHOD, present::call));
-    Engine guarded = volumes.guard(new GuardedEngine(given, loop), loop);
+    Engine watched =
+        volumes.watchAnonymousVolumes(new GuardedEngine(given, loop), loop, this::assignedTasks);
+    Engine guarded = volumes.guard(watched, loop);
     Engine plain =
         new TemplatingEngine(
             clusterVolumes.map(present -> present.guard(guarded, () -> assigned)).orElse(guarded),
@@ -340,6 +342,10 @@ public final class Worker implements AutoCloseable {
           }
         });
     return left;
+  }
+
+  private Collection<Task> assignedTasks() {
+    return tasks.tasks();
   }
 
   private void releaseVolumes(CompletableFuture<Void> left) {

@@ -2,6 +2,7 @@ package dev.swarm.worker.engine;
 
 import dev.swarm.core.PublicApi;
 import dev.swarm.v1.ComposeContainer;
+import dev.swarm.worker.engine.internal.AnonymousVolumeFinder;
 import dev.swarm.worker.engine.internal.NameHolder;
 import java.nio.file.Path;
 import java.util.List;
@@ -66,6 +67,16 @@ public interface VolumeStore {
    */
   @PublicApi.Excluded
   default Optional<NameHolder> nameHolder() {
+    return Optional.empty();
+  }
+
+  /**
+   * Returns empty if the engine has no anonymous volumes.
+   *
+   * @hidden
+   */
+  @PublicApi.Excluded
+  default Optional<AnonymousVolumeFinder> anonymousVolumes() {
     return Optional.empty();
   }
 

@@ -69,7 +69,7 @@ final class TaskRunner {
   private final ManagerContactTracker managerContactTracker;
   private final RunnerListener runnerListener;
   private final List<Instant> restarts;
-  private final WritableMounts volumes;
+  private WritableMounts volumes;
   private Optional<Runnable> withheldReport = Optional.empty();
   private Optional<Duration> stopTimeout = Optional.empty();
   private Task task;
@@ -187,6 +187,7 @@ final class TaskRunner {
       updated.addAllClusterVolumes(task.getClusterVolumesList());
     }
     task = updated.build();
+    volumes = WritableMounts.of(task); // the managers add the mounts of kept anonymous volumes
     if (drained && !drains()) {
       busy = Step.HOLD; // repeats the stop, with the ordinary grace period
     }

@@ -32,11 +32,16 @@ final class InventoryScanner {
 
   private void scan() {
     for (int served = requests.get(); served > 0; served = requests.addAndGet(-served)) {
-      try {
-        report.accept(marks.inventory());
-      } catch (RuntimeException e) {
-        LOG.debug("cannot list this node's volumes until the next scan: {}", Reason.of(e));
-      }
+      scanNow();
+    }
+  }
+
+  /** Scans on the calling thread. */
+  synchronized void scanNow() {
+    try {
+      report.accept(marks.inventory());
+    } catch (RuntimeException e) {
+      LOG.debug("cannot list this node's volumes until the next scan: {}", Reason.of(e));
     }
   }
 }

@@ -1,11 +1,14 @@
 package dev.swarm.worker.volume;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.swarm.core.spec.AnonymousVolumePolicy;
 import dev.swarm.core.volume.VolumeMarks;
 import dev.swarm.host.DurableFiles;
+import dev.swarm.v1.AnonymousVolume;
 import dev.swarm.v1.VolumeMark;
 import dev.swarm.worker.engine.VolumeStore;
 import dev.swarm.worker.engine.VolumeStore.Volume;
+import dev.swarm.worker.engine.internal.OriginFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -85,6 +88,13 @@ record MarkFiles(VolumeStore volumes) implements MarkStore {
     }
 
     @Override
+    public Optional<AnonymousVolume> origin() throws IOException {
+      return AnonymousVolumePolicy.isGeneratedName(name())
+          ? new OriginFile(NodeVolumes.directory(volume)).read()
+          : Optional.empty();
+    }
+
+    @Override
     public long unfinished() throws IOException {
       try (InputStream in = Files.newInputStream(unfinishedFile())) {
         return VolumeMark.parseFrom(in.readNBytes(BYTES_MAX)).getUnfinished();
@@ -135,7 +145,7 @@ record MarkFiles(VolumeStore volumes) implements MarkStore {
 
     private Path file() throws IOException {
       Path data = NodeVolumes.directory(volume);
-      return data.resolveSibling(data.getFileName() + ".swarm-mark");
+      return data.resolveSibling(data.getFileName() + OriginFile.MARK_SUFFIX);
     }
   }
 }

@@ -1,5 +1,6 @@
 package dev.swarm.worker.volume;
 
+import dev.swarm.v1.AnonymousVolume;
 import dev.swarm.v1.VolumeMark;
 import java.io.IOException;
 import java.util.List;
@@ -18,6 +19,11 @@ public interface MarkStore {
 
     /** A mark without a data ID holds only while the files stay unchanged. */
     Optional<VolumeMark> mark() throws IOException;
+
+    /** Returns the task that created the volume, if it is a kept anonymous volume. */
+    default Optional<AnonymousVolume> origin() throws IOException {
+      return Optional.empty();
+    }
 
     /** Replaces the mark atomically and durably. */
     void store(VolumeMark mark) throws IOException;

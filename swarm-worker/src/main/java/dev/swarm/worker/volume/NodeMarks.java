@@ -2,6 +2,7 @@ package dev.swarm.worker.volume;
 
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.volume.VolumeMarks;
+import dev.swarm.v1.AnonymousVolume;
 import dev.swarm.v1.VolumeClaim;
 import dev.swarm.v1.VolumeInventory;
 import dev.swarm.v1.VolumeMark;
@@ -38,10 +39,12 @@ public final class NodeMarks {
 
   VolumeInventory inventory() {
     Map<String, VolumeMark> marks = new TreeMap<>();
+    List<AnonymousVolume> anonymous = new ArrayList<>();
     for (Copy copy : store.list()) {
       VolumeMark.Builder mark = VolumeMark.newBuilder();
       try {
         if (copy.isPlain()) {
+          copy.origin().ifPresent(anonymous::add);
           mark.setUnfinished(copy.unfinished()).mergeFrom(identify(copy));
         }
         if (mark.getDataId() != 0 || mark.getUnfinished() != 0 || !copy.isPlain()) {
@@ -61,6 +64,11 @@ public final class NodeMarks {
                     .reversed()))
         .limit(VolumeMarks.REPORTED_MAX)
         .forEach(entry -> inventory.putMarks(entry.getKey(), entry.getValue()));
+    anonymous.stream()
+        .filter(volume -> inventory.containsMarks(volume.getName()))
+        .sorted(Comparator.comparing(AnonymousVolume::getName))
+        .limit(VolumeMarks.REPORTED_MAX)
+        .forEach(inventory::addAnonymous);
     return inventory.build();
   }
 

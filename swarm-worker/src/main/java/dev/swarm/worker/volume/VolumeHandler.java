@@ -22,9 +22,12 @@ import dev.swarm.worker.engine.BackupTools;
 import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.EngineException;
 import dev.swarm.worker.engine.VolumeStore;
+import dev.swarm.worker.engine.internal.AnonymousVolumeFinder;
 import dev.swarm.worker.engine.internal.NameHolder;
 import dev.swarm.worker.session.RequestHandlers;
+import docker.swarmkit.v1.Task;
 import java.io.IOException;
+import java.util.Collection;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -33,6 +36,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,6 +57,8 @@ public final class VolumeHandler {
   private final Optional<InventoryScanner> scanner;
   private final Optional<BackupJobs> backups;
   private final Optional<NameHolder> nameHolder;
+  private final Clock clock;
+  private Optional<AnonymousVolumeEngine> anonymous = Optional.empty();
 
   /** The last change of the held names. Confined to the event loop. */
   private CompletionStage<?> holding = CompletableFuture.completedStage(true);
@@ -65,6 +71,7 @@ public final class VolumeHandler {
       Clock clock,
       Consumer<VolumeInventory> report) {
     this.threads = threads;
+    this.clock = clock;
     this.marks = marks;
     store = engine.volumes();
     volumes = store.map(present -> new NodeVolumes(present, marks.orElseThrow()));
@@ -111,6 +118,26 @@ public final class VolumeHandler {
         .orElse(engine);
   }
 
+  /**
+   * Returns an engine that reports the anonymous volumes that tasks write.
+   *
+   * @param tasks returns the node's tasks; called on the event loop, after {@link #start}
+   */
+  public Engine watchAnonymousVolumes(
+      Engine engine, EventLoop loop, Supplier<Collection<Task>> tasks) {
+    Optional<AnonymousVolumeFinder> finder = store.flatMap(VolumeStore::anonymousVolumes);
+    if (finder.isEmpty() || scanner.isEmpty()) {
+      return engine;
+    }
+    AnonymousVolumeEngine watching =
+        new AnonymousVolumeEngine(
+            engine,
+            finder.get(),
+            new AnonymousVolumeEngine.Host(tasks, scanner.get()::scanNow, loop, threads, clock));
+    anonymous = Optional.of(watching);
+    return watching;
+  }
+
   /** Reports the node's volumes soon. */
   public void scan() {
     scanner.ifPresent(InventoryScanner::request);
@@ -123,6 +150,7 @@ public final class VolumeHandler {
   public void start() {
     store.ifPresent(present -> present.whenChanged(this::scan));
     volumes.ifPresent(present -> threads.execute(() -> removeLeftovers(present)));
+    anonymous.ifPresent(AnonymousVolumeEngine::startChecks);
     var unused = changeHeldNames(NameHolder::resume);
   }
 
@@ -163,6 +191,7 @@ public final class VolumeHandler {
 
   /** Ends all transfers. */
   public void close() {
+    anonymous.ifPresent(AnonymousVolumeEngine::stopChecks);
     backups.ifPresent(BackupJobs::close);
     calls.forEach(call -> call.closed("the node's daemon is stopping"));
   }

@@ -1,6 +1,7 @@
 package dev.swarm.worker.engine.docker;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.core.spec.AnonymousVolumePolicy;
 import dev.swarm.core.spec.HostData;
 import dev.swarm.core.spec.HostPathMount;
 import dev.swarm.core.spec.internal.TaskData;
@@ -95,7 +96,7 @@ final class ContainerData {
         continue;
       }
       for (JsonNode mount : container.path("Mounts")) {
-        if (DockerVolumeStore.ANONYMOUS.matcher(mount.path("Name").asText()).matches()) {
+        if (AnonymousVolumePolicy.isGeneratedName(mount.path("Name").asText())) {
           found.add(
               data.setKind(UnsavedData.Kind.ANONYMOUS_VOLUME)
                   .setName(mount.path("Destination").asText())

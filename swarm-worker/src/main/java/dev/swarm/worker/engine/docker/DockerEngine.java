@@ -228,7 +228,9 @@ public final class DockerEngine implements Engine {
             api,
             this::watchVolumes,
             Optional.of(new DockerBackupTools(api, executor, clock)),
-            Optional.of(nameHolder));
+            Optional.of(nameHolder),
+            Optional.of(containers.anonymousVolumes())
+                .filter(finder -> "unix".equals(engine.getScheme())));
     this.projectMounts = new ProjectMountPreparer(volumeStore, containers);
     this.spansNodes = addresses.isPresent();
     this.networks =

@@ -2,12 +2,19 @@ package dev.swarm.worker.engine.docker;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.core.port.Reason;
+import dev.swarm.core.spec.AnonymousVolumePolicy;
+import dev.swarm.v1.AnonymousVolume;
 import dev.swarm.v1.ComposeContainer;
 import dev.swarm.worker.engine.BackupTools;
+import dev.swarm.worker.engine.EngineException;
 import dev.swarm.worker.engine.VolumeStore;
 import dev.swarm.worker.engine.VolumeStore.Use;
+import dev.swarm.worker.engine.internal.AnonymousVolumeFinder;
 import dev.swarm.worker.engine.internal.NameHolder;
+import dev.swarm.worker.engine.internal.OriginFile;
 import docker.swarmkit.v1.Volume;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,20 +23,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 
 /** Manages volumes through the Docker Engine API. */
 record DockerVolumeStore(
     EngineApi api,
     Consumer<Runnable> listeners,
     Optional<BackupTools> backupTools,
-    Optional<NameHolder> nameHolder)
+    Optional<NameHolder> nameHolder,
+    Optional<AnonymousVolumeFinder> anonymousVolumes)
     implements VolumeStore {
   /** Selects the events after which a volume may have other data. */
   static final String EVENTS =
       "{\"type\":[\"volume\",\"plugin\"],\"event\":[\"unmount\",\"destroy\",\"prune\",\"enable\",\"disable\"]}";
 
-  static final Pattern ANONYMOUS = Pattern.compile("[0-9a-f]{64}");
   static final String TASK_LABEL = ContainerCreateRequest.LABEL + "task.id";
 
   @Override
@@ -37,9 +43,17 @@ record DockerVolumeStore(
     return api.get("/volumes")
         .path("Volumes")
         .valueStream()
-        .filter(volume -> !ANONYMOUS.matcher(volume.path("Name").asText()).matches())
         .map(this::volume)
+        .filter(volume -> !isAnonymous(volume) || isKept(volume))
         .toList();
+  }
+
+  private static boolean isAnonymous(Volume volume) {
+    return AnonymousVolumePolicy.isGeneratedName(volume.name());
+  }
+
+  private static boolean isKept(Volume volume) {
+    return volume.directory().map(OriginFile::new).filter(OriginFile::isKept).isPresent();
   }
 
   @Override
@@ -138,7 +152,15 @@ record DockerVolumeStore(
   public Volume create(String name, Map<String, String> labels) {
     ObjectNode request = EngineApi.JSON.createObjectNode().put("Name", name).put("Driver", "local");
     labels.forEach(request.putObject("Labels")::put);
-    return volume(api.post("/volumes/create", request));
+    Volume volume = volume(api.post("/volumes/create", request));
+    if (isAnonymous(volume) && !isKept(volume) && volume.directory().isPresent()) {
+      try {
+        new OriginFile(volume.directory().get()).write(AnonymousVolume.getDefaultInstance());
+      } catch (IOException e) {
+        throw new EngineException("cannot mark volume %s: %s".formatted(name, Reason.of(e)), e);
+      }
+    }
+    return volume;
   }
 
   @Override
@@ -156,7 +178,7 @@ record DockerVolumeStore(
     filters.putArray("status").add("exited").add("dead").add("created"); // a failed start
     String query = "/containers/json?all=1&filters=" + EngineApi.escape(filters.toString());
     for (JsonNode container : api.get(query)) {
-      api.delete("/containers/" + EngineApi.escape(container.path("Id").asText()) + "?v=1");
+      new ContainerRemover(api).remove(container, /* force= */ false);
     }
   }
 }

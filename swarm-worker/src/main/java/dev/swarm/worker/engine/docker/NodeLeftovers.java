@@ -99,7 +99,7 @@ public final class NodeLeftovers implements AutoCloseable {
     String path = "/containers/" + container.path("Id").asText();
     ignoring(Set.of(304, 404), () -> api.post(path + "/stop?t=" + STOP_GRACE_SECONDS));
     taskStopped.accept(container.path("Labels").path(TASK_ID).asText());
-    ignoring(Set.of(404), () -> api.delete(path + "?v=1&force=1"));
+    ignoring(Set.of(404), () -> new ContainerRemover(api).remove(container, /* force= */ true));
   }
 
   /**

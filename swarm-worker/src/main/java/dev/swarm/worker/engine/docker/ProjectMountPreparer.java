@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.TextFormat;
 import dev.swarm.core.Sha256;
 import dev.swarm.core.port.Reason;
+import dev.swarm.core.spec.AnonymousVolumePolicy;
 import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.wire.VolumeProtocol;
 import dev.swarm.host.DurableFiles;
@@ -220,7 +221,7 @@ final class ProjectMountPreparer {
         .valueStream()
         .filter(mount -> mount.path("Destination").asText().replaceFirst("/+$", "").equals(target))
         .map(mount -> mount.path("Name").asText())
-        .filter(DockerVolumeStore.ANONYMOUS.asMatchPredicate())
+        .filter(AnonymousVolumePolicy::isGeneratedName)
         .findFirst();
   }
 

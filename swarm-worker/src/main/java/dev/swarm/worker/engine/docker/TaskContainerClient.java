@@ -3,6 +3,7 @@ package dev.swarm.worker.engine.docker;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.worker.engine.Unit;
+import dev.swarm.worker.engine.internal.AnonymousVolumeFinder;
 import dev.swarm.worker.network.names.DnsDefaults;
 import dev.swarm.worker.network.names.HostsFile;
 import dev.swarm.worker.secret.FileMount;
@@ -26,6 +27,7 @@ final class TaskContainerClient {
   private final HostPortAllocator freePorts = new HostPortAllocator();
   private final TaskDnsConfigurer dns;
   private final TaskLogLimiter logs;
+  private final InspectedVolumes volumes = new InspectedVolumes();
 
   TaskContainerClient(EngineApi api) {
     this.api = api;
@@ -86,7 +88,14 @@ final class TaskContainerClient {
   }
 
   InspectedContainer inspect(String containerId) {
-    return new InspectedContainer(api.get("/containers/" + containerId + "/json"));
+    InspectedContainer container =
+        new InspectedContainer(api.get("/containers/" + containerId + "/json"));
+    volumes.note(container);
+    return container;
+  }
+
+  AnonymousVolumeFinder anonymousVolumes() {
+    return volumes;
   }
 
   Optional<InspectedContainer> inspectIfExists(String containerId) {
@@ -160,9 +169,10 @@ final class TaskContainerClient {
   }
 
   void delete(String taskId) {
+    volumes.forget(taskId);
     for (JsonNode container : list(OF_TASK + taskId)) {
       try {
-        api.delete("/containers/" + container.path("Id").asText() + "?v=1&force=1");
+        new ContainerRemover(api).remove(container, /* force= */ true);
       } catch (ApiException e) {
         // The container is already removed, or its removal is in progress.
         if (e.status() != 404 && e.status() != 409) {

@@ -22,7 +22,8 @@ class DockerVolumeStoreTest {
               Optional.of(
                   Reply.ok(request.target().contains("created") ? "[{\"Id\":\"c1\"}]" : "[]"));
 
-      new DockerVolumeStore(api, work -> {}, Optional.empty(), Optional.empty()).remove("data");
+      new DockerVolumeStore(api, work -> {}, Optional.empty(), Optional.empty(), Optional.empty())
+          .remove("data");
 
       assertEquals(
           List.of("/containers/c1?v=1", "/volumes/data"),

@@ -39,7 +39,8 @@ class ProjectMountPreparerTest {
     api = new EngineApi(docker.address());
     preparer =
         new ProjectMountPreparer(
-            new DockerVolumeStore(api, unused -> {}, Optional.empty(), Optional.empty()),
+            new DockerVolumeStore(
+                api, unused -> {}, Optional.empty(), Optional.empty(), Optional.empty()),
             new TaskContainerClient(api));
     Files.createDirectories(data(ANONYMOUS));
     Files.createDirectories(data("kept"));
