@@ -178,16 +178,33 @@ public final class RealImages {
     postgres(tag, into(hosts));
   }
 
-  public static void postgres(String tag, Engines engines) {
-    Path home = postgresServer().resolve("../..").normalize();
+  /** Like the official image, declares the data directory as a {@code VOLUME}. */
+  public static void postgresWithVolume(String tag, List<Host> hosts) {
+    postgres(tag, into(hosts), List.of("VOLUME /var/lib/postgresql/data"));
+  }
+
+  /** Has only a shell, and declares {@code /data} and {@code /tmp} as volumes. */
+  public static void shellWithVolumes(String tag, List<Host> hosts) {
     build(
         tag,
-        engines,
-        POSTGRES,
-        home.toString(),
-        "ENV PATH=/bin:" + home + "/bin PGDATA=/var/lib/postgresql/data TZ=UTC",
-        "USER app",
-        "CMD [\"start-postgres\"]");
+        hosts,
+        "mkdir \"$root/data\"; echo image >\"$root/data/file\"",
+        "",
+        "ENV PATH=/bin",
+        "VOLUME /data /tmp");
+  }
+
+  public static void postgres(String tag, Engines engines) {
+    postgres(tag, engines, List.of());
+  }
+
+  private static void postgres(String tag, Engines engines, List<String> further) {
+    Path home = postgresServer().resolve("../..").normalize();
+    List<String> instructions = new ArrayList<>(further);
+    instructions.add("ENV PATH=/bin:" + home + "/bin PGDATA=/var/lib/postgresql/data TZ=UTC");
+    instructions.add("USER app");
+    instructions.add("CMD [\"start-postgres\"]");
+    build(tag, engines, POSTGRES, home.toString(), instructions.toArray(String[]::new));
   }
 
   private static void build(
