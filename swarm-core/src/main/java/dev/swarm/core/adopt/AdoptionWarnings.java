@@ -14,6 +14,7 @@ import dev.swarm.core.spec.ContainerOption;
 import dev.swarm.core.spec.Privilege;
 import dev.swarm.core.spec.ReadOnlySocket;
 import dev.swarm.core.spec.Storage;
+import dev.swarm.core.upgrade.DataWaitForecast;
 import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.Secret;
 import java.util.ArrayList;
@@ -46,6 +47,7 @@ final class AdoptionWarnings {
     scope.state().nodes().stream().sorted(Comparator.comparing(Node::name)).forEach(warnings::node);
     warnings.engineVersion();
     scope.services().forEach(service -> warnings.service(service, forecast));
+    warnings.dataWaits();
     warnings.previousSpecs();
     warnings.localTasks();
     warnings.localContainers();
@@ -207,6 +209,21 @@ final class AdoptionWarnings {
           subject,
           "it keeps running, but updates are rejected: " + e.rejection().message(),
           "Correct the spec in the next update.");
+    }
+  }
+
+  /** One finding names all services, because a report shortens a long list of findings. */
+  private void dataWaits() {
+    List<String> waiting =
+        new DataWaitForecast(
+                scope.docker().cluster().getSpec().getAnnotations(), scope.docker().nodes())
+            .waiting(scope.services());
+    if (!waiting.isEmpty()) {
+      add(
+          "waits-for-data",
+          "the swarm",
+          "after the adoption, " + DataWaitForecast.WAITS + ": " + String.join(", ", waiting),
+          DataWaitForecast.REMEDY);
     }
   }
 

@@ -25,6 +25,9 @@ public record UpgradePlan(UpgradeFacts facts, Set<String> skipped) {
   /** The earlier releases share one version number. */
   private static final String OLDEST_SUPPORTED = "0.2.0";
 
+  /** The first version with {@link ClusterFeature#DATA_SAFETY}. */
+  private static final String FIRST_WITH_DATA_SAFETY = "0.5.0";
+
   /** Returns the nodes whose daemons an upgrade replaces, in order. */
   public List<UpgradeNode> order() {
     return facts.nodes().stream()
@@ -150,6 +153,12 @@ public record UpgradePlan(UpgradeFacts facts, Set<String> skipped) {
                     ? "The old tasks finish their connections, for up to an hour."
                     : "Open connections, such as WebSockets, end within 30 s. That happens again"
                         + " after 'swarm upgrade --finish'."));
+  }
+
+  /** Whether the upgrade's end brings the waits of {@link DataWaitForecast}. */
+  public boolean addsDataWaits(String version) {
+    return !ClusterFeature.DATA_SAFETY.isIn(facts.swarm().getFeatureLevel())
+        && !Versions.isOlder(version, FIRST_WITH_DATA_SAFETY);
   }
 
   /** Returns the side effects of the daemons' restarts. */

@@ -200,13 +200,13 @@ class AdoptionCheckTest {
         "update-paused",
         swarm -> swarm.service(web).getUpdateStatusBuilder().setState(UpdateState.PAUSED));
     assertWarned("swarm-labels", swarm -> swarm.service(label(web, "dev.swarm.system", "true")));
-    assertWarned(
-        "service-spec",
-        swarm ->
-            swarm.service(
-                with(
-                    ServiceSpecFixtures.bind(web, "/srv"),
-                    s -> s.getUpdateBuilder().setOrder(UpdateOrder.START_FIRST))));
+    assertWarned("waits-for-data", swarm -> swarm.service(ServiceSpecFixtures.bind(web, "/srv")));
+    DockerSwarmFixture startsFirst = new DockerSwarmFixture();
+    startsFirst.service(
+        with(
+            ServiceSpecFixtures.bind(web, "/srv"),
+            s -> s.getUpdateBuilder().setOrder(UpdateOrder.START_FIRST)));
+    assertEquals(List.of("service-spec", "waits-for-data"), codes(startsFirst.report().warnings()));
     assertWarned(
         "update-rejected",
         swarm -> swarm.service(with(job("job", 1, 1), s -> s.getRollbackBuilder())));
@@ -247,10 +247,13 @@ class AdoptionCheckTest {
     var withoutEngine = new AdoptionFacts("/d", true, true, false, Set.of());
 
     assertEquals(
-        List.of("swarm-labels", "service-spec", "privilege"), codes(swarm.report().warnings()));
-    assertEquals(List.of("swarm-labels", "service-spec"), codes(swarm.report(allowing).warnings()));
+        List.of("swarm-labels", "service-spec", "waits-for-data", "privilege"),
+        codes(swarm.report().warnings()));
     assertEquals(
-        List.of("swarm-labels", "service-spec", "volume-left-behind"),
+        List.of("swarm-labels", "service-spec", "waits-for-data"),
+        codes(swarm.report(allowing).warnings()));
+    assertEquals(
+        List.of("swarm-labels", "service-spec", "waits-for-data", "volume-left-behind"),
         codes(swarm.report(withoutEngine).warnings()));
   }
 

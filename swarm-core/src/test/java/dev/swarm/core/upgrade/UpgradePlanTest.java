@@ -70,6 +70,13 @@ class UpgradePlanTest {
     swarm.getSpecBuilder().getAnnotationsBuilder().putLabels(UpgradePin.LABEL, pin.labelValue());
   }
 
+  @ParameterizedTest
+  @CsvSource({"11, 0.5.0, true", "11, 0.4.0, false", "12, 0.5.1, false"})
+  void dataWaitsAreNewOnlyIfTheUpgradeReachesTheirLevel(int level, String version, boolean isNew) {
+    swarm.setFeatureLevel(level);
+    assertEquals(isNew, plan().addsDataWaits(version));
+  }
+
   private static void assertReason(String expected, Optional<String> reason) {
     assertTrue(reason.orElse("").contains(expected), reason::toString);
   }

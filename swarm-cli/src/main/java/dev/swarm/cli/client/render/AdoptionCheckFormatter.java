@@ -9,6 +9,7 @@ import dev.swarm.core.adopt.AdoptionReport.Imported;
 import dev.swarm.core.adopt.AdoptionReport.Procedure;
 import dev.swarm.core.adopt.AdoptionReport.Restart;
 import dev.swarm.core.adopt.AdoptionReport.Step;
+import dev.swarm.core.upgrade.DataWaitForecast;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -153,6 +154,9 @@ public final class AdoptionCheckFormatter {
                     count(imported.configs(), "config")));
     restarts(preview.report().restarts(), option);
     out.section("Warnings:", preview.report().warnings(), this::finding);
+    if (imported.services() > 0) {
+      out.paragraph(DataWaitForecast.IMAGE_VOLUMES);
+    }
   }
 
   private void restarts(List<Restart> restarts, String option) {

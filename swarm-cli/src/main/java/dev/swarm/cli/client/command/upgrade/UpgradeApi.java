@@ -11,8 +11,10 @@ import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.json.ApiViews;
 import dev.swarm.cli.json.ClusterJsonMappings;
+import dev.swarm.cli.json.ServiceJsonMappings;
 import dev.swarm.cli.json.SwarmBodies;
 import dev.swarm.core.feature.internal.ClusterFeature;
+import dev.swarm.core.model.Service;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.spec.OnDisconnect;
 import dev.swarm.core.spec.StackLabel;
@@ -22,6 +24,7 @@ import dev.swarm.core.upgrade.UpgradeFacts;
 import dev.swarm.core.upgrade.UpgradeFacts.Operations;
 import dev.swarm.core.upgrade.UpgradeFacts.Replicas;
 import dev.swarm.core.upgrade.UpgradeNode;
+import dev.swarm.core.wire.FromWire;
 import docker.swarmkit.v1.Cluster;
 import java.io.IOException;
 import java.time.Duration;
@@ -114,6 +117,14 @@ final class UpgradeApi {
         .get(CommandContext.filtered(RequestTarget.of("services"), filters))
         .valueStream()
         .map(service -> ApiViews.Named.of(service).spec())
+        .toList();
+  }
+
+  List<Service> services() throws IOException {
+    return ServiceJsonMappings.SERVICE
+        .readResponses(docker.swarmkit.v1.Service.class, poller.retry(() -> get("services")))
+        .stream()
+        .map(FromWire::service)
         .toList();
   }
 

@@ -14,6 +14,7 @@ import dev.swarm.cli.http.SshTarget;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.text.DurationParser;
 import dev.swarm.core.text.InvalidValueException;
+import dev.swarm.core.upgrade.DataWaitForecast;
 import dev.swarm.core.upgrade.UpgradeFacts;
 import dev.swarm.core.upgrade.UpgradeNode;
 import dev.swarm.core.upgrade.UpgradePlan;
@@ -109,6 +110,9 @@ public final class UpgradeCommand {
               .formatted(node.name(), node.role().name().toLowerCase(Locale.ROOT), node.version()));
     }
     plan.proxyReplacement(version).ifPresent(context::line);
+    if (plan.addsDataWaits(version)) {
+      printDataWaits(context, plan);
+    }
     plan.exclusions().forEach(exclusion -> context.warn("Not included: " + exclusion));
     plan.warnings().forEach(warning -> context.warn("WARNING: " + warning));
     if (DataPrompt.of(context, flags).mayAsk()
@@ -118,6 +122,19 @@ public final class UpgradeCommand {
     try (UpgradeHosts hosts = new UpgradeHosts(context, ssh, named)) {
       new RollingUpgrade(context, hosts, plan.skipped(), version, timeout).run(plan, archives);
     }
+  }
+
+  private static void printDataWaits(CommandContext context, UpgradePlan plan) throws IOException {
+    List<String> waiting =
+        new DataWaitForecast(
+                plan.facts().swarm().getSpec().getAnnotations(), ApiObjects.nodes(context))
+            .waiting(new UpgradeApi(context).services());
+    if (!waiting.isEmpty()) {
+      context.line("After 'swarm upgrade --finish', " + DataWaitForecast.WAITS + ":");
+      waiting.forEach(service -> context.line("  " + service));
+      context.line(DataWaitForecast.REMEDY);
+    }
+    context.line(DataWaitForecast.IMAGE_VOLUMES);
   }
 
   private static UpgradePlan plan(CommandContext context, ParsedFlags flags) throws IOException {
