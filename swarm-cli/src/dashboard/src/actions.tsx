@@ -112,18 +112,33 @@ async function editNode(id: string, change: (spec: Node["Spec"]) => void): Promi
   return { path: `nodes/${id}/update`, query: { version: node.Version.Index }, body: node.Spec };
 }
 
-const DRAINED_VOLUMES: Question["field"] = {
-  label: "Local volumes",
-  value: "leave",
-  choices: [
-    ["leave", "Leave them behind"],
-    ["move", "Move them with their tasks"],
-  ],
-  hint: (volumes) =>
-    volumes === "move"
-      ? "Named volumes move instead, as the Volumes page will show. Bind mounts stay behind."
-      : "",
-};
+/** From this feature level, a change of the availability moves local volumes. */
+const DATA_SAFETY_LEVEL = 12;
+
+const drainKeepsData = () => (swarm.info.Swarm?.Cluster?.FeatureLevel ?? 0) >= DATA_SAFETY_LEVEL;
+
+/** The choice "default" only changes the node's availability. */
+function drainedVolumes(): Question["field"] {
+  const keepsData = drainKeepsData();
+  return {
+    label: "Local volumes",
+    value: "default",
+    choices: keepsData
+      ? [
+          ["default", "Move them with their tasks"],
+          ["leave", "Leave them behind"],
+        ]
+      : [
+          ["default", "Leave them behind"],
+          ["move", "Move them with their tasks"],
+        ],
+    hint: (volumes) =>
+      ({
+        leave: "Tasks start on other nodes without their volumes and host paths.",
+        move: "Named volumes move instead, as the Volumes page will show. Bind mounts stay behind.",
+      })[volumes] ?? "",
+  };
+}
 
 export function setAvailability(node: Node, name: string, availability: string): void {
   const titles: Record<string, string> = {
@@ -134,12 +149,15 @@ export function setAvailability(node: Node, name: string, availability: string):
   ask({
     title: titles[availability]!,
     body: <Consequence node={node} availability={availability} />,
-    field: availability === "drain" ? DRAINED_VOLUMES : undefined,
+    field: availability === "drain" ? drainedVolumes() : undefined,
     button: { drain: "Drain", pause: "Pause", active: "Activate" }[availability]!,
     destroys: availability === "drain",
     request: (volumes) =>
-      volumes === "move"
-        ? { path: `nodes/${node.ID}/drain`, body: { MoveVolumes: true } }
+      volumes === "move" || volumes === "leave"
+        ? {
+            path: `nodes/${node.ID}/drain`,
+            body: volumes === "move" ? { MoveVolumes: true } : { LeaveVolumes: true, AllowPending: true },
+          }
         : editNode(node.ID, (spec) => {
             spec.Availability = availability;
           }),

@@ -156,7 +156,7 @@ export interface Info {
     LocalNodeState?: string;
     ControlAvailable?: boolean;
     Error?: string;
-    Cluster?: { ID?: string; Spec?: { Name?: string } };
+    Cluster?: { ID?: string; FeatureLevel?: number; Spec?: { Name?: string } };
   };
   Warnings?: string[] | null;
 }

@@ -42,9 +42,16 @@ record Scenario(
     SortedSet<NodeId> drained,
     DrainNodeRequest drain,
     Deployment deployment) {
-  /** A what-if request asks what happens if all tasks leave the node. */
+  /** Below feature level 12, a what-if request asks what happens if all tasks leave the node. */
   private static final DrainNodeRequest EVICT =
       DrainNodeRequest.newBuilder().setAllowPending(true).setLeaveVolumes(true).build();
+
+  /** From feature level 12, a task leaves only with its data. */
+  private static final DrainNodeRequest EVICT_WITH_DATA =
+      DrainNodeRequest.newBuilder()
+          .setAllowPending(true)
+          .setDeadline(Durations.toWire(Drain.DEFAULT_DEADLINE))
+          .build();
 
   static Scenario draining(DrainNodeRequest request) {
     DrainNodeRequest.Builder drain = request.toBuilder();
@@ -92,7 +99,7 @@ record Scenario(
     return new Scenario(
         nodes(snapshot, request.getLoseList()),
         nodes(snapshot, request.getDrainList()),
-        EVICT,
+        snapshot.has(ClusterFeature.DATA_SAFETY) ? EVICT_WITH_DATA : EVICT,
         new Deployment(
             request.getNetworksList(),
             request.getSecretsList(),
@@ -133,7 +140,8 @@ record Scenario(
 
   private Decision<?> drain(Snapshot snapshot, Node node) {
     if (snapshot.has(ClusterFeature.TASK_MOVES)) {
-      return DrainControl.start(drain.toBuilder().setNodeId(node.id().value()).build());
+      return DrainControl.start(
+          DrainControl.completed(snapshot, drain.toBuilder().setNodeId(node.id().value()).build()));
     }
     return NodeControl.update(
         UpdateNodeRequest.newBuilder()

@@ -5,6 +5,7 @@ import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.move.VolumeOperations;
+import dev.swarm.core.orchestrator.DrainPolicy;
 import dev.swarm.core.orchestrator.SlotController.SlotKey;
 import dev.swarm.core.spec.Storage;
 import dev.swarm.core.store.SlotAttempts;
@@ -196,7 +197,12 @@ final class SlotOutcome {
         .filter(
             home ->
                 !hasMoved(home)
-                    && !(home.node().equals(next.node()) && scenario.drain().getMoveVolumes()))
+                    && !(home.node().equals(next.node())
+                        && after
+                            .nodes()
+                            .find(home.node())
+                            .filter(DrainPolicy::movesVolumes)
+                            .isPresent()))
         .map(VolumeRule.Home::node)
         .filter(
             node -> scenario.vacates(node) || (next.occupiesNode() && !next.node().equals(node)))

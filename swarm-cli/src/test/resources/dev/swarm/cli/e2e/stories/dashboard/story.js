@@ -245,8 +245,8 @@ async function volumeActions(page, go, drainDialog) {
   await choose('The copy on worker1');
   await confirm('Resolve', /^POST .*\/data\/resolve$/, { KeepNode: 'worker1id' });
   await drainDialog();
-  await choose('Move them with their tasks');
-  await confirm('Drain', /^POST .*\/drain$/, { MoveVolumes: true });
+  await choose('Leave them behind');
+  await confirm('Drain', /^POST .*\/drain$/, { LeaveVolumes: true, AllowPending: true });
   await page.unrouteAll();
 }
 
