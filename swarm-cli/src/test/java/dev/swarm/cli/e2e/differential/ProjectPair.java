@@ -131,6 +131,16 @@ final class ProjectPair {
         words.add(LOGIN_FLAG);
         continue;
       }
+      // An adopted project's comparison continues after a dropped mount.
+      if (adopted
+          && !result.succeeded()
+          && EarlyEnd.in(result.err()).anyMatch(EarlyEnd.VOLUME_UNMOUNTED::equals)
+          && !words.contains("--yes")) {
+        comparison.note("refused, then accepted the dropped mount");
+        comparison.assertUnchanged(subject);
+        words.add("--yes");
+        continue;
+      }
       Matcher conflict = CONFLICT.matcher(result.err());
       if (result.succeeded() || !conflict.find()) {
         return result;

@@ -140,6 +140,28 @@ final class DifferentialIT {
 
   @Test
   @FullSuiteOnly
+  void servicesWithDataMatchDockerExceptForListedDifferences() throws IOException {
+    String page = Files.readString(Path.of("../docs/reference/compatibility.md"));
+    for (String entry : explained("data-differences.txt").values()) {
+      assertTrue(page.contains("- **" + entry), entry);
+    }
+    try (TestEnvironment testEnvironment = TestEnvironment.open("differential-data")) {
+      List<Host> hosts =
+          Stream.of("stock0", "stock1", "ours0", "ours1").map(testEnvironment::host).toList();
+      hosts.parallelStream().forEach(host -> host.engine().start());
+      hosts.get(2).daemon().start();
+      compare(
+          testEnvironment,
+          "data-scenario.txt",
+          "data-differences.txt",
+          30,
+          side(hosts.get(0), hosts.get(0).engine().url(), Optional.of(hosts.get(1))),
+          side(hosts.get(2), hosts.get(2).daemon().url(), Optional.of(hosts.get(3))));
+    }
+  }
+
+  @Test
+  @FullSuiteOnly
   @NeedsPlugins
   void secretDriversMatchDockerExceptForListedDifferences() throws IOException {
     try (TestEnvironment testEnvironment = TestEnvironment.open("differential-secret-driver")) {

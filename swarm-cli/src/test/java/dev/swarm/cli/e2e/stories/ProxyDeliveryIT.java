@@ -89,6 +89,7 @@ final class ProxyDeliveryIT {
             "--update-monitor=1s",
             "--restart-delay=1s",
             "--mount=type=bind,target=/shared,source=" + shared,
+            "--multiple-writers",
             "--domain=shop.example.com:8000",
             "busybox",
             "sh",

@@ -71,7 +71,7 @@ final class VolumeMoveIT {
     PostgresLoad database = startDatabase();
 
     step("drain");
-    shell("swarm node drain " + source).assertRejected("pgdata", "--move-volumes");
+    assertFalse(shell("swarm whatif --drain " + source).out().contains("LEFT BEHIND"));
     drain();
     assertMoved(database);
 
@@ -142,7 +142,7 @@ final class VolumeMoveIT {
   }
 
   private void drain() {
-    String output = shell("swarm node drain --move-volumes --wait " + source).ok();
+    String output = shell("swarm node drain --wait " + source).ok();
     assertContains(output, "volume pgdata: moved to " + destination, "is drained");
   }
 
