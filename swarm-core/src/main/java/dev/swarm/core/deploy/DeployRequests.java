@@ -5,6 +5,7 @@ import dev.swarm.core.control.Refuse;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.spec.Durations;
+import dev.swarm.core.spec.LeaveVolumes;
 import dev.swarm.core.spec.MoveVolumes;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.ServiceProgressRequest.Goal;
@@ -65,6 +66,7 @@ public final class DeployRequests {
         ID.matcher(request.getId()).matches(),
         "the ID of a deploy must have at most 64 letters, digits and dashes");
     checkTimeout(request.getTimeout());
+    require(!request.getMoveVolumes() || !request.getLeaveVolumes(), LeaveVolumes.CONFLICT);
     DeployRequest.Builder labelled = request.toBuilder();
     StackSpec.Builder spec = labelled.getSpecBuilder();
     spec.getNetworksBuilderList()
@@ -83,6 +85,10 @@ public final class DeployRequests {
     for (StackService.Builder service : spec.getServicesBuilderList()) {
       if (request.getMoveVolumes()) {
         MoveVolumes.request(service.getSpecBuilder());
+      }
+      if (request.getLeaveVolumes()
+          && service.getSpec().getTask().getPlacement().getConstraintsCount() > 0) {
+        LeaveVolumes.request(service.getSpecBuilder());
       }
       String image = service.getSpec().getTask().getContainer().getImage();
       Annotations.Builder annotations = service.getSpecBuilder().getAnnotationsBuilder();

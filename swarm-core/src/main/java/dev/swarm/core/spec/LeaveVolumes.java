@@ -15,6 +15,12 @@ public final class LeaveVolumes {
   public static final String REMEDY =
       "To start without the data, use --leave-volumes, or set the service label " + LABEL + "=true";
 
+  public static final String CONFLICT =
+      "--move-volumes takes the data along, and --leave-volumes does not: use only one";
+
+  /** Completes the word "cannot" in a client's error, if the managers would store the label. */
+  public static final String OPERATION = "leave volumes behind in an update or a deploy";
+
   private LeaveVolumes() {}
 
   public static void request(ServiceSpec.Builder spec) {

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Sends requests to the Deploys gRPC service, with the connection's retries and deadlines. */
 record DeployCalls(RetryingManagerConnection connection) {
@@ -32,16 +33,26 @@ record DeployCalls(RetryingManagerConnection connection) {
   private static final int PART_BYTES = 512 << 10;
 
   DeployResponse deploy(DeployRequest request) {
-    int stricter = Math.max(request.getKeepDataValue(), connection.keepData().getNumber());
-    return stream(
-        DeploysGrpc.getDeployMethod(), request.toBuilder().setKeepDataValue(stricter).build());
+    return keepingData(request, guarded -> stream(DeploysGrpc.getDeployMethod(), guarded));
+  }
+
+  private <R> R keepingData(DeployRequest request, Function<DeployRequest, R> send) {
+    Function<KeepData, R> stricter =
+        keep ->
+            send.apply(
+                request.toBuilder()
+                    .setKeepDataValue(Math.max(request.getKeepDataValue(), keep.getNumber()))
+                    .build());
+    return request.getLeaveVolumes() || request.getKeepData() != KeepData.KEEP_DATA_NONE
+        ? stricter.apply(connection.keepData())
+        : connection.keepingMounts(stricter);
   }
 
   /** Rejects a loss of data before any of the project's images and files are sent. */
   void requireKeepsData(ProjectDeploy project) {
-    KeepData keep = connection.keepData();
-    if (keep != KeepData.KEEP_DATA_NONE) {
-      var unused = plan(project.request().toBuilder().clearInspect().setKeepData(keep).build());
+    // A plan warns of every loss.
+    if (connection.keepData() != KeepData.KEEP_DATA_NONE || project.plan().getWarningsCount() > 0) {
+      var unused = keepingData(project.request().toBuilder().clearInspect().build(), this::plan);
     }
   }
 

@@ -11,6 +11,7 @@ import dev.swarm.core.deploy.StackSource;
 import dev.swarm.core.docker.ImageReference;
 import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.spec.Durations;
+import dev.swarm.core.spec.LeaveVolumes;
 import dev.swarm.host.registry.Credentials;
 import dev.swarm.host.registry.ImageLookups;
 import dev.swarm.v1.DeployRequest;
@@ -72,7 +73,18 @@ public final class DeployOptions {
     return with(request.toBuilder().setPrune(true));
   }
 
-  /** Moves local volumes along with the tasks that must leave their node. */
+  /**
+   * Lets tasks start without their data, if a new constraint excludes its node, or a mount is
+   * renamed or removed. Requires feature level 12, and excludes {@link #moveVolumes}.
+   */
+  public DeployOptions leaveVolumes() {
+    return with(request.toBuilder().setLeaveVolumes(true));
+  }
+
+  /**
+   * Moves local volumes to where their tasks can run. From feature level 12, a new constraint does
+   * that by default.
+   */
   public DeployOptions moveVolumes() {
     return with(request.toBuilder().setMoveVolumes(true));
   }
@@ -258,6 +270,9 @@ public final class DeployOptions {
   private DeployRequest.Builder header(StackSource source, ClientProjectCluster cluster) {
     if (request.getMoveVolumes()) {
       cluster.require(ClusterFeature.VOLUME_MARKS, "move volumes in a deploy");
+    }
+    if (request.getLeaveVolumes()) {
+      cluster.require(ClusterFeature.DATA_SAFETY, LeaveVolumes.OPERATION);
     }
     List<String> keep = request.getPrune() ? source.inactiveServices(cluster.stack()) : List.of();
     if (!keep.isEmpty()

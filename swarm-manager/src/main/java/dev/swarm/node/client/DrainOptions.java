@@ -31,7 +31,9 @@ public final class DrainOptions {
     return new DrainOptions(request.toBuilder().setAllowPending(true));
   }
 
-  /** Accepts that tasks move to other nodes without the data in their local volumes. */
+  /**
+   * Accepts that tasks move to other nodes without the data in their local volumes and host paths.
+   */
   public DrainOptions leaveVolumes() {
     return new DrainOptions(request.toBuilder().setLeaveVolumes(true));
   }
@@ -39,7 +41,8 @@ public final class DrainOptions {
   /**
    * Moves the tasks that have local volumes together with their data, and makes the default
    * deadline 24 hours. A task whose volumes have not moved by the deadline is stopped, and waits
-   * for the node. Excludes {@link #leaveVolumes}.
+   * for the node. A drain does this by default if the volumes can move. Excludes {@link
+   * #leaveVolumes}.
    */
   public DrainOptions moveVolumes() {
     return new DrainOptions(request.toBuilder().setMoveVolumes(true));

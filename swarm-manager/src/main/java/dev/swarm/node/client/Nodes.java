@@ -88,8 +88,8 @@ public final class Nodes extends SwarmObjects<Node> {
 
   /**
    * Sets whether a node accepts tasks: {@code ACTIVE} does, {@code PAUSE} keeps only its current
-   * tasks, and {@code DRAIN} has its tasks rescheduled. {@link Drains} can also check and pace a
-   * drain.
+   * tasks, and {@code DRAIN} has its tasks rescheduled, with their local volumes. {@link Drains}
+   * can also check and pace a drain.
    *
    * @see #awaitDrained
    */
@@ -126,7 +126,8 @@ public final class Nodes extends SwarmObjects<Node> {
   }
 
   /**
-   * Removes a worker that is down, and revokes its certificate.
+   * Removes a worker that is down, and revokes its certificate. Tasks whose data was on the node
+   * wait until the data is restored, or {@linkplain Volumes given up}.
    *
    * @throws InvalidRequestException if the node is a manager or may still be running
    */

@@ -51,20 +51,19 @@ final class RetryingManagerConnection {
   private final Supplier<? extends Channel> manager;
   private final Duration timeout;
   private final Duration firstAttemptTimeout;
-  private final KeepData keepData;
+  private final Optional<KeepData> keepData;
   private final Consumer<String> warningListener;
   private final Measures measures;
 
   RetryingManagerConnection(Supplier<? extends Channel> manager, Duration timeout) {
-    this(
-        manager, timeout, FIRST_ATTEMPT_TIMEOUT, KeepData.KEEP_DATA_NONE, LOG::warn, Measures.NONE);
+    this(manager, timeout, FIRST_ATTEMPT_TIMEOUT, Optional.empty(), LOG::warn, Measures.NONE);
   }
 
   private RetryingManagerConnection(
       Supplier<? extends Channel> manager,
       Duration timeout,
       Duration firstAttemptTimeout,
-      KeepData keepData,
+      Optional<KeepData> keepData,
       Consumer<String> warningListener,
       Measures measures) {
     this.manager = manager;
@@ -93,7 +92,7 @@ final class RetryingManagerConnection {
 
   RetryingManagerConnection withKeepData(KeepData keepData) {
     return new RetryingManagerConnection(
-        manager, timeout, firstAttemptTimeout, keepData, warningListener, measures);
+        manager, timeout, firstAttemptTimeout, Optional.of(keepData), warningListener, measures);
   }
 
   RetryingManagerConnection withWarningListener(Consumer<String> listener) {
@@ -112,10 +111,39 @@ final class RetryingManagerConnection {
 
   /** Returns the losses that a write must not cause. Fails if the leader might ignore them. */
   KeepData keepData() {
-    if (keepData != KeepData.KEEP_DATA_NONE) {
+    KeepData chosen = keepData.orElse(KeepData.KEEP_DATA_NONE);
+    if (chosen != KeepData.KEEP_DATA_NONE) {
       require(ClusterFeature.DATA_GATE);
     }
-    return keepData;
+    return chosen;
+  }
+
+  /**
+   * Runs an update or a deploy with the losses that it must not cause. Unless the caller has chosen
+   * those, it must not drop a mount from feature level 12. Only a rejection makes the level worth a
+   * request.
+   */
+  <R> R keepingMounts(Function<KeepData, R> write) {
+    if (keepData.isPresent()) {
+      return write.apply(keepData());
+    }
+    try {
+      return write.apply(KeepData.KEEP_DATA_MOUNTED);
+    } catch (DataLossException e) {
+      if (ClusterFeature.DATA_SAFETY.isIn(featureLevel())) {
+        throw new DataLossException(
+            e.getMessage()
+                + " To continue without that data, use leaveVolumes(), or a client from"
+                + " withKeepData(KEEP_DATA_NONE).",
+            e);
+      }
+    }
+    return write.apply(KeepData.KEEP_DATA_NONE);
+  }
+
+  /** Whether the caller has replaced the default of {@link #keepingMounts}. */
+  boolean hasKeepData() {
+    return keepData.isPresent();
   }
 
   /** Reports the warnings about a committed write, which the listener cannot make fail. */

@@ -13,7 +13,9 @@ import dev.swarm.core.spec.ContainerOption;
 import dev.swarm.core.spec.DomainRoute;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.EmbeddedService;
+import dev.swarm.core.spec.LeaveVolumes;
 import dev.swarm.core.spec.MoveVolumes;
+import dev.swarm.core.spec.MultipleWriters;
 import dev.swarm.core.spec.OnDisconnect;
 import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.spec.Privilege;
@@ -136,7 +138,11 @@ public final class ServiceBuilder {
     return label(AnonymousVolumePolicy.LABEL, String.valueOf(keep));
   }
 
-  /** Sets how long a task waits for its Down node before it is replaced; at most 365 days. */
+  /**
+   * Sets how long a task waits for its Down node before it is replaced; at most 365 days. The
+   * replacement may start without the node's data, or beside a task that still writes shared
+   * storage.
+   */
   public ServiceBuilder rescheduleAfter(Duration delay) {
     Arguments.notNull("delay", delay);
     return label(RescheduleDelay.LABEL, delay.toSeconds() + "s");
@@ -147,7 +153,29 @@ public final class ServiceBuilder {
     return label(RescheduleDelay.LABEL, "never");
   }
 
-  /** Makes this one update move local volumes along with the tasks that must leave their node. */
+  /**
+   * Lets several tasks write the same volume or host path at the same time, like {@code
+   * --multiple-writers}: after scaling, in a start-first update, and while a node is Down.
+   */
+  public ServiceBuilder multipleWriters(boolean allowed) {
+    return allowed
+        ? label(MultipleWriters.LABEL, "true")
+        : spec(service -> service.getAnnotationsBuilder().removeLabels(MultipleWriters.LABEL));
+  }
+
+  /**
+   * Lets the tasks of this one update start without their data, if a new constraint excludes its
+   * node, or a mount is renamed or removed. Requires feature level 12, and excludes {@link
+   * #moveVolumes}.
+   */
+  public ServiceBuilder leaveVolumes() {
+    return label(LeaveVolumes.LABEL, "true");
+  }
+
+  /**
+   * Makes this one update move local volumes to where the tasks can run. From feature level 12, a
+   * new constraint does that by default.
+   */
   public ServiceBuilder moveVolumes() {
     return label(MoveVolumes.LABEL, "true");
   }

@@ -1,5 +1,6 @@
 package dev.swarm.node.client;
 
+import dev.swarm.core.spec.LeaveVolumes;
 import dev.swarm.v1.KeepData;
 import docker.swarmkit.v1.ControlGrpc.ControlBlockingStub;
 import docker.swarmkit.v1.CreateServiceRequest;
@@ -14,8 +15,12 @@ final class ServiceWrite {
   private List<String> warnings = List.of();
 
   ServiceWrite(RetryingManagerConnection connection) {
+    this(connection, connection.keepData());
+  }
+
+  ServiceWrite(RetryingManagerConnection connection, KeepData keepData) {
     this.connection = connection;
-    this.keepData = connection.keepData();
+    this.keepData = keepData;
   }
 
   Service create(ControlBlockingStub control, CreateServiceRequest request) {
@@ -25,7 +30,11 @@ final class ServiceWrite {
   }
 
   Service update(ControlBlockingStub control, UpdateServiceRequest.Builder request) {
-    var response = control.updateService(request.setKeepData(keepData).build());
+    boolean consents =
+        !connection.hasKeepData() && LeaveVolumes.isRequested(request.getSpec().getAnnotations());
+    var response =
+        control.updateService(
+            request.setKeepData(consents ? KeepData.KEEP_DATA_NONE : keepData).build());
     warnings = response.getWarningsList();
     return response.getService();
   }

@@ -4,6 +4,7 @@ import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.feature.internal.ClusterFeature;
+import dev.swarm.core.spec.LeaveVolumes;
 import dev.swarm.core.spec.MoveVolumes;
 import dev.swarm.core.spec.RouteOption;
 import dev.swarm.core.spec.SpecDigest;
@@ -291,6 +292,8 @@ public final class Services extends SwarmObjects<Service> {
    *     no side effects
    * @throws NotFoundException if the service, a secret or a config does not exist
    * @throws ConflictException if concurrent updates prevent this update
+   * @throws DataLossException if the edit renames or removes a mount with data, without {@link
+   *     ServiceBuilder#leaveVolumes}
    */
   public Rollout update(String nameOrId, Consumer<ServiceBuilder> edit) {
     Arguments.notNull("nameOrId", nameOrId, "edit", edit);
@@ -303,7 +306,12 @@ public final class Services extends SwarmObjects<Service> {
    */
   public Rollout updateIfChanged(String nameOrId, Consumer<ServiceBuilder> edit) {
     Arguments.notNull("nameOrId", nameOrId, "edit", edit);
-    ServiceWrite write = new ServiceWrite(connection);
+    return connection.keepingMounts(
+        keep -> updateIfChanged(new ServiceWrite(connection, keep), nameOrId, edit));
+  }
+
+  private Rollout updateIfChanged(
+      ServiceWrite write, String nameOrId, Consumer<ServiceBuilder> edit) {
     return write.finish(
         updateSpec(
             nameOrId,
@@ -328,6 +336,8 @@ public final class Services extends SwarmObjects<Service> {
    * update.
    *
    * @throws NotFoundException if the service does not exist
+   * @throws InvalidRequestException if a single writer's data would get a second one, without
+   *     {@link ServiceBuilder#multipleWriters}
    */
   public Rollout scale(String nameOrId, int replicas) {
     Arguments.notNull("nameOrId", nameOrId);
@@ -434,7 +444,17 @@ public final class Services extends SwarmObjects<Service> {
       String nameOrId,
       UpdateServiceRequest.Rollback rollback,
       Function<Service, ServiceSpec> edit) {
-    ServiceWrite write = new ServiceWrite(connection);
+    return rollback == UpdateServiceRequest.Rollback.NONE
+        ? connection.keepingMounts(
+            keep -> write(new ServiceWrite(connection, keep), nameOrId, rollback, edit))
+        : write(new ServiceWrite(connection), nameOrId, rollback, edit);
+  }
+
+  private Rollout write(
+      ServiceWrite write,
+      String nameOrId,
+      UpdateServiceRequest.Rollback rollback,
+      Function<Service, ServiceSpec> edit) {
     return write.finish(
         updateSpec(
             nameOrId,
@@ -454,6 +474,9 @@ public final class Services extends SwarmObjects<Service> {
   private void requireSupport(ServiceSpec spec) {
     if (MoveVolumes.isRequested(spec)) {
       connection.require(ClusterFeature.VOLUME_MARKS, "move volumes in an update");
+    }
+    if (LeaveVolumes.isRequested(spec.getAnnotations())) {
+      connection.require(ClusterFeature.DATA_SAFETY, LeaveVolumes.OPERATION);
     }
     if (RouteOption.anyIn(spec)) {
       connection.require(ClusterFeature.ROUTE_OPTIONS);

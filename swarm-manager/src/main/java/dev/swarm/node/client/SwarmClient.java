@@ -155,11 +155,14 @@ public final class SwarmClient implements AutoCloseable {
 
   /**
    * Returns a client whose writes of services, nodes and stacks throw {@link DataLossException} if
-   * they would separate a service from its data on a node. By default, such a write succeeds with a
-   * warning. Below feature level 9, the client rejects all of these writes.
+   * they would separate a service from its data on a node. Below feature level 9, the client
+   * rejects all of these writes, unless it keeps no data.
    *
-   * @param keep {@code KEEP_DATA_ALL} rejects every loss, and {@code KEEP_DATA_MOUNTED} only a
-   *     dropped mount
+   * <p>By default, from feature level 12, an update or a deploy that renames or removes a mount
+   * with data throws. Any other loss, also by a rollback or a declaration, causes a warning.
+   *
+   * @param keep {@code KEEP_DATA_ALL} rejects every loss, {@code KEEP_DATA_MOUNTED} only a dropped
+   *     mount, and {@code KEEP_DATA_NONE} none
    */
   public SwarmClient withKeepData(KeepData keep) {
     Arguments.notNull("keep", keep);
@@ -362,7 +365,8 @@ public final class SwarmClient implements AutoCloseable {
    * Sets how long a task with a local volume waits for its node, unless its service sets a delay,
    * like {@code swarm update --reschedule-after}.
    *
-   * @param delay a duration such as {@code 10m}, {@code never}, or {@code default} for 5 minutes
+   * @param delay a duration such as {@code 10m}, {@code never}, or {@code default}, which is never
+   *     from feature level 12, and else 5 minutes
    */
   public Cluster setRescheduleAfter(String delay) {
     Arguments.notNull("delay", delay);

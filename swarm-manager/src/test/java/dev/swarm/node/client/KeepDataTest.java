@@ -4,17 +4,22 @@ import static dev.swarm.node.client.ImageEngine.TIMEOUT;
 import static dev.swarm.node.client.Specs.container;
 import static dev.swarm.node.client.Specs.stack;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.deploy.ResolveImage;
+import dev.swarm.core.spec.LeaveVolumes;
 import dev.swarm.testkit.TestCluster;
 import dev.swarm.v1.KeepData;
+import dev.swarm.worker.api.InvalidRequestException;
 import docker.swarmkit.v1.Service;
+import docker.swarmkit.v1.ServiceSpec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -43,6 +48,49 @@ class KeepDataTest {
     Rollout rollout = client.services().apply(container("db", "postgres"));
     assertEquals(warnings, rollout.warnings());
     assertTrue(warnings.toString().contains("no longer mounts volume rows"), warnings::toString);
+  }
+
+  @Test
+  void updateThatDropsAMountNeedsConsentByDefault() {
+    client.services().create(database()).awaitRunning(TIMEOUT);
+    Consumer<ServiceBuilder> rename = db -> db.volume("other", "/data");
+
+    DataLossException refusal =
+        assertThrows(DataLossException.class, () -> client.services().update("db", rename));
+    assertTrue(String.valueOf(refusal.getMessage()).contains("KEEP_DATA_NONE"), refusal::toString);
+    assertThrows(DataLossException.class, () -> client.services().updateIfChanged("db", rename));
+
+    Rollout renamed = client.services().update("db", rename.andThen(ServiceBuilder::leaveVolumes));
+    assertFalse(renamed.service().getSpec().getAnnotations().containsLabels(LeaveVolumes.LABEL));
+    renamed.awaitRunning(TIMEOUT);
+    client.services().rollback("db").awaitRunning(TIMEOUT);
+    client.withKeepData(KeepData.KEEP_DATA_NONE).services().update("db", rename);
+  }
+
+  @Test
+  void deployThatDropsAMountNeedsConsentByDefault() {
+    DeployOptions options = DeployOptions.defaults().resolveImage(ResolveImage.NEVER);
+    StackBuilder without =
+        stack().service(container("db", "postgres").constraint("node.role==worker"));
+    client.stacks().deploy("shop", stack().service(database()), options);
+    cluster.advance(Duration.ofSeconds(30));
+
+    assertThrows(DataLossException.class, () -> client.stacks().deploy("shop", without, options));
+    client.stacks().deploy("shop", without, options.leaveVolumes());
+    cluster.advance(Duration.ofSeconds(30));
+
+    ServiceSpec stored = client.services().get("db").getSpec();
+    assertEquals(0, stored.getTask().getContainer().getMountsCount());
+    assertFalse(stored.getAnnotations().containsLabels(LeaveVolumes.LABEL));
+    assertFalse(client.stacks().plan("shop", without, options.leaveVolumes()).getChanged());
+  }
+
+  @Test
+  void secondWriterNeedsConsent() {
+    client.services().create(database()).awaitRunning(TIMEOUT);
+
+    assertThrows(InvalidRequestException.class, () -> client.services().scale("db", 2));
+    client.services().update("db", db -> db.multipleWriters(true).replicas(2));
   }
 
   @Test

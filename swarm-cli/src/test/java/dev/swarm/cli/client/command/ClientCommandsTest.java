@@ -495,7 +495,7 @@ class ClientCommandsTest {
     Outcome updated = run(cluster(), "service", "update", "-d", "--replicas", "2", "web");
     assertEquals("web\n", updated.out());
     assertEquals(
-        "POST /services/s1/update?version=9&registryAuthFrom=spec"
+        "POST /services/s1/update?version=9&keepData=mounted&registryAuthFrom=spec"
             + " {\"Name\":\"web\",\"TaskTemplate\":{\"ContainerSpec\":"
             + "{\"Image\":\"nginx\"}},\"Mode\":{\"Replicated\":{\"Replicas\":2}}}",
         updated.changes());

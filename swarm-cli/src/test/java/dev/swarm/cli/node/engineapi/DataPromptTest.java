@@ -127,13 +127,49 @@ class DataPromptTest {
   @ValueSource(
       strings = {
         "service update -d --mount-rm /data app_db",
-        "service rollback -d app_db",
+        "service update -d --mount-add source=other,target=/data app_db",
         "stack deploy -d --resolve-image never -c FILE app",
+        "compose -f FILE -p app up -d",
+        "compose -f FILE -p app create"
+      })
+  void scriptFailsWithoutConsent(String template) throws IOException {
+    String output = run(1, command(template));
+    assertContains(LOSS, output);
+    assertContains("--yes", output);
+    assertContains("app_data", client.get("/services/app_db").json().path("Spec").toString());
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "service update -d --yes --mount-rm /data app_db",
+        "service update -d --leave-volumes --mount-rm /data app_db",
+        "service update -d --rollback app_db",
+        "service rollback -d app_db",
+        "stack deploy -d --yes --resolve-image never -c FILE app",
+        "stack deploy -d --leave-volumes --resolve-image never -c FILE app",
         "stack rollback -d app",
         "stack rollback -d --yes app",
+        "compose -f FILE -p app up -d --yes",
+        "compose -f FILE -p app up -d --leave-volumes"
+      })
+  void scriptWithConsentIsWarnedAndContinues(String template) throws IOException {
+    assertContains(LOSS, run(0, command(template)));
+    assertFalse(isMounted());
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "service update -d --mount-rm /data app_db",
+        "stack deploy -d --resolve-image never -c FILE app",
         "compose -f FILE -p app up -d"
       })
-  void scriptIsWarnedAndContinues(String template) throws IOException {
+  void scriptNeedsNoConsentBelowFeatureLevel12(String template) throws IOException {
+    leader.setFeatureLevel(11);
+
+    assertContains(
+        "feature level", run(1, command(template).replace(" -d", " -d --leave-volumes")));
     assertContains(LOSS, run(0, command(template)));
     assertFalse(isMounted());
   }

@@ -5,6 +5,7 @@ import dev.swarm.cli.node.engineapi.http.HostFacts;
 import dev.swarm.core.alert.AlertDelivery;
 import dev.swarm.core.control.node.Voters;
 import dev.swarm.core.loop.Controllers;
+import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.port.ReplicatedLog;
@@ -170,6 +171,16 @@ final class InProcessLeader implements AutoCloseable {
         .submit((_, _) -> Verdict.accept(List.of(change), _ -> true))
         .toCompletableFuture()
         .join();
+  }
+
+  void setFeatureLevel(int level) {
+    Cluster cluster = control.snapshot().cluster().orElseThrow();
+    apply(
+        new Change.PutCluster(
+            new Cluster(
+                cluster.id(),
+                cluster.meta(),
+                cluster.object().toBuilder().setFeatureLevel(level).build())));
   }
 
   String nodeId() {

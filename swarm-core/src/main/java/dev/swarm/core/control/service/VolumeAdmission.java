@@ -86,9 +86,7 @@ final class VolumeAdmission {
 
   private static Optional<Rejection> refusal(SpecChange change) {
     if (change.movesVolumes() && change.leavesVolumes()) {
-      return Optional.of(
-          Refuse.invalid(
-              "--move-volumes takes the data along, and --leave-volumes does not: use only one"));
+      return Optional.of(Refuse.invalid(LeaveVolumes.CONFLICT));
     }
     if (change.movesVolumes() && !change.state().has(ClusterFeature.VOLUME_MARKS)) {
       return Optional.of(Refuse.precondition(ClusterFeature.VOLUME_MARKS.refusal()));

@@ -82,7 +82,7 @@ public final class SwarmUpdateCommand {
             "reschedule-after",
             "duration",
             "How long a task with a local volume waits for its node, unless its service sets"
-                + " --reschedule-after (\"10m\", \"never\", or \"default\" for 5m)"),
+                + " --reschedule-after (\"10m\", \"never\", or \"default\" for never)"),
         Flag.list("restore-advice", "kind", "Show a dismissed kind of advice again"),
         Flag.value(
             Setting.LOG_LIMIT.flag(),

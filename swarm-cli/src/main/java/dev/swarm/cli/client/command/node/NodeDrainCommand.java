@@ -42,11 +42,15 @@ public final class NodeDrainCommand {
             Flag.value(
                 "deadline",
                 "duration",
-                "Stop the tasks that have not moved after this time (default 5m, or 24h with"
-                    + " --move-volumes)"),
+                "Stop the tasks that have not moved after this time (default 5m, or 24h if"
+                    + " volumes move)"),
             Flag.value("format", "string", "\"json\" or a Go template").withLetter('f'),
-            Flag.toggle("leave-volumes", "Move tasks without the data in their local volumes"),
-            Flag.toggle("move-volumes", "Move tasks together with the data in their local volumes"),
+            Flag.toggle(
+                "leave-volumes",
+                "Move tasks without the data in their local volumes and host paths"),
+            Flag.toggle(
+                "move-volumes",
+                "Move tasks together with their local volumes (the default if they can move)"),
             Flag.toggle("status", "Show the progress of a drain without starting one"),
             Flag.toggle(
                 "stop-pinned",

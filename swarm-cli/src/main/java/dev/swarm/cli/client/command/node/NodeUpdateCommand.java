@@ -34,7 +34,8 @@ public final class NodeUpdateCommand {
             Flag.value(
                     "availability",
                     "string",
-                    "Availability of the node (\"active\", \"pause\", \"drain\")")
+                    "Availability of the node (\"active\", \"pause\", \"drain\"); a drain moves"
+                        + " local volumes with their tasks")
                 .withChoices("active", "pause", "drain"),
             Flag.list("label-add", "list", "Add or update a node label (\"key=value\")"),
             Flag.list("label-rm", "list", "Remove a node label by its key"),

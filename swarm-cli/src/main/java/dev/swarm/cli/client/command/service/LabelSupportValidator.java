@@ -5,6 +5,7 @@ import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.spec.AutoRebalance;
 import dev.swarm.core.spec.CanaryPolicy;
 import dev.swarm.core.spec.ContainerOption;
+import dev.swarm.core.spec.LeaveVolumes;
 import dev.swarm.core.spec.MoveVolumes;
 import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.spec.ReadOnlySocket;
@@ -60,6 +61,9 @@ public final class LabelSupportValidator {
     }
     if (MoveVolumes.isRequested(spec)) {
       commandContext.require(ClusterFeature.VOLUME_MARKS);
+    }
+    if (LeaveVolumes.isRequested(spec.getAnnotations())) {
+      commandContext.require(ClusterFeature.DATA_SAFETY, LeaveVolumes.OPERATION);
     }
     if (RouteOption.anyIn(spec) && !RouteOption.labels(spec).equals(RouteOption.labels(before))) {
       commandContext.require(ClusterFeature.ROUTE_OPTIONS);

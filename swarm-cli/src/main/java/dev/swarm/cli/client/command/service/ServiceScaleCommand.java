@@ -6,6 +6,7 @@ import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.OptimisticSpecUpdater;
 import dev.swarm.cli.client.command.spec.ServiceSpecUpdater;
+import dev.swarm.cli.client.command.spec.VolumeFlags;
 import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.json.ServiceJsonMappings;
 import dev.swarm.cli.terminal.Flag;
@@ -28,7 +29,9 @@ public final class ServiceScaleCommand {
         1,
         Command.ANY,
         "Set the number of replicas of one or more services",
-        List.of(Flag.toggle("detach", "Do not wait for the services to converge").withLetter('d')),
+        List.of(
+            Flag.toggle("detach", "Do not wait for the services to converge").withLetter('d'),
+            VolumeFlags.MULTIPLE_WRITERS),
         ServiceScaleCommand::run);
   }
 
@@ -47,7 +50,7 @@ public final class ServiceScaleCommand {
     for (String operand : operands) {
       TextSplitter.Pair pair = TextSplitter.pair(operand);
       try {
-        String id = scale(commandContext, pair.key(), pair.value());
+        String id = scale(commandContext, parsedFlags, pair.key(), pair.value());
         scaled.add(ServiceWaiter.Watched.changed(id, pair.key(), 0));
       } catch (DaemonErrorException e) {
         code = failed(commandContext, pair.key(), "Error response from daemon: " + e.getMessage());
@@ -65,7 +68,8 @@ public final class ServiceScaleCommand {
     return 1;
   }
 
-  private static String scale(CommandContext commandContext, String reference, String count)
+  private static String scale(
+      CommandContext commandContext, ParsedFlags parsedFlags, String reference, String count)
       throws IOException {
     long replicas;
     try {
@@ -84,6 +88,7 @@ public final class ServiceScaleCommand {
                 throw new IllegalArgumentException(
                     "a global service cannot be scaled: it runs one task on every node");
               }
+              VolumeFlags.applyMultipleWriters(parsedFlags, spec.getAnnotationsBuilder());
             },
             service -> commandContext.api().post(service.updateTarget("services"), service.spec()));
     OptimisticSpecUpdater.UpdateResult updateResult =

@@ -71,7 +71,7 @@ public final class ServiceUpdateCommand {
             },
             changed ->
                 DataPrompt.of(commandContext, parsedFlags)
-                    .send(
+                    .sendSpec(
                         changed.updateTarget("services"),
                         target ->
                             send(

@@ -93,7 +93,8 @@ public final class ServiceFlags {
             list("env-add", "list", "Add or update an environment variable"),
             list("env-rm", "list", "Remove an environment variable"),
             toggle("force", "Replace all tasks even if no change requires it"),
-            toggle("move-volumes", "Move local volumes along if the tasks must leave their node"),
+            VolumeFlags.LEAVE,
+            VolumeFlags.MOVE,
             list("generic-resource-add", "list", "Add a generic resource reservation (\"gpu=2\")"),
             list("generic-resource-rm", "list", "Remove a generic resource reservation (\"gpu\")"),
             list("group-add", "list", "Add a supplementary user group to the container"),
@@ -176,6 +177,7 @@ public final class ServiceFlags {
             value("memory-swap", "bytes", "Swap limit per task (\"512m\", -1 for unlimited)"),
             value(
                 "memory-swappiness", "number", "Memory swappiness, 0 to 100 (-1 for the default)"),
+            VolumeFlags.MULTIPLE_WRITERS,
             toggle("no-healthcheck", "Disable the image's HEALTHCHECK"),
             toggle(
                 "no-resolve-image", "Do not ask the registry for the image's digest and platforms"),
@@ -202,8 +204,8 @@ public final class ServiceFlags {
                 "duration",
                 "How long to wait for a Down node to return before its tasks are rescheduled"
                     + " (\"10m\", \"never\", \"default\") (default with a local volume: the swarm's"
-                    + " setting or 5m; 30s with other writable storage, and for jobs and embedded"
-                    + " tasks; else 0s)"),
+                    + " setting or never; never for the only writer of other storage; 30s for"
+                    + " several writers, jobs and embedded tasks; else 0s)"),
             value("reserve-cpu", "cpus", "CPUs to reserve for a task (\"0.5\")"),
             value("reserve-memory", "bytes", "Memory to reserve for a task (\"256m\")"),
             value(
@@ -280,8 +282,9 @@ public final class ServiceFlags {
         value(
                 word + "-order",
                 "string",
-                "Order of operations when a task is replaced (\"start-first\", \"stop-first\")"
-                    + " (default \"stop-first\")")
+                "Order of operations when a task is replaced (\"start-first\", \"stop-first\"); a"
+                    + " volume's writer stops first, unless --multiple-writers is set (default"
+                    + " \"stop-first\")")
             .withChoices("start-first", "stop-first"),
         value(
             word + "-parallelism",

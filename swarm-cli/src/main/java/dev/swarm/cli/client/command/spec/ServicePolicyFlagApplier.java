@@ -68,6 +68,7 @@ public final class ServicePolicyFlagApplier {
     }
     CanaryFlags.apply(flags, spec);
     rescheduleAfter(flags, spec);
+    VolumeFlags.applyMultipleWriters(flags, spec);
     MaintenanceFlags.apply(flags, spec);
     SchedulingLabelFlags.apply(flags, spec);
     ScheduleFlags.apply(flags, spec);

@@ -8,6 +8,7 @@ import dev.swarm.core.constraint.Constraint;
 import dev.swarm.core.docker.ImageReference;
 import dev.swarm.core.spec.ContainerSyntax;
 import dev.swarm.core.spec.HostAddresses;
+import dev.swarm.core.spec.LeaveVolumes;
 import dev.swarm.core.spec.MoveVolumes;
 import dev.swarm.core.spec.OnDisconnect;
 import dev.swarm.core.spec.PortSyntax;
@@ -98,6 +99,9 @@ public final class ServiceSpecUpdater {
     ports(spec);
     if (flags.on("move-volumes")) {
       MoveVolumes.requestForUpdate(spec);
+    }
+    if (flags.on("leave-volumes")) {
+      LeaveVolumes.request(spec);
     }
   }
 

@@ -1,11 +1,15 @@
 package dev.swarm.cli.client.command.stack;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.framework.DataPrompt;
+import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.v1.RollBackStackResponse;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.TaskSpec;
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,10 +18,16 @@ import java.util.Set;
 /** Remembers the task specs that a deploy found and wrote, to recognize other clients' changes. */
 final class ChangeTrackingStackCluster extends RemoteStackCluster {
   private final Map<String, TaskSpec> expected = new HashMap<>();
+  private final DataPrompt prompt;
 
   ChangeTrackingStackCluster(
-      CommandContext context, String stack, Set<String> warned, List<Service> before) {
+      CommandContext context,
+      String stack,
+      Set<String> warned,
+      List<Service> before,
+      DataPrompt prompt) {
     super(context, stack, warned);
+    this.prompt = prompt;
     before.forEach(this::expect);
   }
 
@@ -40,6 +50,11 @@ final class ChangeTrackingStackCluster extends RemoteStackCluster {
   @Override
   public Service update(Service old, ServiceSpec spec) throws RejectedException {
     return written(super.update(old, spec));
+  }
+
+  @Override
+  JsonNode sendUpdate(RequestTarget target, DataPrompt.Sender<JsonNode> sender) throws IOException {
+    return prompt.sendSpec(target, sender);
   }
 
   /** Reads the spec back, because the managers complete it. */

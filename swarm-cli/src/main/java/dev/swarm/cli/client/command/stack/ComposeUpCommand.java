@@ -30,6 +30,7 @@ public final class ComposeUpCommand {
   private static final Set<String> DEPLOY_FLAGS =
       Set.of(
           "detach",
+          "leave-volumes",
           "move-volumes",
           "quiet",
           "timeout",
@@ -71,7 +72,8 @@ public final class ComposeUpCommand {
             Flag.value("wait-timeout", "seconds", "Like --timeout"),
             Flag.toggle(
                 "yes",
-                "Do not ask before an adoption, an older version, or a loss of a volume's data")));
+                "Accept an adoption, an older version, or a service's separation from its data,"
+                    + " without asking")));
     return Command.of(
         "compose up",
         "[SERVICE...]",
@@ -187,15 +189,16 @@ public final class ComposeUpCommand {
     return StackDeployCommand.deploy(context, request, prompt, watcher, warnings::add);
   }
 
-  /** Asks about a loss of data before anything is pushed or sent. A plan warns of every loss. */
+  /** Checks for a loss of data before anything is pushed or sent. A plan warns of every loss. */
   static DeployRequest prepare(
       CommandContext context, ProjectDeploy deploy, RemoteProjectCluster cluster, DataPrompt prompt)
       throws IOException {
-    if (deploy.plan().getWarningsCount() > 0 && prompt.mayAsk()) {
+    if (deploy.plan().getWarningsCount() > 0 && !prompt.isConfirmed()) {
       DeployRequest planned = deploy.request().toBuilder().clearInspect().build();
       StackRequests requests = new StackRequests(context, planned.getStack());
       var _ =
-          prompt.send(requests.target("plan"), target -> requests.postIfSupported(target, planned));
+          prompt.sendSpec(
+              requests.target("plan"), target -> requests.postIfSupported(target, planned));
     }
     try {
       return deploy.prepare();

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.DaemonPoller;
+import dev.swarm.cli.client.command.framework.DataPrompt;
 import dev.swarm.cli.client.command.framework.ObjectNameCache;
 import dev.swarm.cli.client.command.service.ApiObjectIdResolver;
 import dev.swarm.cli.client.command.service.ServiceProgressReader;
@@ -40,6 +41,7 @@ import dev.swarm.v1.ServiceProgressRequest;
 import docker.swarmkit.v1.Endpoint;
 import docker.swarmkit.v1.NetworkSpec;
 import docker.swarmkit.v1.ServiceSpec;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -217,8 +219,15 @@ class RemoteStackCluster implements StackCluster {
     RequestTarget target =
         RequestTarget.of("services", old.id().value(), "update")
             .with("version", Long.toString(old.meta().version()));
-    var _ = post(target, ServiceJsonMappings.SERVICE_SPEC.write(spec), credentials(spec));
+    JsonNode body = ServiceJsonMappings.SERVICE_SPEC.write(spec);
+    context.warn(
+        orRejected(
+            () -> sendUpdate(target, next -> context.api().post(next, body, credentials(spec)))));
     return old;
+  }
+
+  JsonNode sendUpdate(RequestTarget target, DataPrompt.Sender<JsonNode> sender) throws IOException {
+    return sender.send(target);
   }
 
   private static Map<String, String> credentials(ServiceSpec spec) {

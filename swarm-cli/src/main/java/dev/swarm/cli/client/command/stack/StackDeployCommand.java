@@ -55,7 +55,8 @@ public final class StackDeployCommand {
     String stack = request.getStack();
     StackRequests requests = new StackRequests(context, stack);
     Optional<JsonNode> reply =
-        prompt.send(requests.target("deploy"), target -> requests.postIfSupported(target, request));
+        prompt.sendSpec(
+            requests.target("deploy"), target -> requests.postIfSupported(target, request));
     if (reply.isPresent()) {
       DeployResponse response =
           DeployJsonMappings.RESPONSE.readResponse(DeployResponse.class, reply.get());
@@ -71,7 +72,8 @@ public final class StackDeployCommand {
     try {
       Set<String> warned = new HashSet<>();
       var preview = new RemoteStackPreview(context, stack, warned);
-      var cluster = new ChangeTrackingStackCluster(context, stack, warned, preview.services());
+      var cluster =
+          new ChangeTrackingStackCluster(context, stack, warned, preview.services(), prompt);
       DryRun steps = DryRun.of(request, preview);
       return watcher.run(steps.start(Instant.EPOCH), cluster, steps::part);
     } catch (RejectedException e) {

@@ -6,6 +6,7 @@ import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.DataPrompt;
 import dev.swarm.cli.client.command.service.ImageDigestResolver;
 import dev.swarm.cli.client.command.service.RegistryAuthHeaderBuilder;
+import dev.swarm.cli.client.command.spec.VolumeFlags;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.compose.ComposeFile;
 import dev.swarm.compose.ComposeProject;
@@ -45,8 +46,8 @@ final class StackDeployRequest {
             StackConfigCommand.filesFlag(),
             StackConfigCommand.profileFlag(),
             DataPrompt.flag(),
-            Flag.toggle(
-                "move-volumes", "Move local volumes along if the tasks must leave their node"),
+            VolumeFlags.LEAVE,
+            VolumeFlags.MOVE,
             Flag.toggle("ordered", "Deploy each service after those in its depends_on"),
             Flag.toggle("prune", "Remove services that are no longer in the Compose files"),
             Flag.value(
@@ -107,6 +108,7 @@ final class StackDeployRequest {
         .setTimeout(Durations.toWire(timeout(flags)))
         .setStack(StackResourceFetcher.named(name).name())
         .setId(now.getEpochSecond() + "-" + now.getNano() + "-" + ProcessHandle.current().pid())
+        .setLeaveVolumes(flags.on("leave-volumes"))
         .setMoveVolumes(flags.on("move-volumes"))
         .setRollbackOnFailure(flags.on("rollback-on-failure"));
   }

@@ -15,6 +15,7 @@ import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.spec.Durations;
+import dev.swarm.core.spec.LeaveVolumes;
 import dev.swarm.core.spec.RouteOption;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.DeployStatus;
@@ -32,6 +33,9 @@ record StackRequests(CommandContext context, String stack) {
       throws IOException {
     if (request.getMoveVolumes()) {
       context.require(ClusterFeature.VOLUME_MARKS);
+    }
+    if (request.getLeaveVolumes()) {
+      context.require(ClusterFeature.DATA_SAFETY, LeaveVolumes.OPERATION);
     }
     if (request.getSpec().getServicesList().stream()
         .anyMatch(one -> RouteOption.anyIn(one.getSpec()))) {

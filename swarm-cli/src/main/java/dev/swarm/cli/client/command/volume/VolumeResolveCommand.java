@@ -21,7 +21,7 @@ public final class VolumeResolveCommand {
         "VOLUME",
         1,
         1,
-        "Accept that tasks run without a volume's earlier data, or return them to that data",
+        "Let tasks run without a volume's or host path's earlier data, or return them to it",
         List.of(
             VolumeRequests.nodeFlag(
                 "keep",

@@ -109,6 +109,7 @@ class ServiceFlagsTest {
             "{'dev.swarm.devices':'/dev/a,/dev/b:r'}"),
         c("--gpus 2 --gpus device=7", "/Labels", "{'dev.swarm.gpus':'2;device=7'}"),
         c("--security-opt label:disable", "/Labels", "{'dev.swarm.security-opt':'label=disable'}"),
+        c("--multiple-writers", "/Labels", "{'dev.swarm.multiple-writers':'true'}"),
         c("--privileged", "/Labels", "{'dev.swarm.privileged':'true'}"),
         c("--cap-drop chown", C + "/CapabilityDrop", "['CAP_CHOWN']"),
         c(
@@ -427,6 +428,13 @@ class ServiceFlagsTest {
         c("--update-canary 0", "/Labels", "{'a':'1'}", "{'a':'1','dev.swarm.update-canary':'2'}"),
         c(SCHEDULE_FLAGS, "/Labels", SCHEDULE_LABELS, "{}"),
         c("--schedule none --label-add a=1", "/Labels", "{'a':'1'}", SCHEDULE_LABELS),
+        c("--multiple-writers", "/Labels", "{'dev.swarm.multiple-writers':'true'}", "{}"),
+        c(
+            "--multiple-writers=false",
+            "/Labels",
+            "{'a':'1'}",
+            "{'a':'1','dev.swarm.multiple-writers':'true'}"),
+        c("--leave-volumes", "/Labels", "{'dev.swarm.leave-volumes':'true'}", "{}"),
         c("--system=false", "/Labels", "{'a':'1'}", "{'a':'1','dev.swarm.system':'true'}"),
         c("--label-add a=2 --label-rm b", "/Labels", "{'a':'2'}", "{'a':'1','b':'1'}"),
         c(

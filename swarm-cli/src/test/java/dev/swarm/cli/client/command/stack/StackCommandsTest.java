@@ -188,7 +188,8 @@ class StackCommandsTest {
     String changes = outcome.changes();
     assertTrue(changes.startsWith("DELETE /services/s2\n"), changes);
     assertTrue(changes.contains("\nPOST /configs/con1/update?version=4 {"), changes);
-    assertTrue(changes.contains("\nPOST /services/s1/update?version=7 {"), changes);
+    assertTrue(
+        changes.contains("\nPOST /services/s1/update?version=7&keepData=mounted {"), changes);
     assertTrue(changes.contains("\"Image\":\"nginx:latest@sha256:1\""), changes);
     assertTrue(changes.contains("\"ForceUpdate\":3"), changes);
     String newer = FILE.replace("nginx", "nginx:2");
@@ -274,7 +275,7 @@ class StackCommandsTest {
     return new CommandRunner(
             folder,
             request -> {
-              if (!request.path().endsWith("version=6")) {
+              if (!request.path().contains("version=6")) {
                 return rest.apply(request);
               }
               answers.put("GET /services", "[" + service + "]");

@@ -200,7 +200,8 @@ class StackDeployTest {
             + " deploy: {update_config: {order: start-first, monitor: 1ms}}}}";
     for (String command : List.of("plan", "deploy", "deploy")) {
       Outcome outcome = cluster.stack(command, "writers", yaml);
-      assertTrue(outcome.err().contains("can write to host path /srv at the same"), outcome.err());
+      assertTrue(
+          outcome.err().contains("writes to host path /srv, so each task stops"), outcome.err());
       assertEquals(command.equals("plan") ? 2 : 0, outcome.code(), outcome.err());
     }
   }

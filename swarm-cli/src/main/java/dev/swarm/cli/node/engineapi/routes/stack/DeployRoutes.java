@@ -16,6 +16,7 @@ import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.DeploysGrpc;
 import dev.swarm.v1.DeploysGrpc.DeploysBlockingStub;
 import dev.swarm.v1.GetDeployRequest;
+import dev.swarm.v1.KeepData;
 import dev.swarm.v1.ListStacksRequest;
 import dev.swarm.v1.PreviewedOperation;
 import dev.swarm.v1.ServiceProgressRequest;
@@ -115,7 +116,8 @@ public final class DeployRoutes extends LeaderRoutes<DeploysBlockingStub> {
   /** The Java client streams a large request, and repeats it after a leader change. */
   private Stacks stacks() {
     var _ = swarm.channel(); // fails immediately unless this node is a manager
-    return SwarmClient.of(swarm.channels()).stacks();
+    // Each request says which data to keep, so the Java client's default must not apply.
+    return SwarmClient.of(swarm.channels()).withKeepData(KeepData.KEEP_DATA_NONE).stacks();
   }
 
   private static DeployRequest request(ApiExchange exchange) throws IOException {
