@@ -7,6 +7,7 @@ import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.spec.CanaryPolicy;
 import dev.swarm.core.store.Snapshot;
+import docker.swarmkit.v1.RemoveTaskRequest;
 import docker.swarmkit.v1.UpdateStatus;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -95,11 +96,21 @@ final class CanaryInvariant implements InvariantChecker.Invariant {
     Cause cause = task.attempt().cause();
     if (!task.isRunnable()
         && !isCanary(was, task)
+        && !wasRemovedByClient(task)
         && earlier.filter(Task::isRunnable).isPresent()
         && ConvergenceChecker.hasCurrentSpec(was.stable().orElseThrow(), task)
         && (cause instanceof Cause.SpecChanged || cause instanceof Cause.RolledBack)) {
       simulation.reportViolation("task %s %s".formatted(task.id(), OLD_TASK_STOPPED));
     }
+  }
+
+  /** A removal keeps the cause for which the task was created. */
+  private boolean wasRemovedByClient(Task task) {
+    return simulation
+        .history()
+        .operations()
+        .flatMap(one -> one.messages(RemoveTaskRequest.class))
+        .anyMatch(request -> request.getTaskId().equals(task.id().value()));
   }
 
   private boolean isBeingPromoted(Service service) {

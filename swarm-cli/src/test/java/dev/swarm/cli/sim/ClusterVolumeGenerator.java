@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /** Adds cluster volumes, a secret driver, services that use them and faults of plugins to a run. */
@@ -41,8 +42,13 @@ final class ClusterVolumeGenerator {
   }
 
   /** Returns the lines before a turn's own request. */
-  String before(Snapshot state) {
-    return request(state) + "\n" + fault(state) + "\nsleep " + choose.seconds(10, 3000) + "\n";
+  String before(Snapshot state, UnaryOperator<String> client) {
+    return client.apply(request(state))
+        + "\n"
+        + fault(state)
+        + "\nsleep "
+        + choose.seconds(10, 3000)
+        + "\n";
   }
 
   private String request(Snapshot state) {
@@ -124,7 +130,7 @@ final class ClusterVolumeGenerator {
     String host = choose.host();
     String length = " --for=" + choose.seconds(500, 20_000) + " ";
     String volume = choose.among(ClusterVolumes.all(state).map(ClusterVolume::name)).orElse("v1");
-    // The swarm's wait for a lost node is 30 s.
+    // A reader waits 30 s for a lost node.
     String outage = " --for=" + choose.seconds(20_000, 90_000) + " " + host;
     return "fault "
         + choose.of(

@@ -2,6 +2,7 @@ package dev.swarm.cli.sim;
 
 import dev.swarm.cli.sim.SimCsiHost.Bind;
 import dev.swarm.cli.sim.SimDiskService.Disk;
+import dev.swarm.cli.sim.outcome.Consents;
 import dev.swarm.cli.sim.outcome.Operation;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.store.Snapshot;
@@ -112,7 +113,15 @@ final class ClusterVolumeInvariant implements InvariantChecker.Invariant {
     }
     return user.task().getServiceAnnotations().containsLabels("dev.swarm.on-disconnect")
         ? !new AtMostOneTaskInvariant(simulation).covers(user.task())
-        : disk.attaches() || !user.writes();
+        : !user.writes() || acceptsTheRisk(disk, user);
+  }
+
+  /** Below feature level 12, any driver that can detach may cut a writer off. */
+  private boolean acceptsTheRisk(Disk disk, Bind user) {
+    Duration from = simulation.elapsed().minus(IN_FLIGHT);
+    return (disk.attaches() && simulation.history().mayBeUnsafe(from, simulation.elapsed()))
+        || new Consents(simulation.history())
+            .hasOwnDelay(user.task().getServiceAnnotations().getName(), from, simulation.elapsed());
   }
 
   /** Whether the operator has removed the node, or has drained it while it was Down. */

@@ -13,6 +13,8 @@ import docker.swarmkit.v1.ListVolumesRequest;
 import docker.swarmkit.v1.Volume;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Follows the remedies for cluster volumes. */
 class ClusterVolumeRemedyTest extends ClusterVolumeScenario {
@@ -72,17 +74,25 @@ class ClusterVolumeRemedyTest extends ClusterVolumeScenario {
 
   @Test
   @Repairs(ProblemKind.CLUSTER_VOLUME_STRANDED)
-  void drainOfTheLostNodeReleasesItsVolume() {
-    withPlugins(
-        () -> {
-          SimWorkerHost lost = database("--driver=shares", "");
-          run("fault power-off --for=120s " + lost);
-          repair(
-              remedy -> {
-                remedy.run();
-                awaitOn(otherWorker(lost), "db");
-                assertTrue(state().down().contains(lost.nodeId()));
-              });
+  void belowLevel12DrainOfTheLostNodeReleasesItsVolume() {
+    withPlugins("--feature-level=11", () -> drainLostNode("--driver=shares"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--driver=disks", "--driver=shares"})
+  @Repairs(ProblemKind.TASKS_WAITING)
+  void drainOfTheLostNodeReleasesItsVolume(String driver) {
+    withPlugins(() -> drainLostNode(driver));
+  }
+
+  private void drainLostNode(String driver) {
+    SimWorkerHost lost = database(driver, "");
+    run("fault power-off --for=120s " + lost);
+    repair(
+        remedy -> {
+          remedy.run();
+          awaitOn(otherWorker(lost), "db");
+          assertTrue(state().down().contains(lost.nodeId()));
         });
   }
 

@@ -17,7 +17,12 @@ abstract class ClusterVolumeScenario extends SimRemedyScenario {
   final List<DriverCall> calls = new ArrayList<>();
 
   final void withPlugins(Runnable scenario) {
-    Simulation swarm = cluster("--managers=3 --workers=5 --manager-machines --cluster-volumes");
+    withPlugins("", scenario);
+  }
+
+  final void withPlugins(String flags, Runnable scenario) {
+    Simulation swarm =
+        cluster("--managers=3 --workers=5 --manager-machines --cluster-volumes " + flags);
     swarm.disks().onCall = calls::add;
     simulate(swarm, scenario);
   }

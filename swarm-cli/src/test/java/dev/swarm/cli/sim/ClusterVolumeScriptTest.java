@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs fixed scripts with cluster volumes. The simulation checks the data and the mounts. */
@@ -44,9 +45,8 @@ class ClusterVolumeScriptTest extends ClusterVolumeScenario {
   void nodeThatLostPowerIsDetachedAndReleasesTheVolumeWhenItReturns() {
     withPlugins(
         () -> {
-          SimWorkerHost home = database("--driver=disks", "");
+          SimWorkerHost home = database("--driver=disks", "--reschedule-after=30s");
           calls.clear();
-
           lose(home, "power-off --for=65s");
           run("sleep 27s");
           assertEquals(List.of(), newCalls());
@@ -78,8 +78,7 @@ class ClusterVolumeScriptTest extends ClusterVolumeScenario {
   void partitionedTaskLosesItsDiskAndGetsANewMountAfterItsReturn() {
     withPlugins(
         () -> {
-          SimWorkerHost home = database("--driver=disks", "");
-
+          SimWorkerHost home = database("--driver=disks", "--reschedule-after=30s");
           lose(home, "partition --for=60s");
           run("sleep 37s");
           assertEquals(otherWorker(home), hostOf("db"));
@@ -135,11 +134,16 @@ class ClusterVolumeScriptTest extends ClusterVolumeScenario {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"sleep 1s", "client task rm db"})
-  void driverWithoutDetachLeavesTheVolumeWithAPartitionedWriter(String step) {
+  @CsvSource({
+    "shares, sleep 1s",
+    "shares, client task rm db",
+    "disks, sleep 1s",
+    "disks, client task rm db"
+  })
+  void volumeStaysWithAPartitionedWriter(String driver, String step) {
     withPlugins(
         () -> {
-          SimWorkerHost home = database("--driver=shares", "");
+          SimWorkerHost home = database("--driver=" + driver, "");
 
           lose(home, "partition --for=70s");
           run(step + "\nsleep 45s");
@@ -329,7 +333,10 @@ class ClusterVolumeScriptTest extends ClusterVolumeScenario {
   void lostWriterOfASharedVolumeIsNotReportedAsInTheWay() {
     withPlugins(
         () -> {
-          SimWorkerHost home = database("--driver=shares --scope=multi --sharing=all", "");
+          SimWorkerHost home =
+              database(
+                  "--driver=shares --scope=multi --sharing=all",
+                  "--label=dev.swarm.multiple-writers=true");
 
           lose(home, "power-off --for=65s");
           run("fault hang-volume --for=45s pg\nsleep 40s");

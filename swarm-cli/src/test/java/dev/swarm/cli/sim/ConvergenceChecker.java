@@ -349,6 +349,11 @@ final class ConvergenceChecker {
         && !pending.waitsFor(Reason.RIVAL_COPIES, node)
         && !waitsForHostPath(now, service, task, node)
         && !pending.needsPathElsewhere(node)
+        && !pending.lacksSharedMount(node)
+        && !(pending.waitsForRemovedVolume()
+            && (Mounts.rescheduleDelay(now, service.spec(), task).equals(Mounts.NEVER)
+                || !Mounts.Kind.of(task.template().spec()).isLocal()
+                || sharesVolume(now, service, task, node)))
         && pending
             .holders()
             .filter(holder -> !holder.id().equals(node.id()))
@@ -360,20 +365,24 @@ final class ConvergenceChecker {
                                     copy.departs(service.name(), NodeVolume.Departure.WITHOUT_DATA))
                         || PlacementInvariant.meets(
                             holder, service.spec().getTask().getPlacement()))
-            .allMatch(
-                holder ->
-                    holder.drain().filter(Drain::keepVolumes).isEmpty()
-                        && !(holder.isDrained()
-                            && holder.drain().filter(Drain::moveVolumes).isPresent()
-                            && waitsWithoutLimit(now, service, task, holder))
-                        && (holder.isDrained()
-                            || (!waitsWithoutLimit(now, service, task, holder)
-                                && !hasCopy(now, task, node))));
+            .allMatch(holder -> mayLeave(now, service, task, holder, node));
+  }
+
+  /** Whether the task must go to the node, although the holder has its data. */
+  private boolean mayLeave(Snapshot now, Service service, Task task, Node holder, Node node) {
+    if (holder.drain().filter(Drain::keepVolumes).isPresent()) {
+      return false;
+    }
+    if (Mounts.isLeft(now, holder)) {
+      return holder.drain().filter(Drain::moveVolumes).isEmpty()
+          || !waitsWithoutLimit(now, service, task, holder);
+    }
+    return !waitsWithoutLimit(now, service, task, holder) && !hasCopy(now, task, node);
   }
 
   /** With an unlimited delay, a replica stays with the host path that it wrote on another node. */
   private boolean waitsForHostPath(Snapshot now, Service service, Task task, Node node) {
-    return Mounts.rescheduleDelay(service.spec(), task).equals(Mounts.NEVER)
+    return Mounts.rescheduleDelay(now, service.spec(), task).equals(Mounts.NEVER)
         && Mounts.written(task.template().spec())
             .anyMatch(mount -> mount.getType() == Mount.Type.BIND)
         && now.nodes().stream()
@@ -406,7 +415,7 @@ final class ConvergenceChecker {
   private boolean waitsWithoutLimit(Snapshot now, Service service, Task task, Node holder) {
     PendingTask pending = new PendingTask(simulation, now, task);
     Cause cause = task.attempt().cause();
-    return Mounts.rescheduleDelay(service.spec(), task).equals(Mounts.NEVER)
+    return Mounts.rescheduleDelay(now, service.spec(), task).equals(Mounts.NEVER)
         || cause.equals(new Cause.Drained(holder.id()))
         || cause.equals(new Cause.DrainDeadline(holder.id()))
         || (isPaused(service) && pending.waitsFor(Reason.PREVIOUS_TASK, holder))

@@ -1,5 +1,6 @@
 package dev.swarm.cli.sim;
 
+import dev.swarm.cli.sim.outcome.WrittenData;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Drain;
 import dev.swarm.core.model.Move;
@@ -11,6 +12,7 @@ import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.spec.OnDisconnect;
 import dev.swarm.core.store.Snapshot;
+import docker.swarmkit.v1.TaskSpec;
 import docker.swarmkit.v1.UpdateConfig.UpdateOrder;
 import java.util.List;
 import java.util.Optional;
@@ -78,6 +80,7 @@ final class DrainInvariant implements InvariantChecker.Invariant {
               && !task.isRunnable()
               && (cause instanceof Cause.Drained || cause instanceof Cause.DrainDeadline)
               && OnDisconnect.of(task.template().service()).isEmpty()
+              && !stopsFirst(after, service, task)
               && before.tasks().find(task.id()).filter(DrainInvariant::serves).isPresent()
               && drainOf(before, after, task.node())
                   .filter(drain -> !drain.stopUnplaceable())
@@ -89,6 +92,18 @@ final class DrainInvariant implements InvariantChecker.Invariant {
             "task %s is stopped by a drain %s".formatted(task.id(), NO_REPLACEMENT));
       }
     }
+  }
+
+  /** The only writer of its data stops first, and so does a task whose volume cannot move. */
+  private static boolean stopsFirst(Snapshot state, Service service, Task task) {
+    TaskSpec spec = task.template().spec();
+    return state.featureLevel() >= Mounts.SAFE_LEVEL
+        && (Mounts.localVolumes(spec).findAny().isPresent()
+            || Mounts.written(spec)
+                .anyMatch(
+                    mount ->
+                        WrittenData.isSingleReplica(service.spec())
+                            || mount.getSource().contains("{{")));
   }
 
   private static boolean serves(Task task) {

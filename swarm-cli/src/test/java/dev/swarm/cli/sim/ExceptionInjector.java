@@ -18,6 +18,7 @@ import dev.swarm.core.scheduler.WaitingController.WaitingKey;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.volume.PathHomeController.HomeKey;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -116,6 +117,10 @@ final class ExceptionInjector {
           delta
               .services()
               .forEach(changed -> wake.accept(new DeclaredKey(changed.latest().name())));
+        }
+        // Nor do they write host paths.
+        if (keys.equals(Optional.of(HomeKey.class))) {
+          delta.services().forEach(changed -> wake.accept(new HomeKey(changed.latest().name())));
         }
         // Nor do they use a pushed image.
         if (keys.equals(Optional.of(PushedImageCollector.AllImages.class))) {

@@ -145,8 +145,7 @@ final class FailoverBugInjector {
                             .filter(
                                 task ->
                                     Mounts.Kind.of(task.template().spec()).isLocal()
-                                        || SimHostPaths.written(
-                                                task.template().service(), task.template().spec())
+                                        || SimHostPaths.written(task.template().spec())
                                             .findAny()
                                             .isPresent())
                             .<Command>map(

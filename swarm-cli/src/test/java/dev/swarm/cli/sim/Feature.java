@@ -42,6 +42,8 @@ enum Feature {
   HOST_PATHS,
 
   // The cluster.
+  /** Default settings, no Compose projects, and mostly Docker's clients. */
+  DEFAULTS,
   OLD_LEVEL,
   DRILL,
   ALERTS,
@@ -120,17 +122,19 @@ enum Feature {
     if (SimRandom.of(seed + 3).split().percent(10)) {
       enabled.add(PROXY);
     }
-    if (SimRandom.of(seed + 5).split().percent(20)) {
+    if (SimRandom.of(seed + 5).split().percent(40)) {
       enabled.add(HOST_PATHS);
     }
     for (Feature feature :
-        EnumSet.complementOf(EnumSet.of(ALERTS, BACKUPS, PROXY, HOST_PATHS, APPLICATIONS))) {
+        EnumSet.complementOf(
+            EnumSet.of(ALERTS, BACKUPS, PROXY, HOST_PATHS, DEFAULTS, APPLICATIONS))) {
       if (feature.compareTo(MANAGER_MACHINES) > 0) {
         break;
       }
       int percent =
           switch (feature) {
-            case OLD_LEVEL, DRILL, CLIENTS -> 12;
+            case OLD_LEVEL -> 25;
+            case DRILL, CLIENTS -> 12;
             case PUSHED_IMAGES -> 20;
             case RESTORES,
                 CA_ROTATIONS,
@@ -148,6 +152,10 @@ enum Feature {
       if ((feature == PUSHED_IMAGES ? SimRandom.of(~seed).split() : random).percent(percent)) {
         enabled.add(feature);
       }
+    }
+    if (Math.floorMod(seed, 5) < 3) {
+      enabled.add(DEFAULTS);
+      enabled.removeAll(EnumSet.of(OLD_LEVEL, HOST_PATHS, ON_DISCONNECT));
     }
     // A simulated host cannot change its role, and a drill fails only workers.
     if (Stream.of(ROLE_CHANGES, RESTORES, DRILL).anyMatch(enabled::contains)) {

@@ -50,7 +50,7 @@ final class HostPathInvariant implements InvariantChecker.Invariant {
 
   /** Returns the nodes that may have data in one of the task's paths. */
   Stream<NodeId> assignedNodes(Task task) {
-    return SimHostPaths.written(task.template().service(), task.template().spec())
+    return SimHostPaths.written(task.template().spec())
         .flatMap(
             path ->
                 assigned.entrySet().stream()
@@ -61,6 +61,14 @@ final class HostPathInvariant implements InvariantChecker.Invariant {
   @Override
   public void check(Snapshot before, Snapshot after) {
 
+    after.tasks().stream()
+        .filter(Task::isDispatched)
+        .forEach(
+            task ->
+                SimHostPaths.written(task.template().spec())
+                    .forEach(
+                        path ->
+                            assigned.computeIfAbsent(path, _ -> new HashSet<>()).add(task.node())));
     for (Service service : after.services().values()) {
       if (service.spec().getAnnotations().containsLabels("swarm.compose.project")) {
         releaseIfExcluded(after, service);
@@ -98,8 +106,7 @@ final class HostPathInvariant implements InvariantChecker.Invariant {
   private void check(Snapshot before, Snapshot after, Service service, Task task) {
     Optional<Task> old = before.tasks().find(task.id());
     boolean wasThere = task.node().equals(taskNodes.put(task.id(), task.node()));
-    for (String path :
-        SimHostPaths.written(service.spec().getAnnotations(), task.template().spec()).toList()) {
+    for (String path : SimHostPaths.written(task.template().spec()).toList()) {
       assigned.computeIfAbsent(path, _ -> new HashSet<>()).add(task.node());
       if (before.featureLevel() < FeatureLevel.PROJECT_STATE) {
         continue;

@@ -128,7 +128,21 @@ enum InjectedBug {
   CUSTOMER_SERVICE_OF_BUILD("TRUTH: a declaration is not in effect in the end"),
   /** An ordered deploy does not wait for the promotion of a dependency. */
   DEPLOY_PASSES_CANARIES("NO_HARM: a version spreads without promotion"),
-  /** A drain or a node's removal does not name the volumes that it leaves. */
+  /** A drain leaves the volumes with a warning, but without consent. */
+  DRAIN_LEAVES_VOLUME("DATA: a task starts without its data"),
+  /** A drain leaves a single replica's host path without consent. */
+  DRAIN_LEAVES_PATH("DATA: a task starts without its host path"),
+  /** A partitioned writer of shared storage is replaced without consent. */
+  PARTITIONED_WRITER_REPLACED("DATA: a replacement is a second writer"),
+  /** A writer's update starts first without consent. */
+  WRITER_STARTS_FIRST("DATA: a replacement is a second writer"),
+  /** A single writer is scaled to several without consent. */
+  WRITER_SCALED("DATA: a new replica is a second writer"),
+  /** A script unmounts a volume without {@code --yes}. */
+  UNMOUNT_UNCHECKED("DATA: a volume is unmounted without consent"),
+  /**
+   * Below feature level 12, a drain or a node's removal does not name the volumes that it leaves.
+   */
   SILENT_DRAIN("DATA: a task starts without its data"),
 
   /** A detach reports success, but does nothing. */
@@ -255,6 +269,12 @@ enum InjectedBug {
           NO_LAST_PASS,
           RESTORE_KEEPS_FILES,
           SILENT_DRAIN,
+          DRAIN_LEAVES_VOLUME,
+          DRAIN_LEAVES_PATH,
+          PARTITIONED_WRITER_REPLACED,
+          WRITER_STARTS_FIRST,
+          WRITER_SCALED,
+          UNMOUNT_UNCHECKED,
           COMPLETION_LOST,
           JUDGED_BY_NEW_PERIOD,
           SKIPPED_ASSIGNMENT,

@@ -46,6 +46,13 @@ class InjectedBugTest {
       names = {
         "INVENTED_CONFLICT",
         "RESTARTS_END_EARLY",
+        "SILENT_DRAIN",
+        "DRAIN_LEAVES_VOLUME",
+        "DRAIN_LEAVES_PATH",
+        "PARTITIONED_WRITER_REPLACED",
+        "WRITER_STARTS_FIRST",
+        "WRITER_SCALED",
+        "UNMOUNT_UNCHECKED",
         "DETACH_SKIPPED",
         "DETACH_WITHOUT_NODE",
         "UNSTAGE_SKIPPED",
@@ -100,22 +107,60 @@ class InjectedBugTest {
     Script script =
         Script.of(
             """
-            cluster --seed=1 --workers=3 --manager-machines --cluster-volumes
+            cluster --seed=1 --workers=3 --manager-machines --cluster-volumes --feature-level=%d
             swarm volume create --driver=%s data
             swarm node update --availability=pause host-0
             swarm node update --availability=pause host-2
-            swarm service create --name=db --mount=type=cluster,source=data,target=/data db:0 serve
+            swarm service create --name=db %s--mount=type=cluster,source=data,target=/data db:0 serve
             swarm node update --availability=active host-2
             %s
             sleep 45s
             """
-                .formatted(driver, steps.replace("HOME", "host-1").replace(';', '\n')));
+                .formatted(
+                    bug == InjectedBug.HASTY_GRANT ? 11 : 12,
+                    driver,
+                    bug == InjectedBug.OLD_MOUNT_KEPT ? "--reschedule-after=30s " : "",
+                    steps.replace("HOME", "host-1").replace(';', '\n')));
 
     SimulationFailure failure =
         assertThrows(
             SimulationFailure.class, () -> new Simulation(script.setup(), bug).simulate(script));
 
     assertTrue(failure.violation().contains(bug.violation()), failure::getMessage);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          SILENT_DRAIN                | 11 | source=data                  | docker node update --availability=drain host-0
+          DRAIN_LEAVES_VOLUME         | 12 | source=data                  | docker node update --availability=drain host-0
+          DRAIN_LEAVES_PATH           | 12 | type=bind,source=/srv/db     | docker node update --availability=drain host-0
+          PARTITIONED_WRITER_REPLACED | 12 | type=bind,source=/mnt/nfs/db | fault partition --for=60s host-0
+          PARTITIONED_WRITER_REPLACED | 12 | source=nfs,volume-driver=local,volume-opt=type=nfs | fault partition --for=60s host-0
+          WRITER_STARTS_FIRST         | 12 | source=data                  | docker service update --update-order=start-first --force db
+          WRITER_SCALED               | 12 | source=data                  | docker service update --replicas=4 db
+          WRITER_SCALED               | 12 | type=bind,source=/srv/db     | docker service update --replicas=4 db
+          UNMOUNT_UNCHECKED           | 12 | source=data                  | swarm service update --mount-rm=/data db
+          """)
+  void scriptDetectsAMissingConsent(InjectedBug bug, int level, String mount, String step) {
+    Script script =
+        Script.of(
+            """
+            cluster --seed=1 --feature-level=%d
+            swarm node update --availability=pause host-1
+            swarm service create --name=db --mount=target=/data,%s db:0 serve
+            swarm node update --availability=active host-1
+            idle
+            %s
+            """
+                .formatted(level, mount, step));
+    SimulationFailure failure =
+        assertThrows(
+            SimulationFailure.class, () -> new Simulation(script.setup(), bug).simulate(script));
+    assertTrue(failure.violation().contains(bug.violation()), failure::getMessage);
+    new Simulation(script.setup()).simulate(script);
   }
 
   private static void simulate(long seed, InjectedBug bug) {
@@ -127,13 +172,14 @@ class InjectedBugTest {
   private static int firstSeed(InjectedBug bug) {
     return switch (bug) {
       case DOUBLE_RUN, JUDGED_BY_NEW_PERIOD -> 5;
-      case OVERLAPPING_REPLACEMENT, UNEXPLAINED_MOVE -> 6;
-      case VOLUME_FORGOTTEN, NO_LAST_PASS -> 14;
-      case RESTORE_KEEPS_FILES -> 7;
+      case OVERLAPPING_REPLACEMENT -> 7;
+      case UNEXPLAINED_MOVE, NO_LAST_PASS -> 14;
+      case VOLUME_FORGOTTEN -> 50;
+      case RESTORE_KEEPS_FILES -> 18;
       case SCHEDULE_OVERLAPS -> 8;
       case UNCONFIRMED_READ -> 9;
       case DEAD_MANAGER -> 19;
-      case DRAIN_UNPACED_AFTER_ELECTION -> 98;
+      case DRAIN_UNPACED_AFTER_ELECTION -> 135;
       case DRAIN_LOST_IN_ELECTION -> 80;
       default -> 1;
     };
@@ -161,7 +207,7 @@ class InjectedBugTest {
       case NO_RESCHEDULE_DELAY, SHUTDOWN_WITHOUT_ROOM, HOLD_ENDS_EARLY ->
           Set.of(SERVICES, VOLUMES, PARTITIONS);
       case NO_FAILOVER, JUDGED_BY_NEW_PERIOD -> Set.of(SERVICES, DRILL);
-      case NO_VOLUME_AFFINITY, VOLUME_FORGOTTEN, UNEXPLAINED_MOVE, SILENT_DRAIN ->
+      case NO_VOLUME_AFFINITY, VOLUME_FORGOTTEN, UNEXPLAINED_MOVE ->
           Set.of(SERVICES, VOLUMES, NODE_UPDATES);
       case NO_HOST_PATH_AFFINITY -> Set.of(STACKS, Feature.HOST_PATHS);
       case RESTORE_KEEPS_FILES -> Set.of(SERVICES, VOLUMES, Feature.BACKUPS, Feature.RESTORES);

@@ -1,5 +1,6 @@
 package dev.swarm.cli.sim;
 
+import dev.swarm.cli.sim.outcome.RunHistory;
 import dev.swarm.core.codec.EntryCodec;
 import dev.swarm.core.codec.ImageReader;
 import dev.swarm.core.model.Node;
@@ -10,6 +11,7 @@ import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.NodeRole;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -157,12 +159,22 @@ final class InvariantChecker {
         history.put(snapshot.index(), snapshot);
         history.remove(snapshot.index() - HISTORY_MAX);
       }
+      show(snapshot);
       invariants.forEach(invariant -> invariant.check(before, snapshot));
       votersAreManagers();
       simulation.acknowledged().check(snapshot);
     } else if (process.leads() && simulation.raft().leads(manager)) {
       simulation.acknowledged().check(snapshot); // a deposed leader may lag before it notices
     }
+  }
+
+  /** Gives the outcome rules what a user can see of the services, the nodes and the swarm. */
+  private void show(Snapshot state) {
+    RunHistory seen = simulation.history();
+    Duration now = simulation.elapsed();
+    state.services().stream().forEach(service -> seen.showedSpec(service.spec(), now));
+    state.nodes().stream().forEach(node -> seen.showedNode(node.idText(), node.isDown(), now));
+    state.cluster().ifPresent(_ -> seen.showedLevel(state.featureLevel(), now));
   }
 
   private void votersAreManagers() {

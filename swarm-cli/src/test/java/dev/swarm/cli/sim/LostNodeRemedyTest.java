@@ -11,6 +11,8 @@ import dev.swarm.core.health.ProblemKind;
 import dev.swarm.core.model.NodeId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Follows the remedies for nodes that are Down. */
 class LostNodeRemedyTest extends SimRemedyScenario {
@@ -123,6 +125,57 @@ class LostNodeRemedyTest extends SimRemedyScenario {
                     remedy.text());
                 assertFalse(remedy.text().contains("drain"), remedy.text());
                 remedy.obey("start its daemon", lost::start);
+              });
+        });
+  }
+
+  @Test
+  @Repairs(ProblemKind.NODE_DOWN)
+  void healthReleasesTheTasksAfterTheRemovalOfANodeWithoutABackup() {
+    simulate(
+        "",
+        () -> {
+          run(DATABASE.formatted(""));
+          reinstall(dataHost());
+          giveUp("data");
+          repair(
+              remedy -> {
+                remedy
+                    .from("if the node is permanently gone")
+                    .before("follow 'swarm health'")
+                    .run();
+                remedy.obey(
+                    "follow 'swarm health'",
+                    () -> {
+                      run("sleep 90s");
+                      remedy(problems().getFirst().getRemedy()).from("or start without").run();
+                    });
+              });
+        });
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"source=data", "type=bind,source=/srv/db", "type=bind,source=/mnt/nfs/db"})
+  @Repairs(ProblemKind.TASKS_WAITING)
+  void advisedDrainReleasesATaskFromItsDownNode(String mount) {
+    simulate(
+        "",
+        () -> {
+          run(
+              "swarm service create --name=db --mount=target=/data,%s db:0 serve\nidle"
+                  .formatted(mount));
+          SimWorkerHost lost = host(host(0).engine().running().isEmpty() ? 1 : 0);
+          run("fault power-off --for=200s " + lost);
+          giveUp("data");
+          repair(
+              remedy -> {
+                remedy.run();
+                run("sleep 20s");
+                assertEquals(1, otherHost(lost).engine().running().size());
+                if (mount.equals("source=data")) {
+                  run("swarm volume resolve data");
+                }
               });
         });
   }

@@ -1,14 +1,19 @@
 package dev.swarm.cli.sim;
 
 import dev.swarm.cli.sim.outcome.ScriptLine;
+import dev.swarm.core.model.Drain;
+import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
+import dev.swarm.core.store.Snapshot;
+import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.TaskSpec;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -16,8 +21,8 @@ import java.util.stream.Stream;
  * code.
  */
 final class Mounts {
-  /** The swarm's default delay. It is short, so that a series of waits ends within a run. */
-  static final int SWARM_DELAY_SECONDS = 60;
+  /** The feature level from which only a consent separates a task from its data. */
+  static final int SAFE_LEVEL = 12;
 
   static final String DELAY_LABEL = "dev.swarm.reschedule-after";
   static final Duration NEVER = Duration.ofDays(10_000);
@@ -26,15 +31,9 @@ final class Mounts {
 
   /** The storage that a task writes. */
   enum Kind {
-    NONE(0),
-    SHARED(30),
-    LOCAL(SWARM_DELAY_SECONDS);
-
-    private final Duration delay;
-
-    Kind(int seconds) {
-      delay = Duration.ofSeconds(seconds);
-    }
+    NONE,
+    SHARED,
+    LOCAL;
 
     static Kind of(TaskSpec spec) {
       return written(spec)
@@ -97,12 +96,36 @@ final class Mounts {
     return mount.getSource().replace("{{.Task.Slot}}", slot == 0 ? node : Long.toString(slot));
   }
 
-  static Duration rescheduleDelay(ServiceSpec service, Task task) {
-    String label = service.getAnnotations().getLabelsOrDefault(DELAY_LABEL, "");
-    return switch (label) {
-      case "" -> Kind.of(task.template().spec()).delay;
-      case "never" -> NEVER;
-      default -> ScriptLine.seconds(label);
-    };
+  /** Returns the least time for which the task waits for a Down node. */
+  static Duration rescheduleDelay(Snapshot state, ServiceSpec service, Task task) {
+    return delay(service.getAnnotations())
+        .orElseGet(
+            () ->
+                switch (Kind.of(task.template().spec())) {
+                  case NONE -> Duration.ZERO;
+                  case SHARED -> Duration.ofSeconds(30);
+                  case LOCAL -> swarmDelay(state);
+                });
+  }
+
+  /** Returns the delay for a local volume of a service that sets none. */
+  static Duration swarmDelay(Snapshot state) {
+    return state
+        .cluster()
+        .flatMap(cluster -> delay(cluster.object().getSpec().getAnnotations()))
+        .orElse(state.featureLevel() >= SAFE_LEVEL ? NEVER : Duration.ofMinutes(5));
+  }
+
+  static Optional<Duration> delay(Annotations object) {
+    return Optional.ofNullable(object.getLabelsMap().get(DELAY_LABEL))
+        .map(label -> label.equals("never") ? NEVER : ScriptLine.seconds(label));
+  }
+
+  /** Whether the operator has drained the node and given up its local data. */
+  static boolean isLeft(Snapshot state, Node node) {
+    return node.isDrained()
+        && (state.featureLevel() >= SAFE_LEVEL
+            ? node.drain().filter(drain -> drain.paced() && !drain.keepVolumes()).isPresent()
+            : node.drain().filter(Drain::keepVolumes).isEmpty());
   }
 }

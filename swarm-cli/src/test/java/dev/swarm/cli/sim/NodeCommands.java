@@ -29,12 +29,12 @@ import java.util.Locale;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
-/** Runs the {@code swarm node} commands. */
+/** Runs the commands about nodes. */
 record NodeCommands(SimClient client) {
   CompletionStage<Result> run() {
     ScriptLine line = client.line();
     return switch (line.name()) {
-      case "swarm node update" ->
+      case "swarm node update", "docker node update" ->
           update(
               spec -> {
                 line.value("availability")

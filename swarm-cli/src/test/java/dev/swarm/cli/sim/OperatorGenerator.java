@@ -119,7 +119,7 @@ final class OperatorGenerator {
             Feature.VOLUMES,
             85,
             choose.of(
-                "--move-volumes",
+                "",
                 "--move-volumes",
                 "--move-volumes --stop-pinned",
                 "--stop-pinned",

@@ -83,17 +83,22 @@ class OutcomeRuleTest {
 
   @ParameterizedTest
   @CsvSource({
-    "volume data stays on host-0, false",
-    "volume data stays on host-2, true",
-    "volume files stays on host-0, true",
-    "volume data-2 stays on host-0, true",
-    "'', true"
+    "11, host-0, volume data stays on host-0, false",
+    "11, host-0, volume data stays on host-2, true",
+    "11, host-0, volume files stays on host-0, true",
+    "11, host-0, volume data-2 stays on host-0, true",
+    "11, host-0, '', true",
+    "12, host-0, volume data stays on host-0, true",
+    "12, --leave-volumes host-0, '', false",
+    "12, --leave-volumes host-2, volume data stays on host-0, true"
   })
-  void dataIsLeftBehindOnlyIfAReplyNamesItAndHealthMustNoticeALoss(String warning, boolean broken) {
+  void dataIsLeftBehindOnlyWithConsentAndHealthMustNoticeALoss(
+      int level, String arguments, String warning, boolean broken) {
+    history.showedLevel(level, now);
     Container db = start("db:0", 1, "host-0");
     history.wrote(db, "data", later());
     db.end(End.STOPPED, later());
-    Operation drain = begin("swarm node drain --leave-volumes host-0");
+    Operation drain = begin("swarm node drain " + arguments);
     drain.noteWarnings(UpdateNodeResponse.newBuilder().addWarnings(warning).build());
     drain.end(Result.SUCCEEDED, later());
     start("db:0", 1, "host-1").read("data", Set.of());

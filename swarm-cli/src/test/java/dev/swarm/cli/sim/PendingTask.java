@@ -2,14 +2,17 @@ package dev.swarm.cli.sim;
 
 import dev.swarm.cli.sim.outcome.Container;
 import dev.swarm.cli.sim.outcome.Operation;
+import dev.swarm.cli.sim.outcome.WrittenData;
 import dev.swarm.core.model.BackupObject;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
+import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.v1.VolumeMark;
+import docker.swarmkit.v1.Annotations;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -45,6 +48,7 @@ record PendingTask(Simulation simulation, Snapshot now, Task task) {
   Optional<Reason> falseReason() {
     return Stream.of(Reason.values())
         .filter(reason -> reason != Reason.HOST_PATH || !waitsForRemovedPath())
+        .filter(reason -> reason != Reason.VOLUME || !waitsForRemovedVolume())
         .filter(reason -> reason != Reason.PATH_NOT_RESTORED || !waitsForLostPath())
         .filter(reason -> states(reason) && namedNodes().noneMatch(node -> isTrue(reason, node)))
         .findFirst();
@@ -65,7 +69,7 @@ record PendingTask(Simulation simulation, Snapshot now, Task task) {
         .filter(node -> isTrue(Reason.VOLUME, node) || isUnusable(node));
   }
 
-  /** Whether a project's host path rightly keeps the task off the node. */
+  /** Whether a host path rightly keeps the task off the node. */
   boolean needsPathElsewhere(Node node) {
     return waitsForRemovedPath()
         || waitsForLostPath()
@@ -75,18 +79,42 @@ record PendingTask(Simulation simulation, Snapshot now, Task task) {
                     waitsFor(Reason.RIVAL_PATHS, holder)
                         || (states(Reason.HOST_PATH)
                             && !holder.equals(node)
-                            && mayHaveProjectPath(holder.id())))
+                            && staysWithPath(holder)))
         || (task.status().err().contains("which has not reported")
             && namedNodes().anyMatch(Node::isDown));
   }
 
   private boolean waitsForRemovedPath() {
-    return task.status().err().contains("but was removed")
+    return states(Reason.HOST_PATH)
+        && task.status().err().contains("but was removed")
         && simulation
             .invariants()
             .hostPaths()
             .assignedNodes(task)
             .anyMatch(node -> !now.nodes().contains(node));
+  }
+
+  /** Whether the task names a removed node that had one of its volumes. */
+  boolean waitsForRemovedVolume() {
+    return now.featureLevel() >= Mounts.SAFE_LEVEL
+        && now.table(StoredKinds.VOLUMES).stream()
+            .filter(copy -> !now.nodes().contains(copy.node()))
+            .filter(copy -> Mounts.localVolumes(task, copy.node()).anyMatch(copy.name()::equals))
+            .anyMatch(
+                copy ->
+                    task.status()
+                        .err()
+                        .contains(
+                            "%s, which has volume %s but was removed"
+                                .formatted(copy.node().value(), copy.name())));
+  }
+
+  /** Whether the task writes a shared mount that the node cannot report. */
+  boolean lacksSharedMount(Node node) {
+    return now.featureLevel() >= Mounts.SAFE_LEVEL
+        && engine(node).filter(SimEngine::isNative).isEmpty()
+        && Mounts.written(task.template().spec()).anyMatch(WrittenData::isOnSharedMount)
+        && simulation.invariants().hostPaths().assignedNodes(task).findAny().isPresent();
   }
 
   /** No simulated host path is backed up, so a restore leaves it on its lost node. */
@@ -98,7 +126,19 @@ record PendingTask(Simulation simulation, Snapshot now, Task task) {
                 mount -> task.status().err().contains("host path " + mount.getSource() + " "));
   }
 
-  private boolean mayHaveProjectPath(NodeId node) {
+  /** A project never leaves its path, and a single replica only after a consent. */
+  private boolean staysWithPath(Node holder) {
+    Service service = now.services().find(task.serviceId()).orElseThrow();
+    Annotations labels = service.spec().getAnnotations();
+    return mayHavePath(holder.id())
+        && (labels.containsLabels("swarm.compose.project")
+            || (now.featureLevel() >= Mounts.SAFE_LEVEL
+                && WrittenData.isSingleReplica(service.spec())
+                && Mounts.delay(labels).orElse(Mounts.NEVER).equals(Mounts.NEVER)
+                && !Mounts.isLeft(now, holder)));
+  }
+
+  private boolean mayHavePath(NodeId node) {
     return simulation.invariants().hostPaths().assignedNodes(task).anyMatch(node::equals);
   }
 
@@ -155,9 +195,9 @@ record PendingTask(Simulation simulation, Snapshot now, Task task) {
                       .anyMatch(one -> one.result() != Operation.Result.SUCCEEDED));
       case HOST_PATH ->
           simulation.history().hasRun(task.serviceId().value(), node.name())
-              || mayHaveProjectPath(node.id());
+              || mayHavePath(node.id());
       case PATH_NOT_RESTORED -> waitsForLostPath();
-      case RIVAL_PATHS -> namedNodes().filter(one -> mayHaveProjectPath(one.id())).count() > 1;
+      case RIVAL_PATHS -> namedNodes().filter(one -> mayHavePath(one.id())).count() > 1;
       case PREVIOUS_TASK ->
           engine(node).stream()
               .flatMap(engine -> engine.running().stream())

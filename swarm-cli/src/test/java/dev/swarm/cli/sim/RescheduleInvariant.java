@@ -136,7 +136,7 @@ final class RescheduleInvariant implements InvariantChecker.Invariant {
             .toList();
     if (task.slot() instanceof Slot.Replica
         && versions.stream()
-            .map(service -> Mounts.rescheduleDelay(service.spec(), task))
+            .map(service -> Mounts.rescheduleDelay(before, service.spec(), task))
             .allMatch(delay -> delay.isPositive() && waited.compareTo(delay) < 0)) {
       broken(task, waited, TOO_EARLY);
     }

@@ -23,6 +23,7 @@ final class ScriptGenerator {
   private final BackupGenerator backups;
   private final ApplicationGenerator application;
   private final Choices proxy;
+  private final ClientGenerator clients;
   private final ClusterVolumeGenerator clusterVolumes;
   private final Optional<AlertGenerator> alerts;
   private final List<Feature> requestKinds = new ArrayList<>();
@@ -45,6 +46,8 @@ final class ScriptGenerator {
     operator = new OperatorGenerator(choose);
     faults = new FaultGenerator(choose);
     images = new ImageGenerator(SimRandom.of(~seed).split().split());
+    clients =
+        new ClientGenerator(new Choices(SimRandom.of(seed + 11).split(), features, choose.setup()));
     proxy = new Choices(SimRandom.of(seed + 4), features, choose.setup());
     backups = new BackupGenerator(new Choices(SimRandom.of(seed + 2), features, choose.setup()));
     clusterVolumes = new ClusterVolumeGenerator(SimRandom.of(seed + 10), features, choose.setup());
@@ -70,10 +73,13 @@ final class ScriptGenerator {
   private static Setup drawSetup(long seed, SimRandom random, Set<Feature> features) {
     StringBuilder line =
         new StringBuilder(
-            "cluster --seed=%d --reschedule-after=%ds --managers=%d --workers=%d --task-history-limit=%d"
+            "cluster --seed=%d%s --managers=%d --workers=%d --task-history-limit=%d"
                 .formatted(
                     seed,
-                    Mounts.SWARM_DELAY_SECONDS,
+                    // The delay is short, so that a series of waits ends within a run.
+                    features.contains(Feature.DEFAULTS) || seed % 3 == 0
+                        ? ""
+                        : " --reschedule-after=60s",
                     features.contains(Feature.CLIENTS)
                             || random.oneIn(2)
                             || features.contains(Feature.MANAGER_MACHINES)
@@ -130,7 +136,7 @@ final class ScriptGenerator {
 
   /** Returns the next request or requests, with the faults and the pause that follow. */
   List<ScriptLine> next(Snapshot state, String leader) {
-    StringBuilder text = new StringBuilder(request(state));
+    StringBuilder text = new StringBuilder(clients.adapt(request(state)));
     if (!text.isEmpty() && text.indexOf("\n") < 0) {
       text.append(choose.maybe(overlapPercent, "&"));
     }
@@ -144,8 +150,9 @@ final class ScriptGenerator {
       text.insert(0, ProxyCommands.before(proxy, state));
     }
     if (choose.has(Feature.CLUSTER_VOLUMES)) {
-      text.insert(0, clusterVolumes.before(state));
+      text.insert(0, clusterVolumes.before(state, clients::adapt));
     }
+    text.insert(0, clients.resolveLostData(state));
     for (Feature kind : faultKinds) {
       if (choose.random().percent(faultKinds.size() < 3 ? 35 : 12)) {
         text.append("\nsleep ")

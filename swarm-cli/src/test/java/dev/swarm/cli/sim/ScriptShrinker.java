@@ -10,7 +10,7 @@ import java.util.stream.IntStream;
 final class ScriptShrinker {
   /** Without these words, the printed script would not say what the simulator does. */
   private static final Pattern KEPT =
-      Pattern.compile("--(seed=.*|name=.*|for=.*|wait|finish|stop|run=.*|reschedule-after=60s)");
+      Pattern.compile("--(seed=.*|name=.*|for=.*|wait|finish|stop|run=.*)");
 
   private final Predicate<Script> fails;
   private Script smallest;

@@ -29,7 +29,7 @@ class ScriptedSimulationTest {
   private static void passesWithItsSeed(String text) {
     Script script = Script.of(text);
     Simulation simulation =
-        new Simulation(script.setup()).judgedBy(EnumSet.range(OutcomeRule.TRUTH, OutcomeRule.ONCE));
+        new Simulation(script.setup()).judgedBy(EnumSet.range(OutcomeRule.DATA, OutcomeRule.ONCE));
     simulation.simulate(script);
     assertEquals(
         List.of(),
@@ -388,7 +388,7 @@ class ScriptedSimulationTest {
         TAG=1 swarm stack deploy --compose-file=web.yml --compose-file=api.yml --compose-file=paths.yml --ordered shop
         idle
         swarm stack deploy --compose-file=api.yml shop
-        PATH_NODE=node.hostname==host-0 swarm stack deploy --compose-file=paths.yml shop &
+        CONSENT=leave-volumes PATH_NODE=node.hostname==host-0 swarm stack deploy --compose-file=paths.yml shop &
         sleep 2.14s
         swarm stack cancel --rollback shop
         """);

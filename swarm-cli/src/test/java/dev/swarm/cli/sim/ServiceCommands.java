@@ -35,6 +35,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Runs the commands about services. The real client's code turns their flags into specs. */
@@ -45,7 +46,7 @@ record ServiceCommands(SimClient client) {
   CompletionStage<Result> run() {
     ScriptLine line = client.line();
     return switch (line.name()) {
-      case "swarm service create" -> create(line);
+      case "swarm service create", "docker service create" -> create(line);
       case "swarm rebalance" ->
           client
               .services()
@@ -76,7 +77,10 @@ record ServiceCommands(SimClient client) {
           client
               .call(
                   ControlGrpc.getUpdateServiceMethod(),
-                  update(service).setSpec(edited(line, service.getSpec())).build())
+                  update(service)
+                      .setSpec(edited(line, service.getSpec()))
+                      .setKeepData(client.keepData())
+                      .build())
               .thenCompose(reply -> client.awaitService(progress.setRollout(reply.getRollout())));
       case "swarm service rollback" ->
           client
@@ -90,9 +94,12 @@ record ServiceCommands(SimClient client) {
                               .setRollout(reply.getRollout())
                               .clearSince()
                               .setExpectsRollback(true)));
-      case "docker service update" -> resubmit(service, UpdateServiceRequest.Rollback.NONE);
+      case "docker service update" ->
+          resubmit(
+              service.toBuilder().setSpec(edited(line, service.getSpec())).build(),
+              UpdateServiceRequest.Rollback.NONE);
       case "docker service rollback" -> rollBackResubmission(id);
-      case "swarm service rm" -> remove(service);
+      case "swarm service rm", "docker service rm" -> remove(service);
       case "swarm service promote" ->
           client
               .call(UpdatesGrpc.getPromoteServiceMethod(), action)
@@ -133,7 +140,7 @@ record ServiceCommands(SimClient client) {
     };
   }
 
-  /** Submits the present spec, as an image updater does. */
+  /** Submits the service's spec, as Docker's clients do with or without a change. */
   private CompletionStage<Result> resubmit(
       Service service, UpdateServiceRequest.Rollback rollback) {
     return client.submit(
@@ -187,20 +194,25 @@ record ServiceCommands(SimClient client) {
     try {
       ServiceSpec.Builder spec =
           ServiceSpecBuilder.of(
-              CommandLineParser.parse(CREATE, true, line.flags()).flags(),
+              CommandLineParser.parse(CREATE, true, line.without(List.of("--yes")).flags()).flags(),
               line.operands(),
               Map.of(),
               client);
       return client
           .call(
               ControlGrpc.getCreateServiceMethod(),
-              CreateServiceRequest.newBuilder().setSpec(spec).build())
+              CreateServiceRequest.newBuilder()
+                  .setSpec(spec)
+                  .setKeepData(client.keepData())
+                  .build())
           .thenCompose(
               reply ->
-                  client.awaitService(
-                      ServiceProgressRequest.newBuilder()
-                          .setServiceId(reply.getService().getId())
-                          .setRollout(reply.getService().getSpecVersion().getIndex())));
+                  line.name().startsWith("docker ")
+                      ? CompletableFuture.completedStage(Result.ACCEPTED)
+                      : client.awaitService(
+                          ServiceProgressRequest.newBuilder()
+                              .setServiceId(reply.getService().getId())
+                              .setRollout(reply.getService().getSpecVersion().getIndex())));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -210,7 +222,10 @@ record ServiceCommands(SimClient client) {
     try {
       ServiceSpec.Builder spec = old.toBuilder();
       ServiceSpecUpdater.apply(
-          CommandLineParser.parse(UPDATE, false, line.flags()).flags(), spec, Map.of(), client);
+          CommandLineParser.parse(UPDATE, false, line.without(List.of("--yes")).flags()).flags(),
+          spec,
+          Map.of(),
+          client);
       return spec.build();
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -1,5 +1,6 @@
 package dev.swarm.cli.sim;
 
+import dev.swarm.cli.sim.outcome.WrittenData;
 import dev.swarm.core.model.Secret;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.spec.Schedule;
@@ -134,7 +135,7 @@ final class ServiceGenerator {
     String command =
         "swarm service create --name="
             + name
-            + mode(job, global)
+            + mode(job, global, !mounts.isEmpty())
             + restart(program)
             + reservations()
             + mounts
@@ -165,7 +166,7 @@ final class ServiceGenerator {
     return command;
   }
 
-  private String mode(boolean job, boolean global) {
+  private String mode(boolean job, boolean global, boolean stateful) {
     if (job) {
       return (global
               ? " --mode=global-job"
@@ -178,7 +179,7 @@ final class ServiceGenerator {
               50,
               "--schedule='* * * * *' --schedule-overlap=" + choose.of("skip", "replace"));
     }
-    return (global ? " --mode=global" : replicas())
+    return (global ? " --mode=global" : stateful && random.oneIn(2) ? " --replicas=1" : replicas())
         + choose.maybe(70, policy("update"))
         + choose.maybe(40, policy("rollback"));
   }
@@ -314,6 +315,8 @@ final class ServiceGenerator {
             "source=shared,volume-label=dev.swarm.volume.kind=single",
             "type=bind,source=/var/run/docker.sock",
             "type=bind,source=/srv/data",
+            "type=bind,source=/srv/" + service,
+            "type=bind,source=" + WrittenData.SHARED_MOUNT + "/" + service,
             "source=nfs,volume-driver=local,volume-opt=type=nfs");
     return source.isEmpty() ? "" : " --stop-grace-period=90s --" + flag + "=target=/data," + source;
   }

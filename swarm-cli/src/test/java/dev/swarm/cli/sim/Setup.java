@@ -42,6 +42,11 @@ final class Setup {
     return number("version", 1);
   }
 
+  /** Returns the swarm's {@code --reschedule-after}, unless it has the default. */
+  Optional<String> rescheduleAfter() {
+    return line.value("reschedule-after");
+  }
+
   int taskHistoryLimit() {
     return number("task-history-limit", 5);
   }

@@ -79,7 +79,10 @@ final class SimApi {
                     simulation.roots(),
                     simulation.raft().asVoters(),
                     control::setAside,
-                    direct)),
+                    direct),
+                _ -> CompletableFuture.completedStage(control.snapshot()),
+                ManagedPlugins.NONE,
+                new SimHostPaths(simulation).agents()::ask),
             whatIf,
             new DeploysService(
                 control,

@@ -14,6 +14,7 @@ import dev.swarm.core.port.ReplicatedLog;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.DeploysGrpc;
+import dev.swarm.v1.KeepData;
 import dev.swarm.v1.Progress;
 import dev.swarm.v1.ServiceProgress;
 import dev.swarm.v1.ServiceProgressRequest;
@@ -113,6 +114,7 @@ record SimClient(Simulation simulation, Operation operation) implements ObjectId
           ALREADY_EXISTS,
           ABORTED,
           FAILED_PRECONDITION,
+          DATA_LOSS,
           UNIMPLEMENTED ->
           true;
       default -> false;
@@ -138,7 +140,7 @@ record SimClient(Simulation simulation, Operation operation) implements ObjectId
         .thenApply(
             reply -> {
               if (!(simulation.hasBug(InjectedBug.SILENT_DRAIN)
-                  && line().name().startsWith("swarm node"))) {
+                  && line().name().contains(" node "))) {
                 operation.exchanged(reply);
               }
               simulation.acknowledged().add(operation, method, request, reply);
@@ -148,7 +150,8 @@ record SimClient(Simulation simulation, Operation operation) implements ObjectId
 
   <Q, R> CompletionStage<R> send(MethodDescriptor<Q, R> method, Q request) {
     return CompletableFuture.completedStage(request)
-        .thenCompose(_ -> leader().api().call(method, request));
+        .thenCompose(
+            _ -> leader().api().call(method, ConsentBugInjector.alter(simulation, request)));
   }
 
   /** Sends a request without waiting for its effect. */
@@ -235,6 +238,15 @@ record SimClient(Simulation simulation, Operation operation) implements ObjectId
     CompletableFuture<Boolean> over = new CompletableFuture<>();
     simulation.time().after(length, () -> over.complete(true));
     return over;
+  }
+
+  /** Like a script's {@code swarm}, refuses to unmount data unless the line has {@code --yes}. */
+  KeepData keepData() {
+    return line().name().startsWith("swarm ")
+            && !line().has("yes")
+            && state().featureLevel() >= Mounts.SAFE_LEVEL
+        ? KeepData.KEEP_DATA_MOUNTED
+        : KeepData.KEEP_DATA_NONE;
   }
 
   /** Returns a flag's value, or zero. */

@@ -1,6 +1,7 @@
 package dev.swarm.cli.sim;
 
 import dev.swarm.cli.sim.outcome.Container;
+import dev.swarm.cli.sim.outcome.WrittenData;
 import dev.swarm.core.model.Node;
 import dev.swarm.v1.VolumeMark;
 import dev.swarm.worker.engine.Dependencies;
@@ -58,6 +59,9 @@ final class SimEngine implements Engine {
 
   /** What the tasks have written to each node-local volume. */
   private final Map<String, Set<Container.Write>> volumes = new HashMap<>();
+
+  /** The containers that have written each host path. */
+  private final Map<String, Set<Container>> paths = new HashMap<>();
 
   private final SimVolumeMarks marks =
       new SimVolumeMarks(volumes, new HashMap<>(), new HashMap<>());
@@ -123,6 +127,7 @@ final class SimEngine implements Engine {
                   default -> Container.End.STOPPED;
                 },
                 simulation.elapsed());
+        observed().exitedAt(simulation.elapsed());
         healthy.completeExceptionally(
             new EngineException("the container exited before it was healthy"));
         exitCode = code == 0 && simulation.hasBug(InjectedBug.COMPLETION_LOST) ? 1 : code;
@@ -220,7 +225,8 @@ final class SimEngine implements Engine {
       boolean isNative,
       Map<String, Set<Container.Write>> volumes,
       Map<String, VolumeMark> marks,
-      Map<String, Long> unfinished) {}
+      Map<String, Long> unfinished,
+      Map<String, Set<Container>> paths) {}
 
   Image image() {
     Map<String, Set<Container.Write>> copy = new HashMap<>();
@@ -230,7 +236,8 @@ final class SimEngine implements Engine {
         namesRuntime,
         copy,
         Map.copyOf(marks.marks()),
-        Map.copyOf(marks.unfinished()));
+        Map.copyOf(marks.unfinished()),
+        Map.copyOf(paths));
   }
 
   /** Replaces the disk's contents. */
@@ -246,6 +253,8 @@ final class SimEngine implements Engine {
     marks.marks().putAll(image.marks());
     marks.unfinished().clear();
     marks.unfinished().putAll(image.unfinished());
+    paths.clear();
+    paths.putAll(image.paths());
     namesRuntime = image.isNative();
   }
 
@@ -350,6 +359,19 @@ final class SimEngine implements Engine {
                     .read(name, volumes.computeIfAbsent(name, _ -> new HashSet<>())));
   }
 
+  boolean hasPath(String path) {
+    return paths.keySet().stream().anyMatch(written -> written.startsWith(path));
+  }
+
+  private void writePaths(Instance container) {
+    for (String path : SimHostPaths.written(container.task.getSpec()).toList()) {
+      Set<Container> writers = new HashSet<>(paths.getOrDefault(path, Set.of()));
+      container.observed().foundInPath(path, writers);
+      writers.add(container.observed());
+      paths.put(path, writers);
+    }
+  }
+
   private void write(Instance container) {
     // A write to a detached disk fails.
     container.binds.stream()
@@ -440,6 +462,7 @@ final class SimEngine implements Engine {
     if (namesRuntime) {
       engine.addPlugins(
           PluginDescription.newBuilder().setType(Node.RUNTIME_PLUGIN).setName("container"));
+      engine.putSharedMounts(WrittenData.SHARED_MOUNT, true);
     }
     if (simulation.has(Feature.NETWORKS)) {
       engine.addPlugins(
@@ -534,6 +557,7 @@ final class SimEngine implements Engine {
               }
               read(container);
               write(container);
+              writePaths(container);
               if (Mounts.Kind.of(task.getSpec()).isLocal()) {
                 simulation.invariants().volumes().started(task, host);
               }

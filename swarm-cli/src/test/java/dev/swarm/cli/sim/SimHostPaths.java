@@ -6,22 +6,18 @@ import dev.swarm.manager.volume.HostPathAgents;
 import dev.swarm.v1.HostPathContent;
 import dev.swarm.v1.HostPathsRequest;
 import dev.swarm.v1.HostPathsResponse;
-import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.TaskSpec;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
-/** The host paths of projects on the simulated machines. */
+/** The host paths on the simulated machines. */
 record SimHostPaths(Simulation simulation) {
-  /** Returns the host paths that a project's task writes. */
-  static Stream<String> written(Annotations service, TaskSpec task) {
+  /** Returns the host paths that a task writes. */
+  static Stream<String> written(TaskSpec task) {
     return Mounts.written(task)
-        .filter(
-            mount ->
-                mount.getType() == Mount.Type.BIND
-                    && service.containsLabels("swarm.compose.project"))
+        .filter(mount -> mount.getType() == Mount.Type.BIND)
         .map(Mount::getSource);
   }
 
@@ -29,14 +25,9 @@ record SimHostPaths(Simulation simulation) {
     return one.startsWith(other) || other.startsWith(one);
   }
 
-  /** Whether a container has written the path, or a path inside it, on the node. */
+  /** Whether a container has written the path, or a path inside it, on the node's disk. */
   boolean hasData(NodeId node, String path) {
-    return simulation
-        .history()
-        .startedTasks()
-        .filter(task -> task.getNodeId().equals(node.value()))
-        .flatMap(task -> written(task.getServiceAnnotations(), task.getSpec()))
-        .anyMatch(written -> written.startsWith(path));
+    return simulation.host(node).filter(host -> host.engine().hasPath(path)).isPresent();
   }
 
   HostPathAgents agents() {

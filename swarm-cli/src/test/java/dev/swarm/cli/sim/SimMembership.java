@@ -60,10 +60,15 @@ final class SimMembership {
         .getSpecBuilder()
         .getOrchestrationBuilder()
         .setTaskHistoryRetentionLimit(simulation.setup().taskHistoryLimit());
-    cluster
-        .getSpecBuilder()
-        .getAnnotationsBuilder()
-        .putLabels(Mounts.DELAY_LABEL, Mounts.SWARM_DELAY_SECONDS + "s");
+    simulation
+        .setup()
+        .rescheduleAfter()
+        .ifPresent(
+            delay ->
+                cluster
+                    .getSpecBuilder()
+                    .getAnnotationsBuilder()
+                    .putLabels(Mounts.DELAY_LABEL, delay));
     List<Change> changes =
         new ArrayList<>(
             List.of(new Change.PutCluster(new Cluster("cluster", Meta.NONE, cluster.build()))));

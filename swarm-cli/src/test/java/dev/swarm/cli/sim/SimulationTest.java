@@ -14,6 +14,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -30,6 +32,12 @@ class SimulationTest {
   private static final int SEEDS = TestSuite.FULL ? 820 : 50;
   private static final int REPLAYED_SEEDS = 5;
 
+  /** Matches a setting that changes how data is kept, an older swarm, or a Compose project. */
+  private static final Pattern NO_DEFAULT =
+      Pattern.compile(
+          "reschedule-after|on-disconnect|multiple-writers|move-volumes|feature-level|paths\\.yml");
+
+  private final AtomicInteger runsWithDefaults = new AtomicInteger();
   private final ExcuseShares excused = new ExcuseShares();
   private final Set<Long> hashes = ConcurrentHashMap.newKeySet();
 
@@ -62,6 +70,14 @@ class SimulationTest {
           shrunk.getCause());
     }
     assertEquals(List.of(), excused.tooFrequent(), () -> "above their maximum shares; " + excused);
+    assertTrue(
+        count < SEEDS || runsWithDefaults.get() * 2 >= count,
+        () -> "only " + runsWithDefaults + " runs use the defaults and Docker's clients");
+  }
+
+  private static boolean usesDefaultsAndDocker(Script script) {
+    return script.lines().stream().anyMatch(line -> line.name().startsWith("docker "))
+        && !NO_DEFAULT.matcher(script.toString()).find();
   }
 
   private static Set<OutcomeRule> rules() {
@@ -76,6 +92,9 @@ class SimulationTest {
     Simulation simulation = new Simulation(generator.setup()).judgedBy(rules);
     Optional<SimulationFailure> failure =
         SimulationFailure.of(() -> simulation.simulate(generator));
+    if (usesDefaultsAndDocker(simulation.script())) {
+      runsWithDefaults.incrementAndGet();
+    }
     excused.addSeed(new DataCheck(simulation.history()).excuses());
     failure
         .map(SimulationTest::summary)

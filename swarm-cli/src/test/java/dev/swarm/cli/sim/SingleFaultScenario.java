@@ -1,5 +1,6 @@
 package dev.swarm.cli.sim;
 
+import dev.swarm.cli.sim.outcome.WrittenData;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Service;
@@ -9,6 +10,7 @@ import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.spec.OnDisconnect;
 import dev.swarm.core.store.Snapshot;
+import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.Mount;
 import java.time.Duration;
 import java.time.Instant;
@@ -113,7 +115,7 @@ final class SingleFaultScenario {
     Task task = now.tasks().find(new TaskId(id)).orElseThrow();
     Service service = now.services().find(task.serviceId()).orElseThrow();
     return task.slot() instanceof Slot.Replica
-        && Mounts.rescheduleDelay(service.spec(), task).toSeconds() < seconds;
+        && Mounts.rescheduleDelay(now, service.spec(), task).toSeconds() < seconds;
   }
 
   private void passWithoutDown(Duration length) {
@@ -213,6 +215,7 @@ final class SingleFaultScenario {
       return false;
     }
     return alone
+        && !waitsForOperator(now, service, task, node)
         && wanted.size() == 1
         && waited.compareTo(
                 OnDisconnect.of(task.template().service())
@@ -220,12 +223,32 @@ final class SingleFaultScenario {
                     .orElse(Duration.ZERO))
             >= 0
         && service.template().isCurrent(task)
-        && waited.compareTo(Mounts.rescheduleDelay(service.spec(), task)) >= 0
+        && waited.compareTo(Mounts.rescheduleDelay(now, service.spec(), task)) >= 0
         && (OnDisconnect.of(task.template().service()).isPresent()
             || now.nodes().stream()
                 .filter(
                     other ->
                         !new ConvergenceChecker(simulation, _ -> false).hasCopy(now, task, other))
                 .anyMatch(other -> VolumeAffinityInvariant.canTake(now, other.id(), task)));
+  }
+
+  /** Without a delay of its own, the only writer of a host path or of shared storage stays. */
+  private static boolean waitsForOperator(Snapshot now, Service service, Task task, Node node) {
+    Annotations labels = service.spec().getAnnotations();
+    if (now.featureLevel() < Mounts.SAFE_LEVEL
+        || labels.containsLabels(Mounts.DELAY_LABEL)
+        || !WrittenData.isSingleReplica(service.spec())) {
+      return false;
+    }
+    boolean mayOverlap =
+        labels.containsLabels("dev.swarm.multiple-writers")
+            || (OnDisconnect.of(labels).isPresent() && node.runsDaemon());
+    return Mounts.written(task.template().spec())
+        .filter(mount -> !Mounts.isLocalVolume(mount))
+        .anyMatch(
+            mount ->
+                !mayOverlap
+                    || (mount.getType() == Mount.Type.BIND
+                        && !(WrittenData.isOnSharedMount(mount) && node.runsDaemon())));
   }
 }

@@ -153,6 +153,17 @@ record StackCommands(SimClient client) {
       spec.getServicesBuilderList()
           .forEach(service -> MoveVolumes.request(service.getSpecBuilder()));
     }
+    // The variable stands for a label that the user adds to each service in the files.
+    Optional.ofNullable(line.variables().get("CONSENT"))
+        .ifPresent(
+            label ->
+                spec.getServicesBuilderList()
+                    .forEach(
+                        service ->
+                            service
+                                .getSpecBuilder()
+                                .getAnnotationsBuilder()
+                                .putLabels("dev.swarm." + label, "true")));
     if (!client.simulation().has(Feature.NETWORKS)) {
       spec.clearNetworks()
           .getServicesBuilderList()
@@ -164,6 +175,7 @@ record StackCommands(SimClient client) {
             .setId(client.simulation().ids().next())
             .setSpec(spec)
             .setPrune(line.has("prune"))
+            .setKeepData(client.keepData())
             .setRollbackOnFailure(line.has("rollback-on-failure"))
             .setTimeout(client.duration("timeout"))
             .build();

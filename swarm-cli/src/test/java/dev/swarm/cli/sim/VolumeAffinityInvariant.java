@@ -3,7 +3,6 @@ package dev.swarm.cli.sim;
 import dev.swarm.cli.sim.outcome.Assignment;
 import dev.swarm.cli.sim.outcome.Container;
 import dev.swarm.core.control.task.TaskControl;
-import dev.swarm.core.model.Drain;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -141,16 +140,12 @@ final class VolumeAffinityInvariant implements InvariantChecker.Invariant {
             .anyMatch(one -> one.spec().getAnnotations().containsLabels(Mounts.DELAY_LABEL));
     Duration timeout =
         versions.stream()
-            .map(
-                one ->
-                    one.spec().getAnnotations().containsLabels(Mounts.DELAY_LABEL)
-                        ? Mounts.rescheduleDelay(one.spec(), task)
-                        : Duration.ofSeconds(Mounts.SWARM_DELAY_SECONDS))
+            .map(one -> Mounts.delay(one.spec().getAnnotations()).orElse(Mounts.swarmDelay(before)))
             .min(Comparator.naturalOrder())
             .orElse(Mounts.NEVER);
     Set<String> refusing =
         before.nodes().stream()
-            .filter(node -> own && node.isReady() && !node.isDrained())
+            .filter(node -> node.isDrained() || (own && node.isReady()))
             .filter(node -> !canTake(before, node.id(), task) || !canTake(after, node.id(), task))
             .map(Node::name)
             .collect(Collectors.toSet());
@@ -185,6 +180,11 @@ final class VolumeAffinityInvariant implements InvariantChecker.Invariant {
                 .filter(now -> now.redirected() && !writer.record(before).equals(Optional.of(now)))
                 .map(VolumeWriter::node)
                 .orElse(node));
+    latestData
+        .keySet()
+        .removeIf(
+            writer ->
+                after.serviceNamed(writer.service()).isEmpty() && isBeingRestored(writer.source()));
     if (decisions.values().stream().noneMatch(index -> index >= before.index())) {
       return;
     }
@@ -201,6 +201,13 @@ final class VolumeAffinityInvariant implements InvariantChecker.Invariant {
         }
       }
     }
+  }
+
+  /** A removed service that is created again follows a restore of its volume. */
+  private boolean isBeingRestored(String volume) {
+    return simulation
+        .commandsSince(simulation.elapsed())
+        .anyMatch(one -> one.is("swarm volume restore") && one.mentions(volume));
   }
 
   private static boolean hasMoved(VolumeOperation move) {
@@ -266,7 +273,7 @@ final class VolumeAffinityInvariant implements InvariantChecker.Invariant {
     for (Service service : versions) {
       for (Snapshot state : List.of(before, after)) {
         Node node = state.nodes().get(from);
-        released |= node == null || isGivenUp(node, service);
+        released |= node == null || isGivenUp(state, node, service);
         timedOut |= node != null && hasWaited(state, service, task, node, after.at());
       }
     }
@@ -284,14 +291,14 @@ final class VolumeAffinityInvariant implements InvariantChecker.Invariant {
     }
   }
 
-  private static boolean isGivenUp(Node node, Service service) {
-    return (node.isDrained() && node.drain().filter(Drain::keepVolumes).isEmpty())
+  private static boolean isGivenUp(Snapshot state, Node node, Service service) {
+    return Mounts.isLeft(state, node)
         || !PlacementInvariant.meets(node, service.spec().getTask().getPlacement());
   }
 
   private static boolean hasWaited(
       Snapshot state, Service service, Task task, Node node, Instant now) {
-    Duration delay = Mounts.rescheduleDelay(service.spec(), task);
+    Duration delay = Mounts.rescheduleDelay(state, service.spec(), task);
     Instant since = node.isDown() ? node.status().since() : task.meta().createdAt();
     return (node.lacksItsEngine() || !canTake(state, node.id(), task))
         && (delay.isZero() || !now.isBefore(since.plus(delay)));

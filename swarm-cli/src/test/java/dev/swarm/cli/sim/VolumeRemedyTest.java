@@ -120,7 +120,7 @@ class VolumeRemedyTest extends SimRemedyScenario {
         () -> {
           run(DATABASE.formatted(""));
           run("swarm node drain --stop-pinned " + dataHost());
-          repair(Remedy::run);
+          repair(remedy -> remedy.before(", or run").run());
         });
   }
 
@@ -166,6 +166,19 @@ class VolumeRemedyTest extends SimRemedyScenario {
           run("swarm volume restore data log\nsleep 10s");
           simulation.repository().failsBetweenVolumes = _ -> false;
           repair(remedy -> remedy.before("or accept").run());
+        });
+  }
+
+  @Test
+  @Repairs(ProblemKind.TASKS_PENDING)
+  @Follows("VolumeRemedy: or start without the data with")
+  void restoreReplacesTheVolumeOfARemovedNode() {
+    simulate(
+        "",
+        () -> {
+          run(DATABASE.formatted("") + ENABLE_BACKUPS);
+          run("fault replace " + dataHost() + "\nsleep 20s");
+          repair(remedy -> remedy.before("or start without").run());
         });
   }
 

@@ -27,9 +27,11 @@ public final class Container {
   private final Duration created;
   private final Duration started;
   private final Map<String, Set<Write>> volumes = new TreeMap<>();
+  private final Map<String, Set<Container>> paths = new TreeMap<>();
   private Map<String, String> files = Map.of();
   private Duration healthy = RunHistory.NEVER;
   private Duration ended = RunHistory.NEVER;
+  private Duration exited = RunHistory.NEVER;
   private End end = End.NONE;
 
   Container(Task task, String host, Duration created, Duration started) {
@@ -63,6 +65,24 @@ public final class Container {
       end = how;
       ended = at;
     }
+  }
+
+  /** Records the exit, until which a container can write. */
+  public void exitedAt(Duration at) {
+    exited = at;
+  }
+
+  Duration exited() {
+    return exited;
+  }
+
+  /** Records the containers whose files this one found in a host path that it writes. */
+  public void foundInPath(String path, Set<Container> writers) {
+    paths.put(path, Set.copyOf(writers));
+  }
+
+  Map<String, Set<Container>> paths() {
+    return paths;
   }
 
   End end() {

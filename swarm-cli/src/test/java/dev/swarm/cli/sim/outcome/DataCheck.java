@@ -3,6 +3,7 @@ package dev.swarm.cli.sim.outcome;
 import com.google.protobuf.Timestamp;
 import dev.swarm.cli.sim.outcome.Container.Write;
 import docker.swarmkit.v1.Mount;
+import docker.swarmkit.v1.ServiceSpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -20,7 +21,7 @@ import java.util.stream.Stream;
  * power loss ended does not write shared storage beside its replacement.
  */
 public record DataCheck(RunHistory history) {
-  private static final Duration REPORTED_WITHIN = Duration.ofSeconds(5);
+  static final Duration REPORTED_WITHIN = Duration.ofSeconds(5);
 
   Stream<String> violations() {
     return history
@@ -71,17 +72,17 @@ public record DataCheck(RunHistory history) {
                   case PER_NODE ->
                       !history.isSameReplica(write.by(), reader)
                           && asksForCopies(write.volume(), reader.started());
-                  case SPLIT ->
-                      !history.isSameReplica(write.by(), reader)
-                          && wasCalledSplit(write.volume(), reader.started());
-                  case NAMED -> wasNamed(write, reader);
+                  case LEFT -> wasLeft(write, reader);
+                  case RESOLVED -> wasResolved(write, reader);
                   case RESTORED -> wasRolledBack(write, reader);
                   case WAIT_RAN_OUT ->
                       tookOver(write, reader).anyMatch(next -> outwaited(write, next));
                   case NO_ROOM ->
                       tookOver(write, reader).anyMatch(next -> foundNoRoom(write, next));
+                  case WAIT_SKIPPED ->
+                      tookOver(write, reader).anyMatch(next -> skippedWait(write, next));
                   case NEVER_TOOK_OVER -> neverTookOver(write, reader);
-                  case REPLY_LOST -> mayHaveBeenNamed(write, reader);
+                  case WARNED_BELOW_LEVEL_12 -> wasWarnedBelowLevel12(write, reader);
                   case READER_CAME_FIRST -> cameFirstAndWasReplaced(reader, write);
                   case REVERTED_UNNOTICED -> wasRevertedUnnoticed(write);
                   case OLD_LEVEL -> isBelowLevel8(write, reader);
@@ -208,7 +209,9 @@ public record DataCheck(RunHistory history) {
             .filter(other -> other.volume().equals(write.volume()))
             .filter(
                 other ->
-                    !wasNamed(other, reader)
+                    !wasLeft(other, reader)
+                        && !wasResolved(other, reader)
+                        && !wasWarnedBelowLevel12(other, reader)
                         && tookOver(other, reader).noneMatch(next -> outwaited(other, next)))
             .allMatch(
                 other ->
@@ -250,7 +253,7 @@ public record DataCheck(RunHistory history) {
             .allMatch(this::wasNeverSeenRunning);
   }
 
-  private boolean wasNeverSeenRunning(Container one) {
+  boolean wasNeverSeenRunning(Container one) {
     return one.ended().compareTo(one.healthy().plus(REPORTED_WITHIN)) < 0
         || history
             .events(one.healthy(), one.healthy().plus(REPORTED_WITHIN))
@@ -263,8 +266,8 @@ public record DataCheck(RunHistory history) {
   }
 
   /**
-   * As in Docker, a global service or several writing replicas ask for a copy on each node.
-   * Otherwise the operator must have been told.
+   * As in Docker, a global service, several writing replicas, or replicas that cannot share a node
+   * ask for a copy on each node. Below feature level 12, a warning could also split a volume.
    */
   private boolean isPerNode(String volume, Duration at) {
     return asksForCopies(volume, at) || wasCalledSplit(volume, at);
@@ -273,6 +276,7 @@ public record DataCheck(RunHistory history) {
   private boolean wasCalledSplit(String volume, Duration at) {
     return history
         .events(Duration.ZERO, at)
+        .filter(this::isBelowLevel12)
         .flatMap(Operation::warnings)
         .anyMatch(warning -> warning.contains("volume " + volume + " is split"));
   }
@@ -289,6 +293,7 @@ public record DataCheck(RunHistory history) {
                         mount ->
                             spec.hasGlobal()
                                 || spec.hasGlobalJob()
+                                || spreadsReaders(spec, mount)
                                 || (!mount.getReadonly()
                                     && !mount
                                         .getVolumeOptions()
@@ -296,6 +301,14 @@ public record DataCheck(RunHistory history) {
                                         .containsValue("single")
                                     && (spec.getReplicated().getReplicas() > 1
                                         || spec.getReplicatedJob().getMaxConcurrent() > 1))));
+  }
+
+  private static boolean spreadsReaders(ServiceSpec spec, Mount mount) {
+    long replicas = spec.getReplicated().getReplicas();
+    long limit = spec.getTask().getPlacement().getMaxReplicas();
+    return replicas > 1
+        && !mount.getVolumeOptions().getLabelsMap().containsValue("single")
+        && ((limit > 0 && limit < replicas) || SecondWriterCheck.keepsReplicasApart(spec));
   }
 
   /** Returns the hosts that may have a single volume's data; none if it has never been written. */
@@ -324,15 +337,54 @@ public record DataCheck(RunHistory history) {
     return holders;
   }
 
+  private boolean wasLeft(Write write, Container reader) {
+    Consents consents = new Consents(history);
+    Duration written = write.by().created();
+    return consents.leftNode(holders(write), written, reader.started())
+        || Stream.concat(tookOver(write, reader), Stream.of(write.by()))
+            .map(Container::service)
+            .distinct()
+            // A constraint that keeps two services apart also holds for later writes.
+            .anyMatch(
+                service ->
+                    consents.leftData(
+                        service,
+                        reader.service().equals(write.by().service()) ? written : Duration.ZERO,
+                        reader.started()));
+  }
+
+  private boolean wasResolved(Write write, Container reader) {
+    return new Consents(history).resolved(write.volume(), write.by().created(), reader.started())
+        || history
+            .events(write.by().created(), reader.started())
+            .filter(event -> event.is("swarm volume rm") && event.mentions(write.volume()))
+            .anyMatch(event -> event.line().has("force") || mayBeUnused(write, event.began()));
+  }
+
+  private boolean isBelowLevel12(Operation request) {
+    return history.mayBeUnsafe(request.began(), request.began());
+  }
+
+  private boolean wasWarnedBelowLevel12(Write write, Container reader) {
+    return wasNamed(write, reader)
+        || mayHaveBeenNamed(write, reader)
+        || (!history.isSameReplica(write.by(), reader)
+            && wasCalledSplit(write.volume(), reader.started()));
+  }
+
   private boolean wasNamed(Write write, Container reader) {
     Set<String> holders = holders(write);
     Predicate<String> namesVolume = namesVolume(write.volume());
     Stream<String> since =
-        history.events(write.by().created(), reader.started()).flatMap(Operation::warnings);
+        history
+            .events(write.by().created(), reader.started())
+            .filter(this::isBelowLevel12)
+            .flatMap(Operation::warnings);
     // A constraint that keeps two services apart also holds for later writes.
     Stream<String> standing =
         history
             .events(Duration.ZERO, write.by().created())
+            .filter(this::isBelowLevel12)
             .flatMap(Operation::warnings)
             .filter(_ -> !reader.service().equals(write.by().service()))
             .filter(
@@ -342,15 +394,7 @@ public record DataCheck(RunHistory history) {
                             one -> warning.contains("service " + one.service() + " exclude")));
     return since.anyMatch(
             warning -> namesVolume.test(warning) && holders.stream().anyMatch(warning::contains))
-        || standing.anyMatch(namesVolume)
-        || history
-            .events(write.by().created(), reader.started())
-            .filter(event -> event.mentions(write.volume()))
-            .anyMatch(
-                event ->
-                    event.is("swarm volume resolve", "swarm volume import")
-                        || (event.is("swarm volume rm")
-                            && (event.line().has("force") || mayBeUnused(write, event.began()))));
+        || standing.anyMatch(namesVolume);
   }
 
   /** The backup must lack the write, and the write's task must predate the restore. */
@@ -373,7 +417,9 @@ public record DataCheck(RunHistory history) {
         .events(write.by().created(), reader.started())
         .filter(
             event ->
-                event.result() == Operation.Result.UNKNOWN && !event.line().has("move-volumes"))
+                event.result() == Operation.Result.UNKNOWN
+                    && !event.line().has("move-volumes")
+                    && isBelowLevel12(event))
         .anyMatch(event -> holders.stream().anyMatch(host -> leaves(event, write, host)));
   }
 
@@ -417,6 +463,26 @@ public record DataCheck(RunHistory history) {
                         outage ->
                             outage.from().plus(assigned.timeout()).compareTo(assigned.at()) <= 0
                                 && outage.overlaps(assigned.at(), assigned.at())));
+  }
+
+  /** A finite wait ends with the node's removal, and a constraint ends a wait of no length. */
+  private boolean skippedWait(Write write, Container next) {
+    Consents consents = new Consents(history);
+    boolean finite =
+        history
+            .assignment(next)
+            .filter(assigned -> assigned.timeout().compareTo(Duration.ofDays(1)) < 0)
+            .isPresent();
+    Set<String> holders = holders(write);
+    Duration written = write.by().created();
+    return (finite
+            && history
+                .events(written, next.started())
+                .anyMatch(
+                    event ->
+                        event.is("swarm node rm") && holders.stream().anyMatch(event::mentions)))
+        || (consents.hasNoDelay(next.service(), written, next.started())
+            && consents.constrained(next.service(), written, next.started()));
   }
 
   private boolean foundNoRoom(Write write, Container next) {

@@ -66,7 +66,8 @@ public final class Operation {
   Operation(ScriptLine line, Duration began) {
     this.line = line;
     this.began = began;
-    name = line.name();
+    // These commands of Docker's client send the same requests as Swarm's.
+    name = line.name().replaceFirst("^docker (?=service (create|rm)|node )", "swarm ");
     mentioned.addAll(line.operands());
     mentioned.addAll(line.values("name"));
   }

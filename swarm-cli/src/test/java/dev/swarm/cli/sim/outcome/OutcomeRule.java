@@ -15,8 +15,13 @@ public enum OutcomeRule {
     Stream<String> found =
         switch (this) {
           case DATA ->
-              Stream.concat(
-                  new RestoreCheck(history).violations(), new DataCheck(history).violations());
+              Stream.of(
+                      new RestoreCheck(history).violations(),
+                      new DataCheck(history).violations(),
+                      new HostPathCheck(history).violations(),
+                      new SecondWriterCheck(history).violations(),
+                      new UnmountCheck(history).violations())
+                  .flatMap(all -> all);
           case TRUTH ->
               Stream.concat(ApplyCheck.violations(history), new TruthCheck(history).violations());
           case NO_HARM -> new NoHarmCheck(history).violations();

@@ -38,11 +38,82 @@ public final class RunHistory {
   private final Set<Container.Write> lostWhileUnused = new HashSet<>();
   private final Set<Operation> forgetful = new HashSet<>();
 
+  private final Map<String, List<ShownSpec>> shownSpecs = new HashMap<>();
+  private final Map<String, List<Outage>> downPeriods = new HashMap<>();
+  private final List<ShownLevel> levels = new ArrayList<>();
+
+  /** A spec, from the time at which {@code service inspect} first showed it. */
+  record ShownSpec(ServiceSpec spec, Duration from) {}
+
+  private record ShownLevel(int level, Duration from) {}
+
   private record CopyStart(String host, long version, Duration at) {}
 
   private record FailedStart(Task task, Duration at) {}
 
   private record SessionChange(String host, boolean open, Duration at) {}
+
+  public void showedSpec(ServiceSpec spec, Duration at) {
+    List<ShownSpec> shown =
+        shownSpecs.computeIfAbsent(spec.getAnnotations().getName(), _ -> new ArrayList<>());
+    if (shown.isEmpty() || !shown.getLast().spec().equals(spec)) {
+      shown.add(new ShownSpec(spec, at));
+    }
+  }
+
+  List<ShownSpec> shownSpecs(String service) {
+    return shownSpecs.getOrDefault(service, List.of());
+  }
+
+  /** Returns the specs that the service had in this period. A removed service keeps its last. */
+  List<ServiceSpec> specsInForce(String service, Duration from, Duration until) {
+    List<ServiceSpec> specs = new ArrayList<>();
+    for (ShownSpec shown : shownSpecs(service)) {
+      if (shown.from().compareTo(from) < 0) {
+        specs.clear();
+      }
+      if (shown.from().compareTo(until) <= 0) {
+        specs.add(shown.spec());
+      }
+    }
+    return specs;
+  }
+
+  /** Records whether {@code node ls} shows the node as Down. */
+  public void showedNode(String id, boolean down, Duration at) {
+    List<Outage> periods = downPeriods.computeIfAbsent(id, _ -> new ArrayList<>());
+    boolean was = !periods.isEmpty() && periods.getLast().until().equals(NEVER);
+    if (down != was) {
+      periods.add(down ? new Outage(at, NEVER) : new Outage(periods.removeLast().from(), at));
+    }
+  }
+
+  boolean wasDown(String node, Duration from, Duration until) {
+    return downPeriods.getOrDefault(node, List.of()).stream()
+        .anyMatch(down -> down.from().compareTo(until) <= 0 && down.until().compareTo(from) >= 0);
+  }
+
+  public void showedLevel(int level, Duration at) {
+    if (levels.isEmpty() || levels.getLast().level() != level) {
+      levels.add(new ShownLevel(level, at));
+    }
+  }
+
+  /** Whether the swarm was below feature level 12 at some time in this period. */
+  public boolean mayBeUnsafe(Duration from, Duration until) {
+    boolean below = false;
+    for (ShownLevel shown : levels) {
+      if (shown.from().compareTo(until) <= 0) {
+        below = shown.level() < 12 || (below && shown.from().compareTo(from) >= 0);
+      }
+    }
+    return below;
+  }
+
+  /** Whether a restore or a forced new cluster took the managers' records back in this period. */
+  boolean wasRewound(Duration from, Duration until) {
+    return events(from, until).anyMatch(one -> forgets(one) || one.is("swarm restore"));
+  }
 
   /** Records that a host's daemon logged the start or the loss of its session. */
   public void sessionChanged(String host, boolean open, Duration at) {
