@@ -405,4 +405,17 @@ class ScriptedSimulationTest {
         swarm health
         """);
   }
+
+  @Test
+  void taskWaitsForARemovedNodeThatDidNotReportItsFirstWrite() {
+    passes(
+        """
+        cluster --workers=1
+        docker service create --name=db --mount=target=/data,source=data db:0 start-slowly
+        sleep 0.01s
+        fault partition --for=20s host-0
+        sleep 10s
+        fault replace host-0
+        """);
+  }
 }

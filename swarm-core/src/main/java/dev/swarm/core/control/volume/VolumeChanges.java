@@ -2,10 +2,13 @@ package dev.swarm.core.control.volume;
 
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.feature.internal.ClusterFeature;
+import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.NodeVolume.State;
+import dev.swarm.core.model.Slot;
+import dev.swarm.core.model.Task;
 import dev.swarm.core.model.VolumeOperation;
 import dev.swarm.core.model.VolumeWriter;
 import dev.swarm.core.placement.Filters;
@@ -14,6 +17,7 @@ import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.store.VolumeNames;
 import dev.swarm.core.store.VolumeUsers;
 import dev.swarm.core.volume.CopyUse;
 import dev.swarm.core.volume.PathHomes;
@@ -22,6 +26,7 @@ import dev.swarm.core.volume.VolumeConflict;
 import dev.swarm.core.volume.VolumeMarks;
 import dev.swarm.core.volume.Volumes;
 import dev.swarm.v1.VolumeMark;
+import docker.swarmkit.v1.Mount;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -174,6 +179,53 @@ public final class VolumeChanges {
     }
     if (node.isDrainedWithoutData()) {
       PathHomes.on(snapshot, node.id()).map(PathHomes::release).forEach(changes::add);
+    } else {
+      snapshot
+          .tasksOnInOrder(node.id())
+          .forEach(task -> changes.addAll(unreportedWrites(snapshot, task, node)));
+    }
+    return changes;
+  }
+
+  /**
+   * Records the volumes that a replica's first task may have written before its node could report
+   * that.
+   */
+  private static List<Change> unreportedWrites(Snapshot snapshot, Task task, Node node) {
+    List<Change> changes = new ArrayList<>();
+    if (!task.occupiesNode()
+        || task.isHeld()
+        || !(task.slot() instanceof Slot.Replica(int replica))) {
+      return changes;
+    }
+    String service = task.template().service().getName();
+    for (Mount mount : VolumeNames.written(task.template())) {
+      String name = VolumeNames.of(mount, task.template(), task.slot(), node);
+      String source = VolumeNames.of(mount, task.template(), task.slot(), null);
+      if (Volumes.named(snapshot, name).isEmpty()
+          && !Volumes.isShared(snapshot, name, node.id())
+          && !snapshot
+              .table(StoredKinds.VOLUME_WRITERS)
+              .contains(VolumeWriter.id(service, replica, source))) {
+        changes.add(
+            new Change.Put<>(
+                StoredKinds.VOLUMES,
+                NodeVolume.of(name, node.id()).withServices(List.of(service))));
+        changes.add(
+            new Change.Put<>(
+                StoredKinds.VOLUME_WRITERS,
+                new VolumeWriter(
+                    service,
+                    replica,
+                    source,
+                    Meta.NONE,
+                    name,
+                    node.id(),
+                    List.of(),
+                    false,
+                    node.hostname(),
+                    node.address())));
+      }
     }
     return changes;
   }
