@@ -418,4 +418,18 @@ class ScriptedSimulationTest {
         fault replace host-0
         """);
   }
+
+  @Test
+  void constraintDoesNotTakeATaskFromItsUnreportedFirstWrite() {
+    passesWithItsSeed(
+        """
+        cluster --seed=33 --workers=3 --unknown-outcomes --no-forwarding
+        swarm stack deploy --compose-file=db.yml blog &
+        sleep 0.2s
+        fault crash --for=3.08s manager-0
+        sleep 0.28s
+        sleep 3.73s
+        DB_NODE===host-0 swarm stack deploy --compose-file=db.yml --compose-file=paths.yml blog
+        """);
+  }
 }

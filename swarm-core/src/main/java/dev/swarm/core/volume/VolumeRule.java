@@ -267,7 +267,13 @@ public final class VolumeRule {
    */
   public boolean needsConsent(Service service, Home home) {
     NodeVolume copy = copy(home).orElse(null);
-    if (copy == null || !copy.isLatest() || home.inherited() || isShared(home)) {
+    if (home.inherited() || isShared(home)) {
+      return false;
+    }
+    if (copy == null) { // The first writer may have started before its node could report that.
+      return snapshot.has(ClusterFeature.DATA_SAFETY);
+    }
+    if (!copy.isLatest()) {
       return false;
     }
     Node node = snapshot.nodes().find(home.node()).orElseThrow();
