@@ -432,4 +432,19 @@ class ScriptedSimulationTest {
         DB_NODE===host-0 swarm stack deploy --compose-file=db.yml --compose-file=paths.yml blog
         """);
   }
+
+  @Test
+  void olderCopyDoesNotReplaceTheVolumeOfARemovedNode() {
+    passes(
+        """
+        cluster --workers=2
+        swarm node update --availability=pause host-0
+        swarm service create --name=db --mount=target=/data,source=data db:0 serve
+        disk snapshot host-1
+        swarm service update --force db
+        fault copy-disk --from=host-1 host-0
+        sleep 20s
+        fault replace host-1
+        """);
+  }
 }

@@ -1,9 +1,11 @@
 package dev.swarm.core.control.volume;
 
+import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.NodeVolume.State;
+import dev.swarm.core.model.Service;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Generations;
 import dev.swarm.core.store.Snapshot;
@@ -11,6 +13,7 @@ import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.volume.RestoredNodes;
 import dev.swarm.core.volume.UnfinishedInstalls;
 import dev.swarm.core.volume.VolumeConflict;
+import dev.swarm.core.volume.VolumeRule;
 import dev.swarm.core.volume.Volumes;
 import dev.swarm.v1.VolumeMark;
 import docker.swarmkit.v1.NodeRole;
@@ -141,7 +144,11 @@ public final class VolumeSettlement {
     boolean alone = newestFirst.stream().skip(1).allMatch(other -> wasSentTo(other, next));
     boolean follows;
     if (node.isEmpty()) {
-      follows = true;
+      // A restore gives its copy a later generation, on a new branch.
+      follows =
+          continues(old, next)
+              || next.mark().getGeneration() > old.mark().getGeneration()
+              || !isAwaited(old);
     } else if (old.state() == State.MISSING) {
       follows =
           continues(old, next)
@@ -156,6 +163,19 @@ public final class VolumeSettlement {
               && !node.get().isReady();
     }
     return Optional.of(next).filter(copy -> follows && alone);
+  }
+
+  /**
+   * Whether a service waits for a removed node's data, so that an older copy must not replace it.
+   */
+  private boolean isAwaited(NodeVolume old) {
+    VolumeRule rule = new VolumeRule(snapshot);
+    List<Service> services = Volumes.services(snapshot, old);
+    VolumeRule.Home home = new VolumeRule.Home(name, old.node(), false);
+    return old.mark().getDataId() != 0
+        && (services.isEmpty()
+            ? snapshot.has(ClusterFeature.DATA_SAFETY)
+            : services.stream().anyMatch(service -> rule.isLost(service, home)));
   }
 
   /** Whether a generation dates from the time between the backup and its restore. */
