@@ -7,6 +7,7 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.spec.StackLabel;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
+import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.Deployment;
 import docker.swarmkit.v1.CreateServiceResponse;
 import docker.swarmkit.v1.RemoveServiceRequest;
@@ -114,10 +115,28 @@ final class AcknowledgedWrites {
         || !(rolledBack
             || overwritten
             || isDeclaredByBuild(name)
+            || isOverwrittenByRepeatedDeploy(write, state)
             || isUndoneByRestoredDeploy(write, state))) {
       simulation.reportViolation("an acknowledged change of service " + name + " is lost");
     }
     return false;
+  }
+
+  /** If a deploy was refused, its repetition can start it, and does not wait for it. */
+  private boolean isOverwrittenByRepeatedDeploy(Write write, Snapshot state) {
+    String stack = StackLabel.of(write.service().getSpec().getAnnotations());
+    return state.table(StoredKinds.DEPLOYS).find(stack).stream()
+        .anyMatch(
+            deploy ->
+                simulation
+                    .history()
+                    .operations()
+                    .filter(
+                        one ->
+                            one.is("swarm stack deploy")
+                                && one.result() == Operation.Result.REFUSED)
+                    .flatMap(one -> one.messages(DeployRequest.class))
+                    .anyMatch(request -> request.getId().equals(deploy.deployment().getId())));
   }
 
   /** A deploy from a backup can still roll its stack back, although its command has ended. */

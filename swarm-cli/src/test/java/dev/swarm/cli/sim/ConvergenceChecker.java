@@ -26,6 +26,7 @@ import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.NodeSpec.Availability;
 import docker.swarmkit.v1.Placement;
 import docker.swarmkit.v1.PortConfig;
+import docker.swarmkit.v1.RemoveTaskRequest;
 import docker.swarmkit.v1.Resources;
 import docker.swarmkit.v1.RestartPolicy;
 import docker.swarmkit.v1.RestartPolicy.RestartCondition;
@@ -42,6 +43,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -294,7 +296,7 @@ final class ConvergenceChecker {
         last.state() == TaskState.COMPLETE
             || last.state() == TaskState.FAILED
             || last.state() == TaskState.REJECTED;
-    if (!byItself || !hasCurrentSpec(service, last)) {
+    if (!byItself || !(hasCurrentSpec(service, last) || lostEndedTask(service, last))) {
       return false;
     }
     RestartPolicy policy = service.spec().getTask().getRestart();
@@ -309,6 +311,28 @@ final class ConvergenceChecker {
         || (policy.getMaxAttempts() > 0
             && simulation.invariants().lifecycles().tasksEverInSlotOf(last)
                 > policy.getMaxAttempts());
+  }
+
+  /** Whether a client has removed the record of the slot's task that ran the current spec. */
+  private boolean lostEndedTask(Service service, Task older) {
+    Set<String> removed =
+        simulation
+            .history()
+            .operations()
+            .flatMap(one -> one.messages(RemoveTaskRequest.class))
+            .map(RemoveTaskRequest::getTaskId)
+            .collect(Collectors.toSet());
+    return simulation
+        .history()
+        .startedTasks()
+        .filter(
+            task ->
+                removed.contains(task.getId()) && task.getServiceId().equals(service.id().value()))
+        .anyMatch(
+            task ->
+                older.slot().equals(new Slot.Replica((int) task.getSlot()))
+                    && withoutPlacement(task.getSpec())
+                        .equals(withoutPlacement(service.spec().getTask())));
   }
 
   /** A stand-in that was stopped before it ran leaves the outcome to the original. */

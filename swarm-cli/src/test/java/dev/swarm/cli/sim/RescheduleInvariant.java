@@ -101,6 +101,15 @@ final class RescheduleInvariant implements InvariantChecker.Invariant {
                     !other.node().isNone()
                         && !other.node().equals(task.node())
                         && isLive(before, other));
+    // One entry can hold a stand-in's failure, its removal, and the report that the node rebooted.
+    replaced |=
+        !after.down().contains(task.node())
+            && before.tasksIn(task.serviceId(), task.slot()).stream()
+                .anyMatch(
+                    other ->
+                        SlotAttempts.isStandIn(other)
+                            && other.occupiesNode()
+                            && !after.tasks().contains(other.id()));
     // A scheduled job gives up on the node if it is global, or if its run is from a backup.
     boolean givesUp =
         (task.slot() instanceof Slot.OnNode || isOfRestoredRun(before, task))

@@ -84,7 +84,8 @@ public record DataCheck(RunHistory history) {
                   case NEVER_TOOK_OVER -> neverTookOver(write, reader);
                   case WARNED_BELOW_LEVEL_12 -> wasWarnedBelowLevel12(write, reader);
                   case READER_CAME_FIRST -> cameFirstAndWasReplaced(reader, write);
-                  case REVERTED_UNNOTICED -> wasRevertedUnnoticed(write);
+                  case REVERTED_UNNOTICED ->
+                      wasRevertedUnnoticed(write) || wasClonedDuringItsRun(write, reader);
                   case OLD_LEVEL -> isBelowLevel8(write, reader);
                   case RECORDS_LOST -> wasForgotten(write, reader);
                   case LOST_WHILE_UNUSED -> history.wasLostWhileUnused(write);
@@ -181,6 +182,16 @@ public record DataCheck(RunHistory history) {
                 history.isSameReplica(old.by(), write.by())
                     || !isPerNode(old.volume(), write.by().started()))
         .anyMatch(old -> old.volume().equals(write.volume()) && !history.hadDaemon(old.by()));
+  }
+
+  /** A disk image from the writer's run has the same mark as its removed node had. */
+  private boolean wasClonedDuringItsRun(Write write, Container reader) {
+    return reader.volumes().getOrDefault(write.volume(), Set.of()).stream()
+            .anyMatch(found -> found.by() == write.by())
+        && new Consents(history).removedNode(write.by(), reader.started())
+        && history
+            .events(write.by().started(), reader.started())
+            .anyMatch(one -> one.is("fault copy-disk"));
   }
 
   private boolean wasRevertedUnnoticed(Write write) {

@@ -22,7 +22,10 @@ public enum DataExcuse {
   NEVER_TOOK_OVER(1),
   /** A reader was created before the first writer, and was then replaced. */
   READER_CAME_FIRST(2),
-  /** A disk was reverted, and the managers could know of no writer's start since its snapshot. */
+  /**
+   * A disk was reverted or cloned, and the managers could know of no writer's start since its
+   * snapshot.
+   */
   REVERTED_UNNOTICED(0.3),
   /** The swarm was below feature level 8. */
   OLD_LEVEL(1),
