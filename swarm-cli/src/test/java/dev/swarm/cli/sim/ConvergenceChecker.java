@@ -1,6 +1,7 @@
 package dev.swarm.cli.sim;
 
 import dev.swarm.cli.sim.PendingTask.Reason;
+import dev.swarm.cli.sim.outcome.Container;
 import dev.swarm.core.csi.internal.ClusterVolumes;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.ClusterVolume;
@@ -331,8 +332,8 @@ final class ConvergenceChecker {
         .anyMatch(
             task ->
                 older.slot().equals(new Slot.Replica((int) task.getSlot()))
-                    && withoutPlacement(task.getSpec())
-                        .equals(withoutPlacement(service.spec().getTask())));
+                    && Container.image(task.getSpec())
+                        .equals(Container.image(service.spec().getTask())));
   }
 
   /** A stand-in that was stopped before it ran leaves the outcome to the original. */

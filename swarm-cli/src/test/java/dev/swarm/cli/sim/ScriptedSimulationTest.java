@@ -408,13 +408,10 @@ class ScriptedSimulationTest {
 
   @Test
   void taskWaitsForARemovedNodeThatDidNotReportItsFirstWrite() {
-    passes(
+    passesWithItsSeed(
         """
-        cluster --workers=1
-        docker service create --name=db --mount=target=/data,source=data db:0 start-slowly
-        sleep 0.01s
-        fault partition --for=20s host-0
-        sleep 10s
+        cluster --seed=7 --workers=1 --engine-nodes
+        REPLICAS=4 docker stack deploy --compose-file=web.yml --compose-file=db.yml shop
         fault replace host-0
         """);
   }
@@ -435,16 +432,21 @@ class ScriptedSimulationTest {
 
   @Test
   void olderCopyDoesNotReplaceTheVolumeOfARemovedNode() {
-    passes(
-        """
-        cluster --workers=2
-        swarm node update --availability=pause host-0
-        swarm service create --name=db --mount=target=/data,source=data db:0 serve
+    Script script =
+        Script.of(
+            """
+        cluster --seed=1 --workers=2
+        swarm service create --name=db --constraint=node.hostname==host-1 \
+        --mount=target=/data,source=data db:0 serve
         disk snapshot host-1
-        swarm service update --force db
+        sleep 1s
+        swarm service update --force --constraint-rm=node.hostname==host-1 db
         fault copy-disk --from=host-1 host-0
         sleep 20s
         fault replace host-1
         """);
+    Simulation simulation = new Simulation(script.setup());
+    simulation.simulate(script);
+    assertEquals(2, simulation.history().startedTasks().count());
   }
 }
