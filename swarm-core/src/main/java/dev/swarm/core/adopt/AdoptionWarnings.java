@@ -253,7 +253,7 @@ final class AdoptionWarnings {
             add(
                 "volume-left-behind",
                 "service " + name,
-                "its task moves to another node without its local "
+                "its task waits, because this node cannot run it and has its local "
                     + Storage.describeLocal(task.template().spec()),
                 "Start the daemon without '--engine none', or adopt the swarm on a spare machine.");
           }
