@@ -48,7 +48,6 @@ class DataSimulationTest {
             Feature.NETWORKS,
             Feature.SCHEDULES,
             Feature.ALERTS,
-            Feature.CANARIES,
             Feature.CLUSTER_VOLUMES,
             Feature.FLAKY_DRIVERS));
     features.addAll(

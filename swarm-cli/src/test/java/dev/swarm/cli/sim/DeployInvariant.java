@@ -14,6 +14,7 @@ import dev.swarm.core.progress.ServiceConvergence;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.volume.Volumes;
 import dev.swarm.v1.CancelDeployRequest;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.DeployStep;
@@ -318,13 +319,15 @@ final class DeployInvariant implements InvariantChecker.Invariant {
   }
 
   /**
-   * Whether no update is open, and every task has run the service's spec for the monitor period.
+   * Whether no update or move is open, and every task has run the service's spec for the monitor
+   * period.
    */
   private static boolean hasProvenItself(Service service, Snapshot state) {
     Instant monitored = state.at().minus(MONITOR_MAX);
     List<Task> tasks = TaskViews.of(state, service.id()).filter(Task::isRunnable).toList();
     return !service.isUpdating()
         && !ConvergenceChecker.isPaused(service)
+        && Volumes.awaitedBy(state, service).isEmpty()
         && !tasks.isEmpty()
         && tasks.stream()
             .allMatch(

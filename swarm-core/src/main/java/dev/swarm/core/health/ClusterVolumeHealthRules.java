@@ -61,7 +61,7 @@ final class ClusterVolumeHealthRules {
         volume.name(),
         "cluster volume %s cannot leave node %s, whose container engine does not respond"
             .formatted(volume.name(), node.name()),
-        "start that engine, or shut the machine down so that the volume fails over");
+        "start that engine, or shut the machine down and then drain its node");
   }
 
   private static void reportLostNode(

@@ -10,6 +10,7 @@ import dev.swarm.core.control.node.Returned;
 import dev.swarm.core.control.volume.InventoryControl;
 import dev.swarm.core.health.Diagnoses;
 import dev.swarm.core.health.MissingData;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
@@ -117,6 +118,15 @@ class VolumeConflictTest extends MarkedVolumeScenario {
     remove(a);
     assertRunOn(again, "db");
     assertEquals(List.of(), VolumeConflict.open(cluster.snapshot()));
+  }
+
+  @Test
+  void olderCloneDoesNotReplaceTheCopyOfARemovedNode() {
+    cluster.cluster(FeatureLevel.known(), 5);
+    joinClone("clone");
+    report(a, WRITTEN.toBuilder().setGeneration(20).build());
+    remove(a);
+    assertWaits("db", "was removed");
   }
 
   private boolean isWriterOn(Task task, NodeId node) {

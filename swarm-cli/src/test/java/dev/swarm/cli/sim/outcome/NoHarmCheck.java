@@ -315,11 +315,24 @@ record NoHarmCheck(RunHistory history) {
     boolean manual = labels.getOrDefault("dev.swarm.update-promote-after", "never").equals("never");
     return canaries > 0
             && updates
+            && !wasScaledToZero(name(spec), command)
             && manual
             && spec.getReplicated().getReplicas() > 0
             && !command.is("swarm stack rollback")
         ? canaries
         : Long.MAX_VALUE;
+  }
+
+  /** While a restore pauses orchestration, the containers of such a service keep running. */
+  private boolean wasScaledToZero(String service, Operation command) {
+    return history
+        .events(Duration.ZERO, command.began())
+        .filter(one -> one != command && one.result() != Result.REFUSED)
+        .flatMap(one -> one.specs().stream())
+        .filter(spec -> name(spec).equals(service))
+        .reduce((earlier, later) -> later)
+        .filter(spec -> spec.getReplicated().getReplicas() == 0)
+        .isPresent();
   }
 
   private static String name(ServiceSpec spec) {
