@@ -31,6 +31,22 @@ public record VolumeWriter(
   /** Limits the record of a replica that has visited many nodes. */
   private static final int FORMER_NODES_MAX = 32;
 
+  /** Returns the record of a replica's first start on the volume. */
+  public static VolumeWriter first(
+      String service, int replica, String source, String volume, Node node) {
+    return new VolumeWriter(
+        service,
+        replica,
+        source,
+        Meta.NONE,
+        volume,
+        node.id(),
+        List.of(),
+        false,
+        node.hostname(),
+        node.address());
+  }
+
   public static String id(String service, int replica, String source) {
     return service + "/" + replica + "/" + source;
   }

@@ -1,7 +1,6 @@
 package dev.swarm.core.store;
 
 import dev.swarm.core.feature.internal.ClusterFeature;
-import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
@@ -99,18 +98,7 @@ final class VolumeRecorder {
       if (writer == null) {
         boolean missed = copies().contains(NodeVolume.id(name, leftOn));
         put(started(copy, missed ? leftOn : NodeId.NONE, false), service);
-        put(
-            new VolumeWriter(
-                service,
-                replica,
-                source,
-                Meta.NONE,
-                name,
-                id,
-                List.of(),
-                false,
-                node.hostname(),
-                node.address()));
+        put(VolumeWriter.first(service, replica, source, name, node));
       } else if (runs && (!writer.redirected() || writer.node().equals(id) || !leftOn.isNone())) {
         follow(writer, copy, node);
       }

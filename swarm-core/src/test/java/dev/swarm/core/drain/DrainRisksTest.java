@@ -61,7 +61,19 @@ class DrainRisksTest {
   }
 
   @Test
+  void drainWithoutFlagsIsRefusedOnlyIfAVolumeCannotMove() {
+    cluster.runtimes(a, "container");
+    cluster.running(volume(replicated("db", 1), "pgdata"));
+    NodeId b = cluster.node("b");
+    assertContains("volume pgdata cannot move", refusal(request()));
+
+    cluster.runtimes(b, "container");
+    assertEquals("", refusal(request()));
+  }
+
+  @Test
   void repeatedDrainIsJudgedWithoutTheEarlierDrainsOptions() {
+    cluster.cluster(11, 5); // at this level, a drain without flags moves no volume
     cluster.runtimes(a, "container");
     cluster.running(volume(replicated("db", 1), "pgdata"));
     cluster.runtimes(cluster.node("b"), "container");

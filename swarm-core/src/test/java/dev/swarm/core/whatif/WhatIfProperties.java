@@ -25,6 +25,7 @@ import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.spec.MultipleWriters;
 import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.core.store.Snapshot;
@@ -116,7 +117,7 @@ class WhatIfProperties {
     return switch (random.nextInt(8)) {
       case 0 -> constraint(spec, "node.labels.zone==z0");
       case 1 -> port(spec, 8000 + number);
-      case 2, 3 -> volume(spec, "data");
+      case 2, 3 -> label(volume(spec, "data"), MultipleWriters.LABEL, "true");
       case 4 -> label(spec, RescheduleDelay.LABEL, random.nextBoolean() ? "never" : "2m");
       case 5 ->
           spec.hasGlobal()

@@ -157,18 +157,7 @@ final class AnonymousVolumeControl {
       // The constraint was set while the volume had no data, so no request has chosen its move.
       copy = copy.withDepartures(Map.of(service.name(), NodeVolume.Departure.WITH_DATA));
     }
-    VolumeWriter writer =
-        new VolumeWriter(
-            service.name(),
-            replica,
-            name,
-            Meta.NONE,
-            name,
-            node.id(),
-            List.of(),
-            false,
-            node.hostname(),
-            node.address());
+    VolumeWriter writer = VolumeWriter.first(service.name(), replica, name, name, node);
     apply(new Change.Put<>(StoredKinds.VOLUMES, copy));
     apply(new Change.Put<>(StoredKinds.VOLUME_WRITERS, writer));
   }

@@ -2,7 +2,6 @@ package dev.swarm.core.control.volume;
 
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.feature.internal.ClusterFeature;
-import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
@@ -214,17 +213,7 @@ public final class VolumeChanges {
         changes.add(
             new Change.Put<>(
                 StoredKinds.VOLUME_WRITERS,
-                new VolumeWriter(
-                    service,
-                    replica,
-                    source,
-                    Meta.NONE,
-                    name,
-                    node.id(),
-                    List.of(),
-                    false,
-                    node.hostname(),
-                    node.address())));
+                VolumeWriter.first(service, replica, source, name, node)));
       }
     }
     return changes;

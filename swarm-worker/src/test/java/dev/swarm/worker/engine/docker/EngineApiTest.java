@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -76,13 +77,18 @@ final class EngineApiTest {
   @Test
   void stalledReplyTimesOutAndClosesConnection() throws Exception {
     CompletableFuture<Integer> end = new CompletableFuture<>();
-    Thread.ofVirtual().start(() -> end.complete(stopHalfWay()));
-    assertUnanswered(() -> api.get("/containers/json"));
+    AtomicBoolean connected = new AtomicBoolean();
+    Thread.ofVirtual().start(() -> end.complete(stopHalfWay(connected)));
+    // On a busy machine, a call can time out before it has connected.
+    while (!connected.get()) {
+      assertUnanswered(() -> api.get("/containers/json"));
+    }
     assertTrue(end.get() <= 0, "the connection is left open");
   }
 
-  private int stopHalfWay() {
+  private int stopHalfWay(AtomicBoolean connected) {
     try (SocketChannel connection = engine.accept()) {
+      connected.set(true);
       connection.write(
           ByteBuffer.wrap(
               "HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\n["
