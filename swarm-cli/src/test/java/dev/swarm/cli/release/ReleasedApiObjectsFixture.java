@@ -199,9 +199,14 @@ record ReleasedApiObjectsFixture(Map<String, Map<String, JsonNode>> kinds, JsonN
       for (int i = 0; i < expected.size(); i++) {
         compare(path + "/" + i, expected.get(i), actual.get(i), differences);
       }
-    } else if (!expected.toString().equals(actual.toString())) {
+    } else if (!withoutWaitAdvice(expected).equals(withoutWaitAdvice(actual))) {
       differences.add(path + " was " + expected + " and is " + actual);
     }
+  }
+
+  /** A task on a Down node names that node. The rest of its error depends on the feature level. */
+  private static String withoutWaitAdvice(JsonNode value) {
+    return value.toString().replaceFirst("^(\"node down: waiting for [\\w-]+).*", "$1");
   }
 
   private static Map<String, JsonNode> byId(JsonNode reply) {

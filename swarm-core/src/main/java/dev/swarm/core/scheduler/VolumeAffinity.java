@@ -718,7 +718,7 @@ final class VolumeAffinity {
     boolean movable =
         node.isReady() && !node.lacksItsEngine() && snapshot.has(ClusterFeature.VOLUMES);
     String reason =
-        "%s but %s%s, or run 'swarm node %s %s' to start without the data"
+        "%s but %s%s, or run 'swarm node %s %s' to start without the data, for every service on that node"
             .formatted(
                 describe(task, node),
                 problem,

@@ -3,6 +3,7 @@ package dev.swarm.core.volume;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
+import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.spec.Storage;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.SoleWriters;
@@ -49,7 +50,9 @@ public final class DataWaits {
     if (!local) {
       return VolumeRemedy.confirmOff(snapshot, down);
     }
-    String leave = VolumeRemedy.leaveData(snapshot, down.id());
+    String leave =
+        "%s (for this service alone, give it the label %s=0s)"
+            .formatted(VolumeRemedy.leaveData(snapshot, down.id()), RescheduleDelay.LABEL);
     return SoleWriters.writesSharedData(snapshot, service, task)
         ? "make sure that the node is off, and then " + leave
         : leave;

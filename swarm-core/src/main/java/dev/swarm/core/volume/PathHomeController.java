@@ -25,6 +25,7 @@ import dev.swarm.core.store.VolumeUsers;
 import dev.swarm.v1.PathHomeState;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -36,6 +37,8 @@ import java.util.stream.Stream;
 public final class PathHomeController implements Controller<PathHomeController.HomeKey> {
   /** How many records of removed services are kept. */
   private static final int UNUSED_MAX = 1000;
+
+  private static final int FORMER_NODES_MAX = 32;
 
   /** The work queue key for one service name. */
   public record HomeKey(String service) implements Key {
@@ -135,6 +138,9 @@ public final class PathHomeController implements Controller<PathHomeController.H
             .clearReleased()
             .clearLocalPaths()
             .clearSharedPaths();
+    stored
+        .filter(home -> !home.node().equals(node.id()))
+        .ifPresent(left -> next.addAllFormerNodeIds(formerNodes(left, node)));
     for (String path : HostData.writtenPaths(service.spec().getTask())) {
       // A node that has booted without its file server must not make the empty mount point a home.
       if (HostData.isOnSharedMount(node.description(), path)
@@ -145,6 +151,14 @@ public final class PathHomeController implements Controller<PathHomeController.H
       }
     }
     return next.build().equals(old) ? Optional.empty() : Optional.of(PathHomes.put(next));
+  }
+
+  private static List<String> formerNodes(PathHome left, Node next) {
+    return Stream.concat(
+            Stream.of(left.state().getNodeId()), left.state().getFormerNodeIdsList().stream())
+        .filter(id -> !id.equals(next.idText()))
+        .limit(FORMER_NODES_MAX)
+        .toList();
   }
 
   /** A first task writes before it is healthy. */

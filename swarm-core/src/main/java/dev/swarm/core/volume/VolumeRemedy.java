@@ -80,7 +80,7 @@ public enum VolumeRemedy {
 
   /** Returns the steps that let a node's tasks start elsewhere without their local data. */
   public static String leaveData(Snapshot snapshot, NodeId node) {
-    return "run 'swarm node drain --allow-pending --leave-volumes %s' to start without the data"
+    return "run 'swarm node drain --allow-pending --leave-volumes %s' to start without the data, for every service on that node"
         .formatted(NodeNames.argument(snapshot, node));
   }
 

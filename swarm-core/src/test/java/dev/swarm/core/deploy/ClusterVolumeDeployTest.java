@@ -179,7 +179,7 @@ class ClusterVolumeDeployTest {
     stack.deploy(request(LOCAL));
     stack.cluster.apply(ClusterVolumes.put(stored("shop_data", "")));
 
-    String file = LOCAL.replace("db:", "reader:");
+    String file = LOCAL.replace("db:", "reader:").replace("image: ", "image: reader-");
     String warnings = stack.plan(request(file)).getWarningsList().toString();
 
     assertTrue(warnings.contains("uses the local volume shop_data"), warnings);

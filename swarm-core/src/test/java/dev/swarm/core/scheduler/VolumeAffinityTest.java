@@ -116,7 +116,7 @@ class VolumeAffinityTest {
     assertEquals(
         "waiting for node home, which has volume pgdata but is not ready: make the node available,"
             + " or run 'swarm node drain --allow-pending --leave-volumes home' to start without the"
-            + " data",
+            + " data, for every service on that node",
         clusterFixture.liveTasks(id).getLast().status().err());
     clusterFixture.state(home, Node.State.READY);
     clusterFixture.run();

@@ -175,6 +175,20 @@ class PathHomesTest extends DataSafetyScenario {
   }
 
   @Test
+  void returnToAFormerNodeNeedsConsentBecauseItsCopyIsOutOfDate() {
+    startOnA(APP);
+    Map<NodeId, HostPathContent> both =
+        Map.of(a, HostPathContent.PATH_DATA, c, HostPathContent.PATH_DATA);
+    survey(on(APP, c), both);
+    cluster.submit(on(APP, c));
+
+    survey(on(APP, a), both);
+    assertRefused(on(APP, a), "the one that the service left earlier");
+    cluster.submit(leavingVolumes(on(APP, a)));
+    assertRunOn(a, "app");
+  }
+
+  @Test
   void emptyPathNeedsNoCopy() {
     startOnA(APP);
     survey(on(APP, c), Map.of(a, HostPathContent.PATH_EMPTY));

@@ -14,6 +14,7 @@ import dev.swarm.core.model.TaskState;
 import dev.swarm.core.spec.CanaryPolicy;
 import dev.swarm.core.spec.MultipleWriters;
 import dev.swarm.core.spec.OnDisconnect;
+import dev.swarm.core.spec.StackLabel;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.ServiceSpec;
 import java.time.Duration;
@@ -160,6 +161,20 @@ class SecondWriterTest extends DataSafetyScenario {
       cluster.submit(replicas(spec, 2));
       assertEquals(2, writersOf(spec.getAnnotations().getName()).size());
     }
+  }
+
+  @Test
+  void renamedServiceOfAStackIsRefusedWhileTheOldOneExists() {
+    cluster.submit(label(volume(replicated("shop_db", 1), "rows"), StackLabel.KEY, "shop"));
+    ServiceSpec renamed = label(volume(replicated("shop_pg", 1), "rows"), StackLabel.KEY, "shop");
+    assertRefused(renamed, "service shop_db runs the same program on volume rows");
+
+    ServiceSpec worker =
+        label(volume(replicated("shop_worker", 1), "rows"), StackLabel.KEY, "shop");
+    cluster.submit(image(worker, "worker"));
+    remove("shop_db");
+    cluster.submit(renamed);
+    assertRunOn(task("shop_worker").node(), "shop_pg");
   }
 
   @Test

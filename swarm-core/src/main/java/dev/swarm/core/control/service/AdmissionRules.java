@@ -41,6 +41,7 @@ final class AdmissionRules {
           JobLogin::inherit,
           ProjectControl::keepLeftTag,
           SecondWriterAdmission::check,
+          RenamedWriterAdmission::check,
           VolumeAdmission::check);
 
   private AdmissionRules() {}

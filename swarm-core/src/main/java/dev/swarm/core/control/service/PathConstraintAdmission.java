@@ -116,6 +116,25 @@ final class PathConstraintAdmission {
                         .filter(other -> VolumeUsers.admits(service, other))
                         .isPresent())
             .toList();
+    Node node = state.nodes().get(home.node());
+    boolean mayLeave =
+        node == null
+            || node.isDown()
+            || home.state().getEmpty()
+            || change.mayLeaveData(node, RescheduleDelay.NEVER);
+    if (copies.size() == 1
+        && !mayLeave
+        && home.state().getFormerNodeIdsList().containsAll(copies)) {
+      return Optional.of(
+          Refuse.precondition(
+              "the constraints of service %s exclude node %s, which has host path %s, and the copy on node %s may be the one that the service left earlier. Stop the service, and replace that copy. Then confirm it with --leave-volumes, or with the service label %s=true"
+                  .formatted(
+                      service.name(),
+                      state.nodeName(home.node()),
+                      path,
+                      state.nodeName(new NodeId(copies.getFirst())),
+                      LeaveVolumes.LABEL)));
+    }
     if (copies.size() == 1) {
       change.add(
           PathHomes.put(
@@ -125,11 +144,7 @@ final class PathConstraintAdmission {
                   .addAllCopyNodeIds(copies)));
       return Checks.OK;
     }
-    Node node = state.nodes().get(home.node());
-    if (node == null
-        || node.isDown()
-        || home.state().getEmpty()
-        || change.mayLeaveData(node, RescheduleDelay.NEVER)) {
+    if (node == null || mayLeave) {
       change.add(PathHomes.release(home));
       return Checks.OK;
     }
