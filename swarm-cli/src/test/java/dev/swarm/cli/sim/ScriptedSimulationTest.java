@@ -435,16 +435,16 @@ class ScriptedSimulationTest {
     Script script =
         Script.of(
             """
-        cluster --seed=1 --workers=2
-        swarm service create --name=db --constraint=node.hostname==host-1 \
-        --mount=target=/data,source=data db:0 serve
-        disk snapshot host-1
-        sleep 1s
-        swarm service update --force --constraint-rm=node.hostname==host-1 db
-        fault copy-disk --from=host-1 host-0
-        sleep 20s
-        fault replace host-1
-        """);
+            cluster --seed=1 --workers=2
+            swarm service create --name=db --constraint=node.hostname==host-1 \
+            --mount=target=/data,source=data db:0 serve
+            disk snapshot host-1
+            sleep 1s
+            swarm service update --force --constraint-rm=node.hostname==host-1 db
+            fault copy-disk --from=host-1 host-0
+            sleep 20s
+            fault replace host-1
+            """);
     Simulation simulation = new Simulation(script.setup());
     simulation.simulate(script);
     assertEquals(2, simulation.history().startedTasks().count());
