@@ -10,6 +10,7 @@ import dev.swarm.core.spec.HostData;
 import dev.swarm.core.spec.HostPathMount;
 import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.spec.RescheduleDelay;
+import dev.swarm.core.spec.StackLabel;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.SoleWriters;
@@ -87,6 +88,34 @@ public record PathHomes(Snapshot snapshot, Service service) {
     return isRecorded(snapshot, service)
         ? snapshot.table(StoredKinds.PATH_HOMES).find(service.name())
         : Optional.empty();
+  }
+
+  /**
+   * Returns the change that ties a stack's new service to the node on which a removed service of
+   * that stack wrote its paths, if there is exactly one such node.
+   */
+  public Optional<Change> takeOverFromRenamed() {
+    String stack = StackLabel.of(service.spec().getAnnotations());
+    if (stack.isEmpty() || !isRecorded(snapshot, service)) {
+      return Optional.empty();
+    }
+    List<PathHome> removed =
+        snapshot.table(StoredKinds.PATH_HOMES).stream()
+            .filter(
+                home ->
+                    home.id().startsWith(stack + "_") && snapshot.serviceNamed(home.id()).isEmpty())
+            .filter(home -> !localPaths(home, service.spec().getTask()).isEmpty())
+            .sorted(Comparator.comparing(PathHome::id))
+            .toList();
+    if (removed.stream().map(PathHome::node).distinct().count() != 1) {
+      return Optional.empty();
+    }
+    PathHome former = removed.getFirst();
+    return snapshot
+        .nodes()
+        .find(former.node())
+        .filter(node -> VolumeUsers.admits(service, node))
+        .map(node -> put(former.state().toBuilder().setService(service.name())));
   }
 
   /** Returns the paths of the task that have its data on the recorded node's own disks. */

@@ -2,6 +2,7 @@ package dev.swarm.core.volume;
 
 import static dev.swarm.core.stage.ServiceSpecFixtures.bind;
 import static dev.swarm.core.stage.ServiceSpecFixtures.constraint;
+import static dev.swarm.core.stage.ServiceSpecFixtures.label;
 import static dev.swarm.core.stage.ServiceSpecFixtures.replicas;
 import static dev.swarm.core.stage.ServiceSpecFixtures.replicated;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -15,6 +16,7 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.spec.LeaveVolumes;
+import dev.swarm.core.spec.StackLabel;
 import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.StoredKinds;
@@ -110,6 +112,14 @@ class PathHomesTest extends DataSafetyScenario {
     cluster.failOver();
     cluster.submit(APP);
     assertRunOn(a, "app");
+  }
+
+  @Test
+  void renamedServiceOfAStackStaysWithThePath() {
+    startOnA(label(bind(replicated("shop_db", 1), "/srv/db"), StackLabel.KEY, "shop"));
+    remove("shop_db");
+    cluster.submit(label(bind(replicated("shop_pg", 1), "/srv/db"), StackLabel.KEY, "shop"));
+    assertRunOn(a, "shop_pg");
   }
 
   @Test

@@ -74,6 +74,9 @@ final class PathConstraintAdmission {
     PathHomes rule = new PathHomes(change.state(), service);
     PathHome home = rule.find().orElse(null);
     if (home == null) {
+      if (change.old().isEmpty()) {
+        rule.takeOverFromRenamed().ifPresent(change::add);
+      }
       return Checks.OK;
     }
     Node node = change.state().nodes().get(home.node());
