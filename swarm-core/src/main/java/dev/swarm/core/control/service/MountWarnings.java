@@ -10,11 +10,9 @@ import dev.swarm.core.spec.MultipleWriters;
 import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.core.spec.StoppedServices;
 import dev.swarm.core.spec.Storage;
-import dev.swarm.core.spec.TaskPolicy;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.SoleWriters;
 import dev.swarm.core.volume.Volumes;
-import docker.swarmkit.v1.Endpoint;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.UpdateConfig.UpdateOrder;
@@ -94,10 +92,8 @@ public final class MountWarnings {
 
   /** Whether a new task must run on the old task's node, which cannot run both. */
   private static boolean cannotOverlap(ServiceSpec spec) {
-    Endpoint ports = Endpoint.newBuilder().addAllPorts(spec.getEndpoint().getPortsList()).build();
-    TaskPolicy policy = TaskPolicy.parse(spec.getTask(), ports);
     return (ServiceMode.parse(spec).isGlobal() || Storage.of(spec.getTask()) == Storage.LOCAL)
-        && (!policy.fixedPorts().isEmpty() || policy.maxReplicas() == 1);
+        && SecondWriterAdmission.keepsReplicasApart(spec);
   }
 
   /**

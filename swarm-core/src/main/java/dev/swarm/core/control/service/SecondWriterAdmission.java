@@ -62,7 +62,7 @@ final class SecondWriterAdmission {
   }
 
   /** Replicas that never share a node never share its disk. */
-  private static boolean keepsReplicasApart(ServiceSpec spec) {
+  static boolean keepsReplicasApart(ServiceSpec spec) {
     Endpoint ports = Endpoint.newBuilder().addAllPorts(spec.getEndpoint().getPortsList()).build();
     TaskPolicy policy = TaskPolicy.parse(spec.getTask(), ports);
     return !policy.fixedPorts().isEmpty() || policy.maxReplicas() == 1;
