@@ -18,6 +18,7 @@ import dev.swarm.v1.DeployStatus;
 import dev.swarm.v1.Deployment;
 import dev.swarm.v1.RevisionSummary;
 import dev.swarm.v1.RollBackStackRequest;
+import dev.swarm.v1.RollbackAccess;
 import dev.swarm.v1.ServiceProgressRequest;
 import dev.swarm.v1.StackRevision;
 import dev.swarm.v1.UpdateActionRequest;
@@ -93,6 +94,7 @@ public final class DeployCancellation {
         RollBackStackRequest.newBuilder()
             .setStack(stack)
             .setNumber(target(deploy))
+            .setAccess(RollbackAccess.ROLLBACK_ACCESS_KEEP)
             .setTimeout(deploy.getTimeout())
             .build();
     var unused = cluster.submit(StackTakeovers.rollBack(restore, Optional.of(rollback)));

@@ -41,6 +41,7 @@ import dev.swarm.v1.RecordRevisionResponse;
 import dev.swarm.v1.RevisionSummary;
 import dev.swarm.v1.RollBackStackRequest;
 import dev.swarm.v1.RollBackStackResponse;
+import dev.swarm.v1.RollbackAccess;
 import dev.swarm.v1.ServiceProgress;
 import dev.swarm.v1.ServiceProgressRequest;
 import docker.swarmkit.v1.Annotations;
@@ -259,7 +260,11 @@ final class StagedCluster implements StackCluster {
   public RollBackStackResponse rollBack(long revision) throws RejectedException {
     Decision<RollBackStackResponse> rollback =
         StackRevisionControl.rollBack(
-            RollBackStackRequest.newBuilder().setStack(stack).setNumber(revision).build());
+            RollBackStackRequest.newBuilder()
+                .setStack(stack)
+                .setNumber(revision)
+                .setAccess(RollbackAccess.ROLLBACK_ACCESS_KEEP)
+                .build());
     return submit(
         (draft, context) -> {
           Verdict<RollBackStackResponse> verdict = rollback.decide(draft, context);

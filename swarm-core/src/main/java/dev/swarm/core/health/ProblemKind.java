@@ -58,6 +58,7 @@ public enum ProblemKind {
   VOLUME_BACKUP_FAILED("VolumeBackupFailed", "volume", Severity.WARNING, 0),
   DOMAIN_FAILED("DomainFailed", "domain", Severity.WARNING, 300),
   DOMAIN_CERTIFICATE_EXPIRING("DomainCertificateExpiring", "domain", Severity.WARNING, 300),
+  ROUTE_EXPOSED("RouteExposed", "service", Severity.WARNING, 60),
   PROXY_OUTDATED("ProxyOutdated", "service", Severity.WARNING, 60),
   RECONCILER_BLOCKED("ReconcilerBlocked", "node", Severity.WARNING, 300),
   ROLE_LISTENER_FAILING("RoleListenerFailing", "node", Severity.WARNING, 60),

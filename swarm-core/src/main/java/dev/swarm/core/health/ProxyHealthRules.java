@@ -5,22 +5,30 @@ import dev.swarm.core.proxy.DomainRollouts;
 import dev.swarm.core.proxy.ProxyCatalog;
 import dev.swarm.core.proxy.ProxyDeployment;
 import dev.swarm.core.proxy.ProxyReport;
+import dev.swarm.core.route.internal.OpenWay;
+import dev.swarm.core.route.internal.Site;
 import dev.swarm.core.spec.DomainWildcards;
 import dev.swarm.core.spec.Durations;
+import dev.swarm.core.spec.OpenedWays;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.DomainStatus;
 import dev.swarm.v1.ProxyStatus;
+import docker.swarmkit.v1.ServiceSpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 
-/** Reports domains without a good certificate or backend, and outdated proxies. */
+/** Reports domains without a good certificate or backend, open ways and outdated proxies. */
 final class ProxyHealthRules {
   private static final Duration NOTICE = Duration.ofDays(14);
 
   private ProxyHealthRules() {}
 
   static void check(Snapshot state, Instant now, ProblemList problems) {
+    checkOpenWays(state, problems);
     if (!ProxyCatalog.plan(state).getEnabled()) {
       checkDisabled(state, problems);
       return;
@@ -46,6 +54,30 @@ final class ProxyHealthRules {
           "for the reason, run 'swarm service ps swarm-proxy'");
     }
     proxy.getDomainsList().forEach(domain -> check(state, domain, now, problems));
+  }
+
+  private static void checkOpenWays(Snapshot state, ProblemList problems) {
+    Map<String, Map<String, OpenWay>> byService = new TreeMap<>();
+    for (OpenWay way : OpenWay.withoutConsent(Site.all(state))) {
+      byService
+          .computeIfAbsent(way.service(), key -> new TreeMap<>())
+          .putIfAbsent(way.entrance(), way);
+    }
+    byService.forEach(
+        (service, ways) -> {
+          ServiceSpec spec = state.serviceNamed(service).orElseThrow().spec();
+          problems.add(
+              ProblemKind.ROUTE_EXPOSED,
+              service,
+              ways.values().stream().map(OpenWay::describe).collect(Collectors.joining("; ")),
+              "%s. To leave it open, run '%s'"
+                  .formatted(
+                      ways.values().stream()
+                          .map(OpenWay::closing)
+                          .distinct()
+                          .collect(Collectors.joining("; ")),
+                      OpenedWays.command(spec, ways.keySet())));
+        });
   }
 
   private static void checkDisabled(Snapshot state, ProblemList problems) {

@@ -3,7 +3,8 @@ package dev.swarm.core.model;
 import dev.swarm.v1.ProxyData;
 
 /**
- * The proxy's settings with the ACME account's key, one domain's record, or one change of routes.
+ * The proxy's settings with the ACME account's key, one domain's record, one change of routes, or
+ * one protected route.
  */
 public record ProxyObject(Meta meta, ProxyData data) {
   /** No domain has this name, because it lacks a dot. */
@@ -16,12 +17,19 @@ public record ProxyObject(Meta meta, ProxyData data) {
     return switch (data.getKindCase()) {
       case DOMAIN -> data.getDomain().getName();
       case ROUTE_CHANGE -> idOfRouteChange(data.getRouteChange().getServiceId());
+      case PROTECTED_ROUTE ->
+          idOfProtectedRoute(
+              data.getProtectedRoute().getDomain() + data.getProtectedRoute().getPath());
       case PLAN, KIND_NOT_SET -> PLAN_ID;
     };
   }
 
   public static String idOfRouteChange(String serviceId) {
     return "service " + serviceId;
+  }
+
+  public static String idOfProtectedRoute(String address) {
+    return "route " + address;
   }
 
   public ProxyObject withMeta(Meta changed) {

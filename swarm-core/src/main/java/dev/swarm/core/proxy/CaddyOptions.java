@@ -4,9 +4,11 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.core.control.service.DomainAdmission;
 import dev.swarm.core.model.Service;
+import dev.swarm.core.route.internal.ProtectedRoutes;
 import dev.swarm.core.spec.DomainRoute;
 import dev.swarm.core.spec.RouteOptions;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.v1.ProtectedRoute;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +34,8 @@ final class CaddyOptions {
   /** For a served route, the longer paths that the proxy leaves out. */
   private final Map<DomainRoute, Set<String>> leftOut = new HashMap<>();
 
+  private final List<ProtectedRoutes.Closed> closedRoutes;
+
   /** {@code served} lists each domain's longest path first. */
   CaddyOptions(
       ObjectNode root,
@@ -43,6 +47,7 @@ final class CaddyOptions {
     this.served = served;
     passwords = new CaddyPasswords(served.values().stream().flatMap(List::stream).toList());
     state.services().stream().forEach(this::findLeftOut);
+    closedRoutes = ProtectedRoutes.closed(state);
   }
 
   private void findLeftOut(Service service) {
@@ -114,7 +119,9 @@ final class CaddyOptions {
       ArrayNode paths = reject(handlers, 503).putArray("path");
       closed.forEach(path -> paths.add(path).add(path + "/*"));
     }
-    if (!closed.isEmpty()
+    boolean hidesRoutes = hideClosedRoutes(handlers, route);
+    if (hidesRoutes
+        || !closed.isEmpty()
         || served.getOrDefault(route.domain(), List.of()).stream()
             .anyMatch(
                 other ->
@@ -128,6 +135,25 @@ final class CaddyOptions {
                       .withObject("/vars_regexp/{http.request.uri.path}")
                       .put("pattern", AMBIGUOUS_PATH)));
     }
+  }
+
+  /** Returns whether {@code route} would get the requests of some closed route. */
+  private boolean hideClosedRoutes(ArrayNode handlers, DomainRoute route) {
+    List<ProtectedRoute> below =
+        closedRoutes.stream()
+            .filter(closed -> closed.through().domain().equals(route.domain()))
+            .map(ProtectedRoutes.Closed::route)
+            .filter(closed -> route.coversPath(closed.getPath()))
+            .toList();
+    for (ProtectedRoute closed : below) {
+      ObjectNode match = reject(handlers, 404);
+      match.putArray("host").add(closed.getDomain());
+      match.putArray("path").add(closed.getPath() + "/*");
+      if (!closed.getPath().isEmpty()) {
+        match.withArray("/path").add(closed.getPath());
+      }
+    }
+    return !below.isEmpty();
   }
 
   private static ObjectNode setHeaders(ArrayNode handlers, Map<String, String> headers) {

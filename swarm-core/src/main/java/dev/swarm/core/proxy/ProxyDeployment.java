@@ -18,6 +18,7 @@ import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.route.internal.ProtectedRoutes;
 import dev.swarm.core.spec.DomainRoute;
 import dev.swarm.core.spec.TaskFiles;
 import dev.swarm.core.store.Change;
@@ -97,6 +98,7 @@ public final class ProxyDeployment {
     return (draft, context) -> {
       ProxyPlan plan = ProxyCatalog.plan(draft);
       List<Change> changes = new ArrayList<>(DrainLimits.enforce(draft, context.now()));
+      changes.addAll(ProtectedRoutes.record(draft));
       String error = "";
       try {
         ProxyDeployment proxy = new ProxyDeployment(draft, context.now());

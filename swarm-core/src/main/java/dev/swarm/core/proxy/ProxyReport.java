@@ -1,6 +1,7 @@
 package dev.swarm.core.proxy;
 
 import dev.swarm.core.model.ProxyObject;
+import dev.swarm.core.route.internal.ProtectedRoutes;
 import dev.swarm.core.spec.BackendProtocol;
 import dev.swarm.core.spec.DomainWildcards;
 import dev.swarm.core.spec.Durations;
@@ -58,6 +59,7 @@ public final class ProxyReport {
             .ifPresent(why -> domain.setState(DomainStatus.State.FAILED).setError(why));
       }
     }
+    ProtectedRoutes.closed(state).forEach(closed -> status.addClosedRoutes(closed.status()));
     return status.build();
   }
 

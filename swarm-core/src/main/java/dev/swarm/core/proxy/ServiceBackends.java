@@ -11,6 +11,7 @@ import dev.swarm.core.spec.DomainRoute;
 import dev.swarm.core.spec.DomainWildcards;
 import dev.swarm.core.spec.RouteOptionException;
 import dev.swarm.core.spec.RouteOptions;
+import dev.swarm.core.spec.StrayAccessLabel;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.NetworkAttachmentConfig;
 import java.util.Comparator;
@@ -23,6 +24,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Derives one service's backends from its labels and its tasks. While an outdated task can serve,
@@ -38,6 +40,7 @@ final class ServiceBackends {
   private final List<VersionRoutes> outdated;
   private final Set<Long> currentVersions;
   private final SiteRoutes newest;
+  private final List<StrayAccessLabel> strayLabels;
   private Optional<String> optionError = Optional.empty();
 
   private ServiceBackends(
@@ -52,6 +55,7 @@ final class ServiceBackends {
     this.network = network;
     this.address = address;
     this.declaredDomains = declaredDomains;
+    strayLabels = StrayAccessLabel.of(service.spec());
     outdated =
         live.stream()
             .filter(tasks -> !service.template().runsLike(tasks))
@@ -66,7 +70,7 @@ final class ServiceBackends {
     try {
       routes.putAll(RouteOptionAdmission.options(state, service.spec()));
     } catch (RouteOptionException e) {
-      optionError = describe(e);
+      optionError = describe(e.getMessage());
       DomainRoute.of(service.spec()).forEach(route -> routes.put(route, RouteOptions.NONE));
     }
     newest = new SiteRoutes(routes);
@@ -96,8 +100,15 @@ final class ServiceBackends {
         .anyMatch(target -> target.equals(network.id()) || network.isNamedBy(target));
   }
 
-  private Optional<String> describe(RouteOptionException error) {
-    return Optional.of("service " + service.name() + ": " + error.getMessage());
+  private Optional<String> describe(@Nullable String error) {
+    return Optional.of("service " + service.name() + ": " + error);
+  }
+
+  private Optional<String> strayLabel(DomainRoute route) {
+    return strayLabels.stream()
+        .filter(label -> label.covers(route))
+        .findFirst()
+        .flatMap(label -> describe(label.describe()));
   }
 
   /** Returns a backend for each route in the label. */
@@ -134,17 +145,29 @@ final class ServiceBackends {
     return newest
         .options(route)
         .redirect()
-        .filter(
-            target ->
-                Stream.of(target, DomainWildcards.covering(target))
-                    .filter(declaredDomains::contains)
-                    .limit(1)
-                    .allMatch(name -> ProxyCatalog.hasCertificate(state, name)));
+        .filter(target -> !awaitsCertificate(target) || !canServeMeanwhile(route, target));
+  }
+
+  private boolean awaitsCertificate(String target) {
+    return Stream.of(target, DomainWildcards.covering(target))
+        .filter(declaredDomains::contains)
+        .limit(1)
+        .anyMatch(name -> !ProxyCatalog.hasCertificate(state, name));
+  }
+
+  /** The target's rules protect the service's pages only if both addresses lead to the same one. */
+  private boolean canServeMeanwhile(DomainRoute route, String target) {
+    Target own = Target.of(route, newest.options(route));
+    return newest.protectedRoutes().findAny().isEmpty()
+        || newest
+            .receiver(target, route.path())
+            .filter(same -> Target.of(same, newest.options(same)).equals(own))
+            .isPresent();
   }
 
   /** {@code path} is that of {@code route}, or one below it. */
   private Backend backend(DomainRoute route, String path) {
-    Optional<String> error = optionError;
+    Optional<String> error = optionError.or(() -> strayLabel(route));
     Optional<String> redirect = redirect(route);
     RouteOptions options = newest.options(route);
     AccessRules access = AccessRules.OPEN;
@@ -152,7 +175,7 @@ final class ServiceBackends {
     try {
       access = redirect.isPresent() ? AccessRules.ofRedirect(options) : newestRules(route, path);
     } catch (RouteOptionException e) {
-      error = describe(e);
+      error = describe(e.getMessage());
     }
     if (redirect.isEmpty()) {
       for (VersionRoutes old : outdated) {

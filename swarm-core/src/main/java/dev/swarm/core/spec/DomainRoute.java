@@ -75,6 +75,11 @@ public record DomainRoute(String domain, String path, int port) {
     return (other + "/").startsWith(path + "/");
   }
 
+  /** Whether an option whose key has {@code scope} after its {@code @} applies to this route. */
+  public boolean isIn(String scope) {
+    return scope.isEmpty() || (address() + "/").startsWith(scope + "/");
+  }
+
   public static List<String> entries(ServiceSpec spec) {
     String label = spec.getAnnotations().getLabelsOrDefault(LABEL, "");
     return label.isEmpty()

@@ -2,6 +2,7 @@ package dev.swarm.core.spec;
 
 import com.google.protobuf.ByteString;
 import dev.swarm.core.text.TextDecoder;
+import docker.swarmkit.v1.SecretReference;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
@@ -23,10 +24,15 @@ public final class PasswordFile {
 
   private final SortedMap<String, String> hashes = new TreeMap<>();
 
-  private PasswordFile() {}
+  private final SecretReference secret;
+
+  private PasswordFile(SecretReference secret) {
+    this.secret = secret;
+  }
 
   /** {@code name} is the file's name in error messages. */
-  static PasswordFile parse(ByteString data, String name) throws RouteOptionException {
+  static PasswordFile parse(SecretReference secret, ByteString data, String name)
+      throws RouteOptionException {
     if (data.isEmpty()) {
       throw new RouteOptionException(
           "the proxy cannot read %s, which has a driver: use a secret with data".formatted(name));
@@ -37,7 +43,7 @@ public final class PasswordFile {
     } catch (IOException e) {
       throw new RouteOptionException(String.valueOf(e.getMessage()));
     }
-    PasswordFile file = new PasswordFile();
+    PasswordFile file = new PasswordFile(secret);
     for (int i = 0; i < lines.size(); i++) {
       String line = lines.get(i).strip();
       if (!line.isEmpty() && !line.startsWith("#")) {
@@ -75,6 +81,11 @@ public final class PasswordFile {
 
   private static RouteOptionException malformed(String cause) {
     return new RouteOptionException(cause + ": create each line with 'htpasswd -nB USER'");
+  }
+
+  /** Returns the service's reference to the file. */
+  public SecretReference secret() {
+    return secret;
   }
 
   /** Returns each user's hash, which must stay out of configs and logs. */

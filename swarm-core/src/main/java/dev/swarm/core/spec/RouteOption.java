@@ -2,6 +2,7 @@ package dev.swarm.core.spec;
 
 import dev.swarm.core.text.Nearest;
 import docker.swarmkit.v1.ServiceSpec;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -22,12 +23,16 @@ public enum RouteOption {
   FORWARD_AUTH(
       "forward-auth", "SERVICE:PORT/PATH such as authelia:9091/api/authz/forward-auth, or false"),
   HEADER("header", "one line of ASCII text without braces, or nothing to remove the header"),
+  OPEN("open", "published ports and routes such as 8080,www.example.com, or false"),
   PROTOCOL("protocol", "http, h2c or https"),
   REDIRECT("redirect", "another domain such as shop.example.com, without a path, or false"),
   STICKY("sticky", "true or false"),
   STRIP_PREFIX("strip-prefix", "true or false");
 
   public static final String PREFIX = DomainRoute.LABEL + ".";
+
+  /** The options that make the proxy check a request. */
+  public static final List<RouteOption> CHECKS = List.of(ALLOW, BASIC_AUTH, FORWARD_AUTH);
 
   private final String key;
   private final String syntax;
@@ -46,7 +51,7 @@ public enum RouteOption {
     return switch (this) {
       case ALLOW, BASIC_AUTH, CORS_PREFLIGHT, FORWARD_AUTH, PROTOCOL, REDIRECT, STRIP_PREFIX ->
           true;
-      case ACCESS_LOG, COMPRESS, HEADER, STICKY -> false;
+      case ACCESS_LOG, COMPRESS, HEADER, OPEN, STICKY -> false;
     };
   }
 

@@ -43,9 +43,6 @@ public final class RouteOptionParser {
 
   /** {@code name} is the key without its route. {@code scope} is empty for all routes. */
   private record Label(RouteOption option, String key, String name, String scope, String value) {
-    boolean covers(DomainRoute route) {
-      return scope.isEmpty() || (route.address() + "/").startsWith(scope + "/");
-    }
 
     /** Returns the path that the label names, or else the route's. */
     String pathFor(DomainRoute route) {
@@ -92,7 +89,7 @@ public final class RouteOptionParser {
       BiConsumer<DomainRoute, RouteOptions> setter = setter(label);
       routes.forEach(
           (route, options) -> {
-            if (label.covers(route)) {
+            if (route.isIn(label.scope)) {
               setter.accept(route, options);
             }
           });
@@ -179,6 +176,15 @@ public final class RouteOptionParser {
         }
         yield (route, options) -> options.headers.put(name, label.value);
       }
+      case OPEN -> {
+        if (!label.scope.isEmpty()) {
+          throw invalid(label.key, "remove the part after @, and list the route in the value");
+        }
+        if (!label.isFalse() && !OpenedWays.isValid(label.value)) {
+          throw label.invalidValue();
+        }
+        yield (route, options) -> {};
+      }
       case PROTOCOL -> {
         BackendProtocol protocol = protocol(label);
         yield (route, options) -> options.protocol = protocol;
@@ -251,6 +257,7 @@ public final class RouteOptionParser {
             .orElseThrow(label::invalidValue);
     String name = "secret " + secret.getSecretName();
     return PasswordFile.parse(
+        secret,
         secrets
             .apply(secret.getSecretId())
             .orElseThrow(() -> invalid(label.key, name + " does not exist")),

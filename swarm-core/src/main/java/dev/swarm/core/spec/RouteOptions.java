@@ -1,12 +1,15 @@
 package dev.swarm.core.spec;
 
+import dev.swarm.core.model.VersionNames;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** The validated options of one route. Only {@link RouteOptionParser} sets them. */
 public final class RouteOptions {
@@ -95,6 +98,24 @@ public final class RouteOptions {
 
   public boolean restrictsAccess() {
     return !allowed.isEmpty() || needsCredentials();
+  }
+
+  /**
+   * Names the checks that a request must pass. A route protects a page as well as another if it has
+   * all of the other's checks. The names are stored, so they must keep their form.
+   */
+  public List<String> checks() {
+    List<String> checks = new ArrayList<>();
+    if (!allowed.isEmpty()) {
+      checks.add("allow=" + String.join(",", new TreeSet<>(allowed)));
+    }
+    passwords.ifPresent(
+        file -> checks.add("basic-auth=" + VersionNames.original(file.secret().getSecretName())));
+    forwardAuth.ifPresent(auth -> checks.add("forward-auth=" + auth.service() + auth.uri()));
+    if (needsCredentials() && !corsPreflight) {
+      checks.add("cors-preflight=false");
+    }
+    return checks;
   }
 
   /** Returns an upper limit of what the options add to the proxy's config, or to its secret. */

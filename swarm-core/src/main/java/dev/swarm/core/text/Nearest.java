@@ -26,7 +26,8 @@ public final class Nearest {
 
   /** Whether {@code written} differs from {@code meant} by at most two letters. */
   public static boolean isTypo(String written, String meant) {
-    return typos(written, meant) <= TYPO_LETTERS_MAX;
+    return Math.abs(written.length() - meant.length()) <= TYPO_LETTERS_MAX
+        && typos(written, meant) <= TYPO_LETTERS_MAX;
   }
 
   /**

@@ -3,6 +3,7 @@ package dev.swarm.core.deploy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.compose.ComposeFile;
@@ -13,7 +14,9 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.permission.Permissions;
 import dev.swarm.core.proxy.ProxyControl;
 import dev.swarm.core.proxy.ProxyDeployment;
+import dev.swarm.core.route.internal.SiteRoutes;
 import dev.swarm.core.spec.DomainRoute;
+import dev.swarm.core.spec.RouteOption;
 import dev.swarm.testing.ComposeFixture;
 import dev.swarm.v1.AcmeAccount;
 import dev.swarm.v1.DeployRequest;
@@ -21,11 +24,16 @@ import dev.swarm.v1.DeployStep;
 import dev.swarm.v1.Deployment;
 import dev.swarm.v1.ProxySettings;
 import dev.swarm.v1.RollBackStackRequest;
+import dev.swarm.v1.RollbackAccess;
 import dev.swarm.v1.StackSpec;
 import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -157,13 +165,94 @@ class RouteDeployTest {
     stack.finish(Deployment.State.SUCCEEDED);
 
     stack.deploy(request(RESTRICTED));
-    var rollback = RollBackStackRequest.newBuilder().setStack(DeployFixture.STACK).build();
+    String refusal =
+        assertThrows(AssertionError.class, () -> rollBack(RollbackAccess.ROLLBACK_ACCESS_REFUSE))
+            .toString();
+    assertTrue(refusal.contains("'swarm stack rollback --keep-access shop'"), refusal);
+    assertTrue(rollBack(RollbackAccess.ROLLBACK_ACCESS_WIDEN).contains(warning));
+  }
+
+  private List<String> rollBack(RollbackAccess access) {
+    var request = RollBackStackRequest.newBuilder().setStack(DeployFixture.STACK).setAccess(access);
+    return stack.cluster.accept(StackRevisionControl.rollBack(request.build())).getWarningsList();
+  }
+
+  /** Returns a project whose site needs the password of one of {@code users}. */
+  private DeployRequest.Builder withPasswords(String image, String... users) throws IOException {
+    String file =
+        """
+        services:
+          web:
+            image: %s
+            secrets: [staff]
+            labels: {dev.swarm.domain: a.example.com, dev.swarm.domain.basic-auth: staff}
+        secrets: {staff: {content: "%s"}}
+        """
+            .formatted(
+                image,
+                Stream.of(users)
+                    .map(user -> user + ":$$2a$$04$$" + "a".repeat(53))
+                    .collect(Collectors.joining("\\n")));
+    return stack
+        .guarded()
+        .setSpec(ComposeFixture.project(file).file().toSpec(DeployFixture.STACK, false));
+  }
+
+  private Set<String> users() {
+    SiteRoutes routes = SiteRoutes.of(stack.snapshot(), web().spec());
+    return routes
+        .options(routes.all().findAny().orElseThrow())
+        .passwords()
+        .orElseThrow()
+        .hashes()
+        .keySet();
+  }
+
+  @Test
+  void failedDeployReturnsToItsImageButReadmitsNoUser() throws IOException {
+    stack.deploy(withPasswords("web", "ann", "bob"));
+    stack.start(withPasswords(DeployFixture.BROKEN, "ann"));
+    stack.runUntil(deploy -> !DeployReport.isActive(deploy));
+
+    assertEquals(Map.of("shop_web", "web"), stack.images());
+    assertEquals(Set.of("ann"), users());
+    assertEquals("shop_staff", web().spec().getTask().getContainer().getSecrets(0).getSecretName());
     assertTrue(
-        stack
-            .cluster
-            .accept(StackRevisionControl.rollBack(rollback))
-            .getWarningsList()
-            .contains(warning));
+        stack.snapshot().secrets().stream()
+            .anyMatch(
+                secret ->
+                    secret.name().equals("shop_staff")
+                        && !secret.data().toStringUtf8().contains("bob")));
+  }
+
+  @Test
+  void rollbackThatRecreatesAnOpenServiceNeedsConsent() throws IOException {
+    deploy(ROUTE);
+    ComposeFile renamed =
+        ComposeFixture.project("services: {site: {image: web, " + RESTRICTED + "}}").file();
+    stack.deploy(
+        stack.request().setPrune(true).setSpec(renamed.toSpec(DeployFixture.STACK, false)));
+    stack.cluster.accept(ProxyDeployment.update());
+
+    String refusal =
+        assertThrows(AssertionError.class, () -> rollBack(RollbackAccess.ROLLBACK_ACCESS_REFUSE))
+            .toString();
+    assertTrue(refusal.contains("the checks of service shop_site no longer apply"), refusal);
+  }
+
+  @Test
+  void deployProtectsAndOpensTwoServicesOfASiteTogether() throws IOException {
+    String file =
+        """
+        services:
+          web: {image: web, depends_on: [api], labels: {dev.swarm.domain: a.example.com, %1$s}}
+          api: {image: api, labels: {dev.swarm.domain: a.example.com/api, %1$s}}
+        """;
+    for (String rule : List.of("", "dev.swarm.domain.allow: 10.0.0.0/8", "")) {
+      ComposeFile project = ComposeFixture.project(file.formatted(rule)).file();
+      stack.deploy(stack.request().setSpec(project.toSpec(DeployFixture.STACK, false)));
+      assertEquals(!rule.isEmpty(), RouteOption.anyIn(web().spec()));
+    }
   }
 
   @Test

@@ -123,6 +123,21 @@ class CaddyOptionsTest {
   }
 
   @Test
+  void removedServicesProtectedRoutesAnswer404() throws IOException {
+    shop.serve("web", "a.test:8000,*.b.test:8000");
+    shop.serve("api", "a.test/admin/api:8000", "open=a.test/admin/api");
+    shop.serve("admin", "a.test/admin:8000,admin.b.test:8000", "basic-auth=users");
+    shop.remove("admin");
+    start();
+
+    assertStatus(200, "/", "/administrator", "/admin/api");
+    assertStatus(404, "/admin", "/admin/x", "//ADMIN/", "/%61dmin", "/x/../admin");
+    assertStatus(400, "/admin/../x", "/admin;x");
+    assertEquals("404", get("admin.b.test/x", "-o/dev/null", "-w%{http_code}"));
+    assertEquals("200", get("www.b.test/admin", "-o/dev/null", "-w%{http_code}"));
+  }
+
+  @Test
   void rejectedAndAcceptedLoginsGetTheRoutesHeadersOnce() throws IOException {
     shop.rotate("ann:" + HASH + "\n");
     shop.serve("web", "a.test:8000", "basic-auth=users", "header.X-Frame-Options=DENY");

@@ -1,8 +1,11 @@
 package dev.swarm.core.proxy;
 
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
 import com.google.protobuf.ByteString;
 import dev.swarm.core.control.revision.DataVersionControl;
 import dev.swarm.core.control.secret.SecretControl;
+import dev.swarm.core.control.service.ServiceControl;
 import dev.swarm.core.model.Secret;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.pki.SiteCertificate;
@@ -16,17 +19,22 @@ import dev.swarm.core.store.Change;
 import dev.swarm.v1.AcmeAccount;
 import dev.swarm.v1.DataKind;
 import dev.swarm.v1.ProxySettings;
+import dev.swarm.v1.RollbackAccess;
 import dev.swarm.v1.RotateDataRequest;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.CreateSecretRequest;
 import docker.swarmkit.v1.NetworkSpec;
+import docker.swarmkit.v1.RemoveServiceRequest;
 import docker.swarmkit.v1.SecretSpec;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.TaskSpec;
+import docker.swarmkit.v1.UpdateServiceRequest;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.function.Executable;
 
 /** A swarm with the proxy, and the stack {@code shop} with the secret {@code shop_users}. */
 final class RouteOptionFixture {
@@ -123,12 +131,58 @@ final class RouteOptionFixture {
   /** Stores options without validating them, as an older leader does. */
   void store(String name, String routes, String... options) {
     serve(name, routes);
-    Service old = cluster.snapshot().serviceNamed("shop_" + name).orElseThrow();
+    store(site(name, routes, options));
+  }
+
+  /** Gives an existing service a spec without validating it. */
+  void store(ServiceSpec spec) {
+    Service old = cluster.snapshot().serviceNamed(spec.getAnnotations().getName()).orElseThrow();
     cluster.apply(
         new Change.PutService(
-            old.withSpec(
-                site(name, routes, options), old.endpoint(), old.specVersion(), Optional.empty())));
+            old.withSpec(spec, old.endpoint(), old.specVersion(), Optional.empty())));
     settle();
+  }
+
+  Service service(String name) {
+    return cluster.snapshot().serviceNamed("shop_" + name).orElseThrow();
+  }
+
+  /** Rolls the service {@code web} back, and returns the warnings. */
+  String rollBack(RollbackAccess access) {
+    var request =
+        ClusterFixture.updateOf(service("web"))
+            .setSpec(service("web").spec())
+            .setRollback(UpdateServiceRequest.Rollback.PREVIOUS)
+            .setRollbackAccess(access);
+    List<String> warnings =
+        cluster.accept(ServiceControl.update(request.build())).getWarningsList();
+    settle();
+    return String.join("\n", warnings);
+  }
+
+  /** Removes a service, and returns the warnings. */
+  String remove(String name) {
+    var request = RemoveServiceRequest.newBuilder().setServiceId(service(name).id().value());
+    List<String> warnings =
+        cluster.accept(ServiceControl.remove(request.build())).getWarningsList();
+    settle();
+    return String.join("\n", warnings);
+  }
+
+  /** Publishes a port of a site; {@code address} is empty for all addresses. */
+  static ServiceSpec publish(ServiceSpec site, String address, int published, int target) {
+    ServiceSpec.Builder spec = site.toBuilder();
+    spec.getEndpointBuilder()
+        .addPortsBuilder()
+        .setHostIp(address)
+        .setPublishedPort(published)
+        .setTargetPort(target);
+    return spec.build();
+  }
+
+  /** Returns the message with which the leader refuses a request. */
+  static String refusal(Executable request) {
+    return String.valueOf(assertThrows(AssertionError.class, request).getMessage());
   }
 
   void rotate(String users) {

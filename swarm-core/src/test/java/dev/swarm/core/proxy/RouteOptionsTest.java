@@ -150,23 +150,6 @@ class RouteOptionsTest {
   }
 
   @Test
-  void restrictedPathThatAnotherDomainServesCausesAWarning() {
-    String routes = "a.test,a.test/admin,www.a.test";
-    String rule = "basic-auth@a.test/admin=users";
-    assertTrue(shop.serve("web", routes, rule).contains("www.a.test/admin is open"));
-    assertFalse(shop.serve("web", routes, rule, "redirect=a.test").contains("is open"));
-  }
-
-  @Test
-  void anotherServicesOpenRouteBelowARestrictedOneCausesAWarning() {
-    assertFalse(shop.serve("api", "a.test/admin/api").contains("is open"));
-    assertTrue(
-        shop.serve("web", "a.test/admin", "basic-auth=users").contains("a.test/admin/api is open"));
-    assertTrue(shop.serve("api", "a.test/admin/v2").contains("a.test/admin/v2 is open"));
-    assertFalse(shop.serve("api", "a.test/admin/v2", "allow=192.0.2.1").contains("is open"));
-  }
-
-  @Test
   void anotherSitesChangesKeepTheAccessLogOfTheLastDay() {
     shop.serve("web", "a.test", "access-log=true");
     TaskId holder = ProxyCatalog.tasks(shop.cluster.snapshot()).toList().getLast().id();

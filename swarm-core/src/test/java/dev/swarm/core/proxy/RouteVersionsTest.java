@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.core.control.service.ServiceControl;
 import dev.swarm.core.health.Diagnoses;
 import dev.swarm.core.health.ProblemKind;
 import dev.swarm.core.model.Service;
@@ -26,12 +25,11 @@ import dev.swarm.core.store.Change;
 import dev.swarm.v1.DomainRecord;
 import dev.swarm.v1.Problem;
 import dev.swarm.v1.Progress;
+import dev.swarm.v1.RollbackAccess;
 import dev.swarm.v1.ServiceProgressRequest;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.NetworkSpec;
-import docker.swarmkit.v1.RemoveServiceRequest;
 import docker.swarmkit.v1.ServiceSpec;
-import docker.swarmkit.v1.UpdateServiceRequest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -86,15 +84,6 @@ class RouteVersionsTest {
     return ServiceConvergence.of(cluster.snapshot(), request, cluster.now())
         .orElseThrow()
         .getProgress();
-  }
-
-  private String rollBack() {
-    var request =
-        ClusterFixture.updateOf(web())
-            .setSpec(web().spec())
-            .setRollback(UpdateServiceRequest.Rollback.PREVIOUS);
-    return String.join(
-        "\n", cluster.accept(ServiceControl.update(request.build())).getWarningsList());
   }
 
   @Test
@@ -166,7 +155,7 @@ class RouteVersionsTest {
   @Test
   void movedPathBelongsToItsNewService() {
     shop.serve(shop.version(1, false, "a.test,a.test/admin", "basic-auth@a.test/admin=users"));
-    shop.serve("admin", "a.test/admin:81");
+    shop.serve("admin", "a.test/admin:81", "open=a.test/admin");
     shop.serve(shop.version(2, true, "a.test"));
 
     assertEquals(List.of("a.test/admin [81]", "a.test [80]"), routes());
@@ -241,8 +230,7 @@ class RouteVersionsTest {
         "", shop.serve(shop.version(2, false, "a.test", "basic-auth=users", "allow=10.1.0.0/16")));
     assertEquals(
         "access to service shop_web widens: clients from 10.0.0.0/8 are allowed at a.test",
-        rollBack());
-    shop.settle();
+        shop.rollBack(RollbackAccess.ROLLBACK_ACCESS_WIDEN));
     assertEquals(
         """
         access to service shop_web widens: no password is required at a.test/x
@@ -257,42 +245,6 @@ class RouteVersionsTest {
             .lines()
             .sorted()
             .toList());
-  }
-
-  @Test
-  void restrictedPathThatFallsToAnOpenRouteIsAWarning() {
-    String warning =
-        "access to a.test/admin widens: without the route of service shop_admin, its requests go to"
-            + " the open route a.test";
-    shop.serve("web", "a.test");
-    shop.serve("admin", "a.test/admin", "basic-auth=users");
-    assertEquals(warning, shop.serve("admin", "b.test", "basic-auth=users"));
-
-    shop.serve("admin", "a.test/admin", "basic-auth=users");
-    String admin = cluster.snapshot().serviceNamed("shop_admin").orElseThrow().id().value();
-    var removal = RemoveServiceRequest.newBuilder().setServiceId(admin).build();
-    assertEquals(
-        List.of(warning), cluster.accept(ServiceControl.remove(removal)).getWarningsList());
-  }
-
-  @Test
-  void protectedPortThatIsAlsoPublishedIsAWarning() {
-    ServiceSpec.Builder spec = shop.site("web", "a.test:8000", "basic-auth=users").toBuilder();
-    spec.getEndpointBuilder().addPortsBuilder().setPublishedPort(8080).setTargetPort(8000);
-
-    assertTrue(shop.serve(spec.build()).contains("also publishes its port 8000"));
-  }
-
-  @Test
-  void strippedPrefixThatLeadsToAProtectedPageIsAWarning() {
-    assertEquals(
-        "access to a.test/admin is restricted, but a.test/x/admin leads to the same page, and is"
-            + " open: restrict it too",
-        shop.serve(
-            "web",
-            "a.test,a.test/admin,a.test/x",
-            "basic-auth@a.test/admin=users",
-            "strip-prefix@a.test/x=true"));
   }
 
   @Test

@@ -8,6 +8,7 @@ import dev.swarm.manager.metrics.Measures;
 import dev.swarm.manager.tls.CallingUser;
 import dev.swarm.manager.tls.RequestIds;
 import dev.swarm.v1.KeepData;
+import dev.swarm.v1.RollbackAccess;
 import dev.swarm.worker.api.ConflictException;
 import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.api.PermissionDeniedException;
@@ -202,6 +203,13 @@ final class RetryingManagerConnection {
   void require(ClusterFeature feature, String operation) {
     if (!feature.isIn(featureLevel())) {
       throw new InvalidRequestException(feature.refusal(operation), null);
+    }
+  }
+
+  /** An older leader would ignore the choice, and restore the earlier access rules. */
+  void require(RollbackAccess access) {
+    if (access == RollbackAccess.ROLLBACK_ACCESS_KEEP) {
+      require(ClusterFeature.PROTECTED_ROUTES, "keep the access rules in a rollback");
     }
   }
 

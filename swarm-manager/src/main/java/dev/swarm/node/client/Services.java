@@ -10,6 +10,7 @@ import dev.swarm.core.spec.RouteOption;
 import dev.swarm.core.spec.SpecDigest;
 import dev.swarm.core.spec.TaskFiles;
 import dev.swarm.v1.Declaration;
+import dev.swarm.v1.RollbackAccess;
 import dev.swarm.v1.VersionDeclaration;
 import dev.swarm.worker.api.ConflictException;
 import dev.swarm.worker.api.InvalidRequestException;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /**
  * The operations on services. A write returns once the new spec is committed; use the returned
@@ -297,7 +299,13 @@ public final class Services extends SwarmObjects<Service> {
    */
   public Rollout update(String nameOrId, Consumer<ServiceBuilder> edit) {
     Arguments.notNull("nameOrId", nameOrId, "edit", edit);
-    return write(nameOrId, UpdateServiceRequest.Rollback.NONE, current -> edited(current, edit));
+    return connection.keepingMounts(
+        keep ->
+            write(
+                new ServiceWrite(connection, keep),
+                nameOrId,
+                current -> edited(current, edit),
+                UnaryOperator.identity()));
   }
 
   /**
@@ -360,11 +368,23 @@ public final class Services extends SwarmObjects<Service> {
    * Returns a service to its previous spec.
    *
    * @throws NotFoundException if the service does not exist
-   * @throws InvalidRequestException if the service has no previous spec
+   * @throws InvalidRequestException if the service has no previous spec, or if that spec would open
+   *     a protected page
    */
   public Rollout rollback(String nameOrId) {
-    Arguments.notNull("nameOrId", nameOrId);
-    return write(nameOrId, UpdateServiceRequest.Rollback.PREVIOUS, Service::getPreviousSpec);
+    return rollback(nameOrId, RollbackAccess.ROLLBACK_ACCESS_REFUSE);
+  }
+
+  /** Like {@link #rollback(String)}, with a choice for a spec that would open a protected page. */
+  public Rollout rollback(String nameOrId, RollbackAccess access) {
+    Arguments.notNull("nameOrId", nameOrId, "access", access);
+    connection.require(access);
+    return write(
+        new ServiceWrite(connection),
+        nameOrId,
+        Service::getPreviousSpec,
+        request ->
+            request.setRollback(UpdateServiceRequest.Rollback.PREVIOUS).setRollbackAccess(access));
   }
 
   /**
@@ -441,27 +461,17 @@ public final class Services extends SwarmObjects<Service> {
   }
 
   private Rollout write(
-      String nameOrId,
-      UpdateServiceRequest.Rollback rollback,
-      Function<Service, ServiceSpec> edit) {
-    return rollback == UpdateServiceRequest.Rollback.NONE
-        ? connection.keepingMounts(
-            keep -> write(new ServiceWrite(connection, keep), nameOrId, rollback, edit))
-        : write(new ServiceWrite(connection), nameOrId, rollback, edit);
-  }
-
-  private Rollout write(
       ServiceWrite write,
       String nameOrId,
-      UpdateServiceRequest.Rollback rollback,
-      Function<Service, ServiceSpec> edit) {
+      Function<Service, ServiceSpec> edit,
+      UnaryOperator<UpdateServiceRequest.Builder> options) {
     return write.finish(
         updateSpec(
             nameOrId,
             Service::getSpec,
             edit,
             (control, current, spec) ->
-                write.update(control, request(current, spec).setRollback(rollback))));
+                write.update(control, options.apply(request(current, spec)))));
   }
 
   private static UpdateServiceRequest.Builder request(Service current, ServiceSpec spec) {

@@ -23,6 +23,7 @@ import dev.swarm.v1.RemoveRevisionsRequest;
 import dev.swarm.v1.RevisionSummary;
 import dev.swarm.v1.RollBackStackRequest;
 import dev.swarm.v1.RollBackStackResponse;
+import dev.swarm.v1.RollbackAccess;
 import dev.swarm.v1.StackPlan;
 import dev.swarm.v1.StackRevision;
 import dev.swarm.worker.api.InvalidRequestException;
@@ -268,12 +269,22 @@ public final class Stacks {
    * @throws IllegalArgumentException if {@code revision} is not positive
    */
   public Rollback rollback(String stack, long revision, boolean rerunJobs) {
-    Arguments.notNull("stack", stack);
+    return rollback(stack, revision, rerunJobs, RollbackAccess.ROLLBACK_ACCESS_REFUSE);
+  }
+
+  /**
+   * Like {@link #rollback(String, long, boolean)}, with a choice for a revision that would open a
+   * protected page.
+   */
+  public Rollback rollback(String stack, long revision, boolean rerunJobs, RollbackAccess access) {
+    Arguments.notNull("stack", stack, "access", access);
     if (revision < 1) {
       throw new IllegalArgumentException("the revision must be positive, but is " + revision);
     }
+    connection.require(access);
     var request =
         RollBackStackRequest.newBuilder()
+            .setAccess(access)
             .setStack(stack)
             .setNumber(revision)
             .setRerunJobs(rerunJobs)

@@ -1,6 +1,7 @@
 package dev.swarm.cli.client.render;
 
 import com.google.protobuf.Timestamp;
+import dev.swarm.v1.ClosedRoute;
 import dev.swarm.v1.DomainBackend;
 import dev.swarm.v1.DomainStatus;
 import dev.swarm.v1.ProxyStatus;
@@ -38,7 +39,13 @@ public final class ProxyFormatter {
                 rules(backend)));
       }
     }
-    return ColumnAligner.align(text.toString());
+    TerminalTextBuilder closed = new TerminalTextBuilder();
+    for (ClosedRoute route : status.getClosedRoutesList()) {
+      closed.line(
+          "%s answers 404, because service %s protected it. To release it, run '%s'."
+              .formatted(route.getAddress(), route.getService(), route.getRelease()));
+    }
+    return ColumnAligner.align(text.toString()) + closed;
   }
 
   private static String rules(DomainBackend backend) {

@@ -242,7 +242,7 @@ public final class DataVersionControl {
       ServiceSpec spec =
           type.withReferences(service.spec(), each -> older.contains(each.id()) ? current : each);
       Optional<Rejection> refused =
-          staged.update(service, spec, Origin.ROTATION, reply::addWarnings);
+          staged.update(StagedChanges.request(service, spec), Origin.ROTATION, reply::addWarnings);
       if (refused.isPresent()) {
         return Optional.of(
             Refuse.precondition(

@@ -179,7 +179,7 @@ public final class StackRevisionControl {
           return (number == 0
                   ? previous(snapshot, stack, rerunJobs)
                   : find(snapshot, stack, number))
-              .map(revision -> new StackRollback(staged, revision, rerunJobs).run())
+              .map(revision -> new StackRollback(staged, revision, request).run())
               .orElseGet(() -> Verdict.reject(notFound(snapshot, stack, number)));
         });
   }

@@ -13,12 +13,13 @@ import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.spec.HostAddresses;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.wire.ToWire;
+import dev.swarm.v1.RollBackStackRequest;
 import dev.swarm.v1.RollBackStackResponse;
+import dev.swarm.v1.RollbackAccess;
 import dev.swarm.v1.ServiceOutcome;
 import dev.swarm.v1.ServiceRollout;
 import dev.swarm.v1.StackRevision;
 import dev.swarm.v1.StackRevision.Status;
-import docker.swarmkit.v1.CreateServiceRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,13 +32,15 @@ final class StackRollback {
   private final StackRevision revision;
   private final String stack;
   private final RollbackTarget target;
+  private final RollbackAccess access;
   private final RollBackStackResponse.Builder reply = RollBackStackResponse.newBuilder();
 
-  StackRollback(StagedChanges staged, StackRevision revision, boolean rerunJobs) {
+  StackRollback(StagedChanges staged, StackRevision revision, RollBackStackRequest request) {
     this.staged = staged;
     this.revision = revision;
     this.stack = revision.getStack();
-    this.target = new RollbackTarget(staged.snapshot(), revision, rerunJobs);
+    this.target = new RollbackTarget(staged.snapshot(), revision, request.getRerunJobs());
+    this.access = request.getAccess();
   }
 
   Verdict<RollBackStackResponse> run() {
@@ -130,8 +133,7 @@ final class StackRollback {
               owner -> {
                 var unused =
                     staged.update(
-                        owner,
-                        PortHandover.release(owner, step.spec()),
+                        StagedChanges.request(owner, PortHandover.release(owner, step.spec())),
                         Origin.REVISION,
                         ignored -> {});
               });
@@ -147,14 +149,12 @@ final class StackRollback {
     Optional<Rejection> refused =
         live.isPresent()
             ? staged.update(
-                live.get(),
-                HostAddresses.explicit(step.spec(), live.get().spec()),
+                StagedChanges.request(
+                        live.get(), HostAddresses.explicit(step.spec(), live.get().spec()))
+                    .setRollbackAccess(access),
                 Origin.REVISION,
                 reply::addWarnings)
-            : staged.run(
-                ServiceControl.create(
-                    CreateServiceRequest.newBuilder().setSpec(step.spec()).build(),
-                    Origin.REVISION));
+            : staged.run(ServiceControl.restore(step.spec(), access));
     if (refused.isPresent()) {
       return refused;
     }
@@ -171,7 +171,8 @@ final class StackRollback {
   private void restoreNames(PayloadType type) {
     Map<String, Payload<?>> restored = new TreeMap<>();
     target.steps().stream()
-        .flatMap(step -> type.references(step.spec().getTask()).stream())
+        .flatMap(step -> staged.snapshot().serviceNamed(name(step)).stream())
+        .flatMap(service -> type.references(service.spec().getTask()).stream())
         .flatMap(reference -> type.find(staged.snapshot(), reference.id()).stream())
         .filter(version -> !version.dataVersion().getRevoked())
         .forEach(

@@ -72,23 +72,20 @@ public final class StagedChanges {
 
   /** Updates a service, or returns the rejection. */
   Optional<Rejection> update(
-      Service service, ServiceSpec spec, Origin origin, Consumer<String> warnings) {
+      UpdateServiceRequest.Builder request, Origin origin, Consumer<String> warnings) {
     try {
-      submit(ServiceControl.update(request(service, spec), origin))
-          .getWarningsList()
-          .forEach(warnings);
+      submit(ServiceControl.update(request.build(), origin)).getWarningsList().forEach(warnings);
       return Checks.OK;
     } catch (Rejection.RejectedException e) {
       return Optional.of(e.rejection());
     }
   }
 
-  private static UpdateServiceRequest request(Service service, ServiceSpec spec) {
+  static UpdateServiceRequest.Builder request(Service service, ServiceSpec spec) {
     return UpdateServiceRequest.newBuilder()
         .setServiceId(service.id().value())
         .setServiceVersion(Version.newBuilder().setIndex(service.meta().version()))
-        .setSpec(spec)
-        .build();
+        .setSpec(spec);
   }
 
   /** Describes the result of {@link #update}, which always reruns a job without a schedule. */

@@ -9,6 +9,7 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.route.internal.MainNetwork;
+import dev.swarm.core.route.internal.ProtectedRoutes;
 import dev.swarm.core.route.internal.RouteChanges;
 import dev.swarm.core.spec.DomainRoute;
 import dev.swarm.core.spec.StackLabel;
@@ -33,7 +34,7 @@ public final class DomainAdmission {
   private DomainAdmission() {}
 
   static Optional<Rejection> check(SpecChange change) {
-    WiderAccess.warn(change);
+
     return routes(change).or(() -> RouteOptionAdmission.check(change));
   }
 
@@ -121,7 +122,7 @@ public final class DomainAdmission {
     }
     Set<String> domains =
         wanted.stream().map(DomainRoute::domain).collect(Collectors.toCollection(HashSet::new));
-    int routes = wanted.size();
+    int routes = wanted.size() + ProtectedRoutes.closed(change.state()).size();
     for (Service other :
         change.state().services().stream()
             .filter(service -> !service.id().equals(change.oldId()))
@@ -150,6 +151,7 @@ public final class DomainAdmission {
     }
     return Checks.refuseIf(
         domains.size() > DOMAINS_MAX || routes > ALL_ROUTES_MAX,
-        "a swarm can have at most %d domains and %d routes".formatted(DOMAINS_MAX, ALL_ROUTES_MAX));
+        "a swarm can have at most %d domains and %d routes, including closed routes"
+            .formatted(DOMAINS_MAX, ALL_ROUTES_MAX));
   }
 }

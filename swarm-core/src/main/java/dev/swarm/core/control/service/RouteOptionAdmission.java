@@ -8,7 +8,6 @@ import dev.swarm.core.model.Secret;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.route.internal.SiteRoutes;
 import dev.swarm.core.spec.DomainRoute;
 import dev.swarm.core.spec.RouteOption;
 import dev.swarm.core.spec.RouteOptionException;
@@ -17,17 +16,12 @@ import dev.swarm.core.spec.RouteOptions;
 import dev.swarm.core.spec.StackLabel;
 import dev.swarm.core.spec.TaskFiles;
 import dev.swarm.core.store.Snapshot;
-import docker.swarmkit.v1.PortConfig;
 import docker.swarmkit.v1.ServiceSpec;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /** Checks the options of a service's routes, also when their secret is rotated. */
 public final class RouteOptionAdmission {
@@ -53,7 +47,15 @@ public final class RouteOptionAdmission {
   private static ClusterFeature feature(RouteOption option) {
     return switch (option) {
       case CORS_PREFLIGHT, FORWARD_AUTH, STICKY -> ClusterFeature.ROUTE_CHANGES;
-      case ACCESS_LOG, ALLOW, BASIC_AUTH, COMPRESS, HEADER, PROTOCOL, REDIRECT, STRIP_PREFIX ->
+      case ACCESS_LOG,
+          ALLOW,
+          BASIC_AUTH,
+          COMPRESS,
+          HEADER,
+          OPEN,
+          PROTOCOL,
+          REDIRECT,
+          STRIP_PREFIX ->
           ClusterFeature.ROUTE_OPTIONS;
     };
   }
@@ -92,35 +94,9 @@ public final class RouteOptionAdmission {
         .or(() -> state.serviceNamed(endpoint.service()));
   }
 
-  /** Returns the warnings that hold for as long as the service keeps its spec. */
-  static List<String> warnings(Snapshot state, ServiceSpec spec) {
-    Map<DomainRoute, RouteOptions> routes = served(state, spec);
-    List<String> warnings = new ArrayList<>();
-    for (PortConfig port : spec.getEndpoint().getPortsList()) {
-      routes.entrySet().stream()
-          .filter(route -> route.getValue().restrictsAccess())
-          .map(Map.Entry::getKey)
-          .filter(
-              route ->
-                  port.getProtocol() == PortConfig.Protocol.TCP
-                      && port.getTargetPort() == route.port())
-          .findFirst()
-          .ifPresent(
-              route ->
-                  warnings.add(
-                      "access to %s is restricted, but service %s also publishes its port %d without that restriction: remove the published port"
-                          .formatted(
-                              route.address(), spec.getAnnotations().getName(), route.port())));
-    }
-    return warnings;
-  }
-
   static Optional<Rejection> check(SpecChange change) {
     ServiceSpec spec = change.spec();
-    ServiceSpec old = change.old().map(Service::spec).orElse(ServiceSpec.getDefaultInstance());
-    if (!inputs(spec).equals(inputs(old))) {
-      warnOfOtherServices(change);
-    }
+    ServiceSpec old = change.storedSpec();
     Set<String> keys = RouteOption.labels(spec).keySet();
     if (keys.isEmpty() || inputs(spec).equals(inputs(old))) {
       return Checks.OK;
@@ -160,13 +136,6 @@ public final class RouteOptionAdmission {
     } catch (RouteOptionException e) {
       return Optional.of(Refuse.invalid(String.valueOf(e.getMessage())));
     }
-    routes.forEach(
-        (route, options) -> {
-          if (options.restrictsAccess() && !route.path().isEmpty()) {
-            warnOfOtherDomains(change, route, routes);
-            warnOfStrippedPrefixes(change, route, new SiteRoutes(routes));
-          }
-        });
     int growth = RouteOptionParser.configBytes(routes) - bytes(state, old);
     return Checks.refuseIf(
         growth > 0
@@ -190,86 +159,10 @@ public final class RouteOptionAdmission {
   }
 
   private static int bytes(Snapshot state, ServiceSpec spec) {
-    return RouteOptionParser.configBytes(served(state, spec));
-  }
-
-  static Map<DomainRoute, RouteOptions> served(Snapshot state, ServiceSpec spec) {
     try {
-      return options(state, spec);
+      return RouteOptionParser.configBytes(options(state, spec));
     } catch (RouteOptionException e) {
-      return Map.of(); // the proxy leaves out the service's routes
+      return 0; // the proxy leaves out the service's routes
     }
-  }
-
-  /** A rule for /admin does not protect another service's route /admin/api. */
-  private static void warnOfOtherServices(SpecChange change) {
-    Map<DomainRoute, RouteOptions> own = served(change.state(), change.spec());
-    if (own.isEmpty()) {
-      return;
-    }
-    change.state().services().stream()
-        .filter(other -> !other.id().equals(change.oldId()))
-        .filter(other -> DomainAdmission.haveOneOwner(other.spec(), change.spec()))
-        .map(other -> served(change.state(), other.spec()))
-        .flatMap(other -> Stream.concat(openBelow(own, other), openBelow(other, own)))
-        .min(Comparator.naturalOrder())
-        .ifPresent(
-            open ->
-                change.warn(
-                    "%s is open, although a path above it is restricted: each service needs its own options"
-                        .formatted(open)));
-  }
-
-  private static Stream<String> openBelow(
-      Map<DomainRoute, RouteOptions> upper, Map<DomainRoute, RouteOptions> lower) {
-    List<String> restricted = addresses(upper, RouteOptions::restrictsAccess).toList();
-    return addresses(lower, options -> !options.restrictsAccess() && options.redirect().isEmpty())
-        .filter(open -> restricted.stream().anyMatch(above -> open.startsWith(above + "/")));
-  }
-
-  private static Stream<String> addresses(
-      Map<DomainRoute, RouteOptions> routes, Predicate<RouteOptions> filter) {
-    return routes.entrySet().stream()
-        .filter(route -> filter.test(route.getValue()))
-        .map(route -> route.getKey().address());
-  }
-
-  /** A rule for /admin does not protect /x/admin if the proxy strips /x. */
-  private static void warnOfStrippedPrefixes(
-      SpecChange change, DomainRoute restricted, SiteRoutes routes) {
-    String page = restricted.path().substring(routes.options(restricted).strippedPrefix().length());
-    for (DomainRoute open : routes.all().filter(routes::forwards).toList()) {
-      RouteOptions options = routes.options(open);
-      String path = options.strippedPrefix() + page;
-      if (!options.strippedPrefix().isEmpty()
-          && !options.restrictsAccess()
-          && open.port() == restricted.port()
-          && routes.receiver(open.domain(), path).equals(Optional.of(open))) {
-        change.warn(
-            "access to %s is restricted, but %s%s leads to the same page, and is open: restrict it too"
-                .formatted(restricted.address(), open.domain(), path));
-      }
-    }
-  }
-
-  /** A rule for shop.example.com/admin does not protect www.example.com/admin. */
-  private static void warnOfOtherDomains(
-      SpecChange change, DomainRoute restricted, Map<DomainRoute, RouteOptions> routes) {
-    List<String> covered =
-        routes.keySet().stream()
-            .filter(route -> route.path().equals(restricted.path()))
-            .map(DomainRoute::domain)
-            .toList();
-    routes.entrySet().stream()
-        .filter(one -> !one.getValue().restrictsAccess() && one.getValue().redirect().isEmpty())
-        .map(Map.Entry::getKey)
-        .filter(open -> open.path().isEmpty() && open.port() == restricted.port())
-        .filter(open -> !covered.contains(open.domain()))
-        .findFirst()
-        .ifPresent(
-            open ->
-                change.warn(
-                    "access to %1$s%2$s is restricted, but %3$s%2$s is open: restrict it too, or redirect %3$s"
-                        .formatted(restricted.domain(), restricted.path(), open.domain())));
   }
 }

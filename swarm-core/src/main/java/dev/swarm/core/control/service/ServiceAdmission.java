@@ -19,6 +19,7 @@ import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.UpdateRules;
 import dev.swarm.core.volume.AnonymousVolumeRule;
 import dev.swarm.log.v1.Resubmission;
+import dev.swarm.v1.RollbackAccess;
 import dev.swarm.v1.ServiceRollout;
 import docker.swarmkit.v1.Endpoint;
 import docker.swarmkit.v1.ServiceSpec;
@@ -72,6 +73,7 @@ public final class ServiceAdmission {
     ServiceSpec previous = service.previous().orElseThrow();
     ServiceSpec available = PortHandover.withAvailablePorts(state, service, previous);
     SpecChange change = unrequested(state, service, Origin.AUTOMATIC_ROLLBACK, available, now);
+    change.setRollbackAccess(RollbackAccess.ROLLBACK_ACCESS_KEEP);
     boolean taken = !available.equals(previous);
     return new ServiceAdmission(
             change,
@@ -273,9 +275,9 @@ public final class ServiceAdmission {
 
   private Optional<UpdateStatus> status(Service old, boolean sameTasks) {
     if (change.origin().isRollback()) {
+      String kept = change.keptAccess() ? "the current access rules stay; " : "";
       UpdateStatus.Builder started =
-          UpdateRules.startingRollback(
-              state, old, WiderAccess.inStatus(change) + rollbackReason, now);
+          UpdateRules.startingRollback(state, old, kept + rollbackReason, now);
       return Optional.of(
           started
               .setCanaryFailure(canaryFailure)

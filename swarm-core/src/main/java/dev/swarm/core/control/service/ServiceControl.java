@@ -18,6 +18,7 @@ import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.wire.ToWire;
 import dev.swarm.v1.Declaration;
+import dev.swarm.v1.RollbackAccess;
 import docker.swarmkit.v1.CreateServiceRequest;
 import docker.swarmkit.v1.CreateServiceResponse;
 import docker.swarmkit.v1.RemoveServiceRequest;
@@ -43,31 +44,38 @@ public final class ServiceControl {
 
   /** Stores a new service with its ports allocated. The orchestrator creates its tasks. */
   public static Decision<CreateServiceResponse> create(CreateServiceRequest request) {
-    return DataGate.guard(request.getKeepData(), create(request, Origin.REQUEST));
+    return DataGate.guard(
+        request.getKeepData(),
+        create(request, Origin.REQUEST, RollbackAccess.ROLLBACK_ACCESS_REFUSE));
   }
 
-  /** Like {@link #create(CreateServiceRequest)}, as a step of another operation. */
-  public static Decision<CreateServiceResponse> create(
-      CreateServiceRequest request, Origin origin) {
+  /** Creates a service of a stack's earlier revision again. */
+  public static Decision<CreateServiceResponse> restore(ServiceSpec spec, RollbackAccess access) {
+    return create(CreateServiceRequest.newBuilder().setSpec(spec).build(), Origin.REVISION, access);
+  }
+
+  private static Decision<CreateServiceResponse> create(
+      CreateServiceRequest request, Origin origin, RollbackAccess access) {
     ServiceSpec spec = HostAddressValidator.withStoredAddresses(List.of(), request.getSpec());
     return Refuse.unless(
         ServiceSpecValidator.check(request.hasSpec(), spec)
             .or(() -> Declarations.check(request.getDeclaration())),
-        () -> (draft, context) -> create(spec, request.getDeclaration(), origin, draft, context));
+        () ->
+            (draft, context) -> {
+              SpecChange change = new SpecChange(draft, context, origin, Optional.empty(), spec);
+              change.setRollbackAccess(access);
+              return create(spec, request.getDeclaration(), change);
+            });
   }
 
   private static Verdict<CreateServiceResponse> create(
-      ServiceSpec spec,
-      Declaration declared,
-      Origin origin,
-      Snapshot draft,
-      Decision.Context context) {
-    var declaration = new UnversionedDeclarations(draft, context, spec, declared);
+      ServiceSpec spec, Declaration declared, SpecChange change) {
+    var declaration = new UnversionedDeclarations(change.state(), change.context(), spec, declared);
     if (declaration.isRetired()) {
       return declaration.createLater();
     }
     return admit(
-        new SpecChange(draft, context, origin, Optional.empty(), spec),
+        change,
         declared,
         (admitted, stored) ->
             CreateServiceResponse.newBuilder()
@@ -171,6 +179,7 @@ public final class ServiceControl {
         change.setSender(Resubmissions.Sender.DOCKER_UPDATE);
       }
     }
+    change.setRollbackAccess(request.getRollbackAccess());
     return admit(
         change,
         Declaration.getDefaultInstance(),

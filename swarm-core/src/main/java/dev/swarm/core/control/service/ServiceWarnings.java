@@ -4,6 +4,7 @@ import dev.swarm.core.control.Networks;
 import dev.swarm.core.control.References;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Service;
+import dev.swarm.core.route.internal.ProtectedRoutes;
 import dev.swarm.core.spec.ImagePlatforms;
 import dev.swarm.core.spec.LabelScope;
 import dev.swarm.core.store.Snapshot;
@@ -16,6 +17,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Collects the warnings about a service that is created or updated. */
@@ -34,7 +36,7 @@ public final class ServiceWarnings {
                     .ifPresent(found -> networks.put(target, ToWire.network(found))));
     List<String> warnings = new ArrayList<>(AttachmentWarnings.of(spec, networks));
     warnings.addAll(LabelScope.warnings(spec));
-    warnings.addAll(RouteOptionAdmission.warnings(state, spec));
+
     LocalVolumeWarning.of(spec, nodes, () -> VolumeRule.defaultDelay(state))
         .ifPresent(warnings::add);
     MountWarnings.ofStartFirst(state, service).ifPresent(warnings::add);
@@ -54,7 +56,7 @@ public final class ServiceWarnings {
   }
 
   public static List<String> ofRemoval(Snapshot state, Service service) {
-    return WiderAccess.handedOver(state, service, List.of());
+    return ProtectedRoutes.warnings(state, service.spec(), Optional.empty());
   }
 
   private static List<String> skippedPlatforms(Snapshot state, Service service) {

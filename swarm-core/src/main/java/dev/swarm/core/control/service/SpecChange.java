@@ -10,6 +10,7 @@ import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.volume.AnonymousVolumeRule;
+import dev.swarm.v1.RollbackAccess;
 import docker.swarmkit.v1.Endpoint;
 import docker.swarmkit.v1.JobStatus;
 import docker.swarmkit.v1.ServiceSpec;
@@ -60,6 +61,8 @@ public final class SpecChange {
   private final boolean leavesVolumes;
   private ServiceSpec spec;
   private boolean isDeclared;
+  private RollbackAccess rollbackAccess = RollbackAccess.ROLLBACK_ACCESS_REFUSE;
+  private boolean keptAccess;
   private Resubmissions.Sender sender = Resubmissions.Sender.OTHER;
   private Optional<ServiceSpec> adoptedPrevious = Optional.empty();
 
@@ -118,6 +121,28 @@ public final class SpecChange {
   /** Returns the stored service; empty if the change creates one. */
   Optional<Service> old() {
     return old;
+  }
+
+  /** Returns the stored service's spec; the default instance if the change creates one. */
+  ServiceSpec storedSpec() {
+    return old.map(Service::spec).orElse(ServiceSpec.getDefaultInstance());
+  }
+
+  RollbackAccess rollbackAccess() {
+    return rollbackAccess;
+  }
+
+  void setRollbackAccess(RollbackAccess access) {
+    rollbackAccess = access;
+  }
+
+  /** Whether the restored spec has been given the stored service's access rules. */
+  boolean keptAccess() {
+    return keptAccess;
+  }
+
+  void setKeptAccess() {
+    keptAccess = true;
   }
 
   boolean movesVolumes() {

@@ -1,16 +1,14 @@
 package dev.swarm.core.control.service;
 
-import dev.swarm.core.model.Service;
 import dev.swarm.core.net.Subnet;
+import dev.swarm.core.route.internal.OpenWay;
+import dev.swarm.core.route.internal.ProtectedRoutes;
 import dev.swarm.core.route.internal.SiteRoutes;
 import dev.swarm.core.spec.DomainRoute;
-import dev.swarm.core.spec.DomainWildcards;
-import dev.swarm.core.spec.PasswordFile;
+import dev.swarm.core.spec.RouteOption;
 import dev.swarm.core.spec.RouteOptions;
-import dev.swarm.core.store.Snapshot;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,102 +20,50 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Names each way in which a new spec admits requests that the stored one denies. */
+/** Finds each way in which a new spec admits requests that the swarm denies now. */
 final class WiderAccess {
   private static final int LISTED_MAX = 5;
 
+  /**
+   * One loosened rule at one address.
+   *
+   * @param option {@link RouteOption#OPEN} for a new way around the rules
+   */
+  record Widening(RouteOption option, String text, String address) {}
+
   private final SpecChange change;
-  private final boolean namesUsers;
   private final SiteRoutes before;
   private final SiteRoutes after;
+  private final List<Widening> found = new ArrayList<>();
 
-  private WiderAccess(SpecChange change, boolean namesUsers) {
+  private WiderAccess(SpecChange change) {
     this.change = change;
-    this.namesUsers = namesUsers;
-    Map<DomainRoute, RouteOptions> stored =
-        change
-            .old()
-            .map(old -> RouteOptionAdmission.served(change.state(), old.spec()))
-            .orElse(Map.of());
-    before = new SiteRoutes(stored);
-    after =
-        new SiteRoutes(
-            stored.isEmpty()
-                ? Map.of()
-                : RouteOptionAdmission.served(change.state(), change.spec()));
+    before = SiteRoutes.of(change.state(), change.storedSpec());
+    after = SiteRoutes.of(change.state(), change.spec());
   }
 
-  static void warn(SpecChange change) {
-    String service = change.spec().getAnnotations().getName();
-    new WiderAccess(change, true)
-        .describe()
-        .forEach(text -> change.warn("access to service %s widens: %s".formatted(service, text)));
-    change
-        .old()
-        .filter(old -> !DomainRoute.of(old.spec()).equals(DomainRoute.of(change.spec())))
-        .ifPresent(
-            old ->
-                handedOver(change.state(), old, DomainRoute.of(change.spec()))
-                    .forEach(change::warn));
-  }
-
-  /**
-   * Names the restricted routes of {@code old} whose requests then go to another service's open
-   * route.
-   *
-   * @param remaining the routes that the service keeps
-   */
-  static List<String> handedOver(Snapshot state, Service old, List<DomainRoute> remaining) {
-    SiteRoutes before = new SiteRoutes(RouteOptionAdmission.served(state, old.spec()));
-    List<DomainRoute> restricted =
-        before.all().filter(route -> before.options(route).restrictsAccess()).toList();
-    if (restricted.isEmpty()) {
-      return List.of();
+  static List<Widening> of(SpecChange change) {
+    WiderAccess access = new WiderAccess(change);
+    for (DomainRoute route : access.after.all().filter(access.after::forwards).toList()) {
+      access.paths(route).forEach(path -> access.compare(route, path));
+      access.compareWithFormerService(route);
     }
-    Map<DomainRoute, RouteOptions> all = new HashMap<>();
-    state.services().stream()
-        .filter(other -> !other.id().equals(old.id()))
-        .forEach(other -> all.putAll(RouteOptionAdmission.served(state, other.spec())));
-    remaining.forEach(route -> all.put(route, RouteOptions.NONE));
-    SiteRoutes after = new SiteRoutes(all);
-    List<String> warnings = new ArrayList<>();
-    for (DomainRoute route : restricted) {
-      String domain =
-          after.on(route.domain()).findAny().isPresent()
-              ? route.domain()
-              : DomainWildcards.covering(route.domain());
-      after
-          .receiver(domain, route.path())
-          .filter(receiver -> !remaining.contains(receiver) && after.forwards(receiver))
-          .filter(receiver -> !after.options(receiver).restrictsAccess())
-          .ifPresent(
-              receiver ->
-                  warnings.add(
-                      "access to %s widens: without the route of service %s, its requests go to the open route %s"
-                          .formatted(route.address(), old.name(), receiver.address())));
+    for (OpenWay way : NewWays.toProtectedPages(change)) {
+      access.found.add(
+          new Widening(RouteOption.OPEN, way.noun() + " avoids the checks", way.page()));
     }
-    return warnings;
+    return access.found;
   }
 
-  /** Returns a prefix for a rollback's status, which viewers can read. */
-  static String inStatus(SpecChange change) {
-    return new WiderAccess(change, false)
-        .describe()
-        .map(text -> "access widens: " + text + "; ")
-        .collect(Collectors.joining());
-  }
-
-  private Stream<String> describe() {
+  /** Returns one text for each loosened rule, with its addresses. */
+  static List<String> describe(List<Widening> widenings) {
     Map<String, Set<String>> addresses = new LinkedHashMap<>();
-    for (DomainRoute route : after.all().filter(after::forwards).toList()) {
-      for (String path : paths(route)) {
-        for (String text : differences(route, path)) {
-          addresses.computeIfAbsent(text, key -> new TreeSet<>()).add(route.domain() + path);
-        }
-      }
+    for (Widening widening : widenings) {
+      addresses.computeIfAbsent(widening.text(), key -> new TreeSet<>()).add(widening.address());
     }
     return addresses.entrySet().stream()
-        .map(entry -> "%s at %s".formatted(entry.getKey(), listed(entry.getValue())));
+        .map(entry -> "%s at %s".formatted(entry.getKey(), listed(entry.getValue())))
+        .toList();
   }
 
   /** Returns a route's path, and those below it that had routes of their own. */
@@ -128,76 +74,99 @@ final class WiderAccess {
         .toList();
   }
 
-  private List<String> differences(DomainRoute route, String path) {
+  private void compare(DomainRoute route, String path) {
     RouteOptions now = after.options(route);
+    String address = route.domain() + path;
     Optional<DomainRoute> old =
         before
             .domainFor(route)
             .flatMap(domain -> before.receiver(domain, path))
             .filter(before::forwards);
     if (old.isPresent()) {
-      return differences(before.options(old.get()), now);
+      compare(before.options(old.get()), now, address);
+      return;
     }
     List<RouteOptions> served = before.all().filter(before::forwards).map(before::options).toList();
-    return !served.isEmpty()
-            && served.stream().allMatch(RouteOptions::restrictsAccess)
-            && !now.restrictsAccess()
-        ? List.of("there is no restriction")
-        : List.of();
+    if (!served.isEmpty()
+        && served.stream().allMatch(RouteOptions::restrictsAccess)
+        && !now.restrictsAccess()) {
+      compare(served.getFirst(), now, address);
+    }
   }
 
-  private List<String> differences(RouteOptions old, RouteOptions now) {
-    List<String> found = new ArrayList<>();
-    old.passwords().ifPresent(file -> comparePasswords(file, now.passwords(), found));
-    if (!old.allowed().isEmpty()) {
-      List<String> added =
-          now.allowed().stream().filter(subnet -> !covers(old.allowed(), subnet)).toList();
-      if (now.allowed().isEmpty()) {
-        found.add("all client addresses are allowed");
-      } else if (!added.isEmpty()) {
-        found.add("clients from %s are allowed".formatted(listed(added)));
-      }
+  /** A stack's rollback may create a service again, or move a route back to another. */
+  private void compareWithFormerService(DomainRoute route) {
+    if (before.on(route.domain()).anyMatch(own -> own.path().equals(route.path()))) {
+      return;
     }
+    ProtectedRoutes.find(change.state(), route.address())
+        .filter(former -> !after.options(route).checks().containsAll(former.getChecksList()))
+        .map(former -> "the checks of service %s no longer apply".formatted(former.getService()))
+        .ifPresent(text -> found.add(new Widening(RouteOption.OPEN, text, route.address())));
+  }
+
+  private void compare(RouteOptions old, RouteOptions now, String address) {
+    for (String text : passwordDifferences(old, now)) {
+      found.add(new Widening(RouteOption.BASIC_AUTH, text, address));
+    }
+    clientDifference(old, now)
+        .ifPresent(text -> found.add(new Widening(RouteOption.ALLOW, text, address)));
     old.forwardAuth()
         .map(WiderAccess::name)
         .filter(name -> !now.forwardAuth().map(WiderAccess::name).equals(Optional.of(name)))
-        .ifPresent(name -> found.add(name + " no longer checks requests"));
+        .map(name -> name + " no longer checks requests")
+        .ifPresent(text -> found.add(new Widening(RouteOption.FORWARD_AUTH, text, address)));
     if (old.needsCredentials()
         && now.needsCredentials()
         && !old.corsPreflight()
         && now.corsPreflight()) {
-      found.add("CORS preflights need no credentials");
+      found.add(
+          new Widening(RouteOption.CORS_PREFLIGHT, "CORS preflights need no credentials", address));
     }
-    return found;
   }
 
   private static String name(RouteOptions.ForwardAuth endpoint) {
     return endpoint.service() + endpoint.uri();
   }
 
-  private void comparePasswords(PasswordFile old, Optional<PasswordFile> now, List<String> found) {
-    if (now.isEmpty()) {
-      found.add("no password is required");
-      return;
-    }
-    SortedMap<String, String> changed = new TreeMap<>(now.get().hashes());
-    changed.entrySet().removeAll(old.hashes().entrySet());
-    Map<Boolean, List<String>> known =
-        changed.keySet().stream().collect(Collectors.partitioningBy(old.hashes()::containsKey));
-    users(known.getOrDefault(false, List.of()))
-        .ifPresent(users -> found.add(users + " can log in"));
-    if (change.origin().restores()) {
-      users(known.getOrDefault(true, List.of()))
-          .ifPresent(users -> found.add(users + " can use an earlier password"));
-    }
-  }
-
-  private Optional<String> users(List<String> names) {
-    if (names.isEmpty()) {
+  private static Optional<String> clientDifference(RouteOptions old, RouteOptions now) {
+    if (old.allowed().isEmpty()) {
       return Optional.empty();
     }
-    String noun = names.size() == 1 ? "user" : "users";
-    return Optional.of(namesUsers ? noun + " " + listed(names) : names.size() + " " + noun);
+    if (now.allowed().isEmpty()) {
+      return Optional.of("all client addresses are allowed");
+    }
+    List<String> added =
+        now.allowed().stream().filter(subnet -> !covers(old.allowed(), subnet)).toList();
+    return added.isEmpty()
+        ? Optional.empty()
+        : Optional.of("clients from %s are allowed".formatted(listed(added)));
+  }
+
+  private List<String> passwordDifferences(RouteOptions old, RouteOptions now) {
+    if (old.passwords().isEmpty()) {
+      return List.of();
+    }
+    if (now.passwords().isEmpty()) {
+      return List.of("no password is required");
+    }
+    Map<String, String> known = old.passwords().get().hashes();
+    SortedMap<String, String> changed = new TreeMap<>(now.passwords().get().hashes());
+    changed.entrySet().removeAll(known.entrySet());
+    List<String> texts = new ArrayList<>();
+    users(changed.keySet().stream().filter(user -> !known.containsKey(user)).toList())
+        .ifPresent(users -> texts.add(users + " can log in"));
+    if (change.origin().restores()) {
+      users(changed.keySet().stream().filter(known::containsKey).toList())
+          .ifPresent(users -> texts.add(users + " can use an earlier password"));
+    }
+    return texts;
+  }
+
+  private static Optional<String> users(List<String> names) {
+    return names.isEmpty()
+        ? Optional.empty()
+        : Optional.of((names.size() == 1 ? "user " : "users ") + listed(names));
   }
 
   private static boolean covers(List<String> subnets, String subnet) {
@@ -205,7 +174,7 @@ final class WiderAccess {
     return subnets.stream().anyMatch(outer -> Subnet.parse(outer).orElseThrow().contains(inner));
   }
 
-  private static String listed(Collection<String> items) {
+  static String listed(Collection<String> items) {
     String first = items.stream().limit(LISTED_MAX).collect(Collectors.joining(", "));
     return items.size() > LISTED_MAX
         ? first + " and " + (items.size() - LISTED_MAX) + " more"

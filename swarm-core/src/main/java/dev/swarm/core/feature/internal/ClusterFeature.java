@@ -102,6 +102,8 @@ public enum ClusterFeature {
   KEY_ROTATION(11, "replace the Raft log's data key"),
   SECRET_DRIVERS(11, "use a secret driver"),
 
+  /** A removed route with access rules stays closed, and rollbacks take a choice about access. */
+  PROTECTED_ROUTES(12, "keep a protected page protected"),
   /** By default, a task starts neither without its data nor beside a second writer. */
   DATA_SAFETY(12, "keep every task with its data");
 

@@ -1,8 +1,13 @@
 package dev.swarm.core.route.internal;
 
+import dev.swarm.core.model.Secret;
 import dev.swarm.core.spec.DomainRoute;
 import dev.swarm.core.spec.DomainWildcards;
+import dev.swarm.core.spec.RouteOptionException;
+import dev.swarm.core.spec.RouteOptionParser;
 import dev.swarm.core.spec.RouteOptions;
+import dev.swarm.core.store.Snapshot;
+import docker.swarmkit.v1.ServiceSpec;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
@@ -16,8 +21,34 @@ public final class SiteRoutes {
     this.routes = routes;
   }
 
+  /** Returns no routes if the options are invalid, because the proxy then serves none. */
+  public static SiteRoutes of(Snapshot state, ServiceSpec spec) {
+    try {
+      return new SiteRoutes(
+          RouteOptionParser.parse(spec, id -> state.secrets().find(id).map(Secret::data)));
+    } catch (RouteOptionException e) {
+      return new SiteRoutes(Map.of());
+    }
+  }
+
+  /** Returns the routes that pass requests to the service only after a check. */
+  public Stream<DomainRoute> protectedRoutes() {
+    return all().filter(route -> forwards(route) && options(route).restrictsAccess());
+  }
+
   public Stream<DomainRoute> all() {
     return routes.keySet().stream();
+  }
+
+  /** Returns the path that the service gets for a request of the route's own path. */
+  String page(DomainRoute route) {
+    return route.path().substring(options(route).strippedPrefix().length());
+  }
+
+  /** Whether some request gets through the route to this path of the service. */
+  boolean leadsTo(DomainRoute route, String page) {
+    String path = options(route).strippedPrefix() + page;
+    return receiver(route.domain(), path).equals(Optional.of(route));
   }
 
   /** Returns the route that gets the requests for a path. */

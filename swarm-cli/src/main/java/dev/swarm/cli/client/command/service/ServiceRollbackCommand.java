@@ -6,6 +6,7 @@ import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.DataPrompt;
 import dev.swarm.cli.client.command.framework.OptimisticSpecUpdater;
+import dev.swarm.cli.client.command.framework.RollbackAccessFlags;
 import dev.swarm.cli.client.command.framework.VersionedSpec;
 import dev.swarm.cli.client.command.spec.ServiceFlags;
 import dev.swarm.cli.http.DaemonErrorException;
@@ -25,7 +26,9 @@ public final class ServiceRollbackCommand {
         1,
         1,
         "Roll back a service to its previous specification",
-        Stream.concat(ServiceFlags.waitFlags().stream(), Stream.of(DataPrompt.flag())).toList(),
+        Stream.of(ServiceFlags.waitFlags(), List.of(DataPrompt.flag()), RollbackAccessFlags.flags())
+            .flatMap(List::stream)
+            .toList(),
         ServiceRollbackCommand::run);
   }
 
@@ -41,6 +44,9 @@ public final class ServiceRollbackCommand {
       throws IOException {
     VersionedSpec service = VersionedSpec.of(object);
     RequestTarget requestTarget = service.updateTarget("services").with("rollback", "previous");
+    if (parsedFlags.isDeclared(RollbackAccessFlags.KEEP)) {
+      requestTarget = RollbackAccessFlags.addTo(requestTarget, commandContext, parsedFlags);
+    }
     try {
       commandContext.warn(
           DataPrompt.of(commandContext, parsedFlags)

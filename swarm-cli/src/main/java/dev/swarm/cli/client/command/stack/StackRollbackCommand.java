@@ -5,6 +5,7 @@ import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.DataPrompt;
+import dev.swarm.cli.client.command.framework.RollbackAccessFlags;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.deploy.DeployRun;
 import dev.swarm.core.deploy.StackNamespace;
@@ -26,6 +27,7 @@ public final class StackRollbackCommand {
     List<Flag> flags = new ArrayList<>(StackDeployRequest.waitFlags());
     flags.add(Flag.toggle("rerun-jobs", "Also restore jobs, which runs them again"));
     flags.add(DataPrompt.flag());
+    flags.addAll(RollbackAccessFlags.flags());
     return Command.of(
         "stack rollback",
         "STACK [REVISION]",
@@ -46,7 +48,7 @@ public final class StackRollbackCommand {
     RollBackStackResponse rollback =
         DataPrompt.of(commandContext, parsedFlags)
             .send(
-                requests.target("rollback"),
+                RollbackAccessFlags.addTo(requests.target("rollback"), commandContext, parsedFlags),
                 target ->
                     requests.rollBack(
                         revision.orElse(0), parsedFlags.on("rerun-jobs"), timeout, target));

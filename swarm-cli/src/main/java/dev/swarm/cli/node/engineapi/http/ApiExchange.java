@@ -8,6 +8,7 @@ import dev.swarm.cli.json.JsonValueWithPath;
 import dev.swarm.cli.json.ProtobufJsonMapping;
 import dev.swarm.core.access.Principal;
 import dev.swarm.v1.KeepData;
+import dev.swarm.v1.RollbackAccess;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -165,6 +166,17 @@ public final class ApiExchange {
       case "mounted" -> KeepData.KEEP_DATA_MOUNTED;
       case "all" -> KeepData.KEEP_DATA_ALL;
       default -> throw ApiErrorException.badRequest("invalid value for keepData: " + value);
+    };
+  }
+
+  /** Returns what a rollback does if it would open a protected page. */
+  public RollbackAccess rollbackAccess() {
+    String value = parameter("access").orElse("refuse");
+    return switch (value) {
+      case "refuse" -> RollbackAccess.ROLLBACK_ACCESS_REFUSE;
+      case "keep" -> RollbackAccess.ROLLBACK_ACCESS_KEEP;
+      case "widen" -> RollbackAccess.ROLLBACK_ACCESS_WIDEN;
+      default -> throw ApiErrorException.badRequest("invalid value for access: " + value);
     };
   }
 

@@ -206,6 +206,7 @@ public final class ServiceRoutes {
             .setServiceVersion(Version.newBuilder().setIndex(version))
             .setSpec(spec)
             .setRollback(rollback)
+            .setRollbackAccess(apiExchange.rollbackAccess())
             .setDockerClient(apiExchange.isFromDockerClient())
             .setKeepData(apiExchange.keepData());
     if (apiExchange.strictFlag("adopted")) {

@@ -109,6 +109,7 @@ public final class RevisionRoutes extends LeaderRoutes<RevisionsBlockingStub> {
     String stack = stackName(exchange);
     return exchange.body(RevisionJsonMappings.ROLLBACK, RollBackStackRequest.class).toBuilder()
         .setKeepData(exchange.keepData())
+        .setAccess(exchange.rollbackAccess())
         .setStack(stack)
         .build();
   }

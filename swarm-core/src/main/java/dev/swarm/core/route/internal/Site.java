@@ -1,0 +1,37 @@
+package dev.swarm.core.route.internal;
+
+import dev.swarm.core.model.Service;
+import dev.swarm.core.spec.DomainRoute;
+import dev.swarm.core.store.Snapshot;
+import docker.swarmkit.v1.ServiceSpec;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** A service's spec with its routes. */
+public record Site(ServiceSpec spec, SiteRoutes routes) {
+  public static Site of(Snapshot state, ServiceSpec spec) {
+    return new Site(spec, SiteRoutes.of(state, spec));
+  }
+
+  /** Returns the services that have routes, the oldest first. */
+  public static List<Site> all(Snapshot state) {
+    return matching(state, spec -> true);
+  }
+
+  /** Like {@link #all}, but reads only the options of the services that {@code filter} selects. */
+  public static List<Site> matching(Snapshot state, Predicate<ServiceSpec> filter) {
+    return state.services().stream()
+        .filter(service -> service.spec().getAnnotations().containsLabels(DomainRoute.LABEL))
+        .filter(service -> filter.test(service.spec()))
+        .sorted(
+            Comparator.comparingLong((Service service) -> service.meta().createdAtMillis())
+                .thenComparing(Service::name))
+        .map(service -> of(state, service.spec()))
+        .toList();
+  }
+
+  public String name() {
+    return spec.getAnnotations().getName();
+  }
+}
