@@ -106,6 +106,25 @@ class NetworkRemedyTest extends SimRemedyScenario {
   }
 
   @Test
+  @Repairs(ProblemKind.ROUTE_EXPOSED)
+  void labelAcceptsAnOpenRouteBelowAProtectedOne() {
+    simulate(
+        "--networks",
+        () -> {
+          run(
+              """
+              swarm proxy enable
+              swarm service create --name=web --network=front --domain=shop.test --label=%1$s web:0 serve
+              swarm service create --name=api --network=front --domain=shop.test/api --label=%1$s web:0 serve
+              swarm service update --label-rm=dev.swarm.domain.allow api
+              idle
+              """
+                  .formatted("dev.swarm.domain.allow=192.0.2.0/24"));
+          repair(Remedy::run);
+        });
+  }
+
+  @Test
   @Repairs(ProblemKind.PROXY_OUTDATED)
   void proxyIsUpdatedOnceItsNodeTakesTasksAgain() {
     simulate(

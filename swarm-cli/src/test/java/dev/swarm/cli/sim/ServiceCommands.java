@@ -1,6 +1,7 @@
 package dev.swarm.cli.sim;
 
 import dev.swarm.cli.client.command.flag.CommandLineParser;
+import dev.swarm.cli.client.command.framework.RollbackAccessFlags;
 import dev.swarm.cli.client.command.spec.ServiceFlags;
 import dev.swarm.cli.client.command.spec.ServiceSpecBuilder;
 import dev.swarm.cli.client.command.spec.ServiceSpecUpdater;
@@ -14,6 +15,7 @@ import dev.swarm.v1.ListMovesRequest;
 import dev.swarm.v1.MovePlan;
 import dev.swarm.v1.RebalanceRequest;
 import dev.swarm.v1.RestartServiceRequest;
+import dev.swarm.v1.RollbackAccess;
 import dev.swarm.v1.RunJobRequest;
 import dev.swarm.v1.ServiceProgressRequest;
 import dev.swarm.v1.TaskMove;
@@ -86,7 +88,10 @@ record ServiceCommands(SimClient client) {
           client
               .call(
                   ControlGrpc.getUpdateServiceMethod(),
-                  update(service).setRollback(UpdateServiceRequest.Rollback.PREVIOUS).build())
+                  update(service)
+                      .setRollback(UpdateServiceRequest.Rollback.PREVIOUS)
+                      .setRollbackAccess(rollbackAccess(line))
+                      .build())
               .thenCompose(
                   reply ->
                       client.awaitService(
@@ -138,6 +143,15 @@ record ServiceCommands(SimClient client) {
                   .build());
       default -> throw client.unknownCommand();
     };
+  }
+
+  private static RollbackAccess rollbackAccess(ScriptLine line) {
+    if (line.has(RollbackAccessFlags.KEEP)) {
+      return RollbackAccess.ROLLBACK_ACCESS_KEEP;
+    }
+    return line.has(RollbackAccessFlags.WIDEN)
+        ? RollbackAccess.ROLLBACK_ACCESS_WIDEN
+        : RollbackAccess.ROLLBACK_ACCESS_REFUSE;
   }
 
   /** Submits the service's spec, as Docker's clients do with or without a change. */

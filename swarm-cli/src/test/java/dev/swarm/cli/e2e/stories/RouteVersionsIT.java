@@ -30,14 +30,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Runs deploys, failed deploys, canaries and rollbacks that change ports and access rules, under
- * requests with and without credentials. {@code -Dswarm.routes.seed} selects another sequence.
+ * Runs deploys, failed deploys, canaries, rollbacks and removals that change ports, access rules
+ * and the ways into a site, under requests with and without credentials. {@code
+ * -Dswarm.routes.seed} selects another sequence.
  */
 @NeedsHosts
 @NeedsRealPrograms
@@ -55,7 +57,17 @@ final class RouteVersionsIT {
     ROLLBACK,
     PROMOTED_CANARY,
     ABORTED_CANARY,
-    NEW_LABELS
+    NEW_LABELS,
+    OPEN_WAY,
+    REMOVAL
+  }
+
+  /** Another way to the page /admin, which each version may have. */
+  private enum Way {
+    NONE,
+    SECOND_DOMAIN,
+    PREFIX,
+    PORT
   }
 
   /** {@code password} is the protected path: "/", "/admin" or none. */
@@ -64,11 +76,33 @@ final class RouteVersionsIT {
       return (visitor.loggedIn() || password.isEmpty() || !visitor.path().startsWith(password))
           && (visitor.inOffice() || !onlyOffice);
     }
+
+    /** Returns the rules after a rollback that keeps the {@code current} ones. */
+    Rules and(Rules current) {
+      boolean covers = password.equals("/") || current.password.isEmpty();
+      return new Rules(covers ? password : current.password, onlyOffice || current.onlyOffice);
+    }
   }
 
-  private record Version(int number, int port, Rules rules) {}
+  /** {@code way} has the site's rules, or is a port on loopback. */
+  private record Version(int number, int port, Rules rules, Way way) {
+    Version with(Rules other) {
+      return new Version(number, port, other, way);
+    }
+  }
 
-  private record Visitor(String path, boolean loggedIn, boolean inOffice) {}
+  /** {@code path} is the page that the visitor wants; {@code way} decides its URL. */
+  private record Visitor(String path, boolean loggedIn, boolean inOffice, Way way) {
+    Visitor(String path, boolean loggedIn, boolean inOffice) {
+      this(path, loggedIn, inOffice, Way.NONE);
+    }
+  }
+
+  /** These may get any error, but no page that the rules deny. */
+  private static final List<Visitor> DETOURS =
+      Stream.of(Way.SECOND_DOMAIN, Way.PREFIX, Way.PORT)
+          .map(way -> new Visitor("/admin", false, true, way))
+          .toList();
 
   private static final List<Visitor> VISITORS =
       List.of(
@@ -91,7 +125,7 @@ final class RouteVersionsIT {
   private final AtomicInteger requests = new AtomicInteger();
   private volatile boolean visiting = true;
   private int versions = 1;
-  private Version serving = new Version(1, 8000, new Rules("/", false));
+  private Version serving = new Version(1, 8000, new Rules("/", false), Way.NONE);
 
   RouteVersionsIT() throws IOException {}
 
@@ -111,7 +145,7 @@ final class RouteVersionsIT {
     List<Step> steps = new ArrayList<>(List.of(Step.values()));
     Collections.shuffle(steps, random);
     List<Thread> visitors =
-        VISITORS.stream()
+        Stream.concat(VISITORS.stream(), DETOURS.stream())
             .map(visitor -> Thread.startVirtualThread(() -> visitUntilTheEnd(visitor)))
             .toList();
     try {
@@ -134,11 +168,12 @@ final class RouteVersionsIT {
   private void run(Step step) throws IOException {
     Version next =
         step == Step.NEW_LABELS
-            ? new Version(serving.number(), serving.port(), otherRules())
+            ? serving.with(otherRules())
             : new Version(
                 ++versions,
                 random.nextInt(3) == 0 ? serving.port() : 17_000 - serving.port(),
-                otherRules());
+                otherRules(),
+                Way.values()[random.nextInt(Way.values().length)]);
     String order = "order: " + (random.nextBoolean() ? "start-first" : "stop-first");
     lab.journal().step(step + " from " + serving + " to " + next + ", " + order);
     switch (step) {
@@ -149,13 +184,20 @@ final class RouteVersionsIT {
       case FAILED_DEPLOY -> {
         assertNotEquals(0, deploy(next, false, order).code());
         assertTrue(visit(VISITORS.getFirst()).contains("v" + serving.number() + " 200"));
-        first.swarm("service", "rollback", "shop_web").ok();
+        rollBack(next);
       }
-      case AUTOMATIC_ROLLBACK ->
-          assertNotEquals(0, deploy(next, false, order + ", failure_action: rollback").code());
+      case AUTOMATIC_ROLLBACK -> {
+        // The failed version keeps the ways of the serving one, so its rules cover them.
+        Version failing = new Version(next.number(), next.port(), next.rules(), serving.way());
+        assertNotEquals(0, deploy(failing, false, order + ", failure_action: rollback").code());
+        serving = serving.with(serving.rules().and(failing.rules()));
+        deployed.add(serving);
+      }
+      case OPEN_WAY -> tryOpenWays(next);
+      case REMOVAL -> removeProtectedService();
       case ROLLBACK -> {
         deploy(next, true, order).ok();
-        first.swarm("service", "rollback", "shop_web").ok();
+        rollBack(next);
       }
       case PROMOTED_CANARY, ABORTED_CANARY -> {
         deploy(next, true, order, CanaryPolicy.COUNT_LABEL + ": '1'").ok();
@@ -173,12 +215,66 @@ final class RouteVersionsIT {
         int share = Collections.frequency(answers, "v" + next.number() + " 200");
         assertTrue(
             share > 10 && share < 60, "one of three tasks got " + share + " of 100 requests");
-        first
-            .swarm("service", step == Step.PROMOTED_CANARY ? "promote" : "rollback", "shop_web")
-            .ok();
-        serving = step == Step.PROMOTED_CANARY ? next : serving;
+        if (step == Step.PROMOTED_CANARY) {
+          first.swarm("service", "promote", "shop_web").ok();
+          serving = next;
+        } else {
+          rollBack(next);
+        }
       }
     }
+  }
+
+  private void rollBack(Version from) {
+    if (!from.rules().and(serving.rules()).equals(serving.rules())) {
+      first.swarm("service", "rollback", "shop_web").assertRejected("would widen access");
+    }
+    first.swarm("service", "rollback", "--widen-access", "shop_web").ok();
+  }
+
+  private void tryOpenWays(Version next) throws IOException {
+    for (Way way : List.of(Way.SECOND_DOMAIN, Way.PREFIX, Way.PORT)) {
+      Version open = new Version(next.number(), next.port(), new Rules("/admin", false), way);
+      submit(stackFile(open, false, true, "", List.of())).assertRejected("dev.swarm.domain.open=");
+    }
+  }
+
+  private void removeProtectedService() {
+    first
+        .swarm(
+            "service",
+            "create",
+            "--name=shop_private",
+            "--no-resolve-image",
+            "--network=shop_default",
+            "--label=com.docker.stack.namespace=shop",
+            "--secret=users",
+            "--domain=" + SITE + "/private:8000",
+            "--label=dev.swarm.domain.basic-auth=users",
+            "--label=dev.swarm.domain.allow=192.0.2.1",
+            "caddy:2.11.2",
+            "caddy",
+            "respond",
+            "--listen=:8000",
+            "private")
+        .ok();
+    Visitor visitor = new Visitor("/private", true, true);
+    Poller.await(
+        "the path is protected",
+        SwarmDriver.LIMIT,
+        () -> Set.copyOf(visit(visitor)).equals(Set.of(" 403")));
+    first.swarm("service", "rm", "shop_private").ok();
+    Poller.await(
+        "the path is closed",
+        SwarmDriver.LIMIT,
+        () -> {
+          List<String> answers = visit(visitor);
+          answers.stream()
+              .filter(answer -> answer.endsWith(" 200"))
+              .forEach(answer -> violations.add("the removed route's path got " + answer));
+          return Set.copyOf(answers).equals(Set.of(" 404"));
+        });
+    assertTrue(first.swarm("proxy", "ls").ok().contains("open=" + SITE + "/private shop_web"));
   }
 
   private Rules otherRules() {
@@ -191,46 +287,77 @@ final class RouteVersionsIT {
     }
   }
 
-  /** Each version also listens on the other port, which no request may reach. */
   private CommandResult deploy(Version version, boolean works, String update, String... more)
       throws IOException {
+    deployed.add(version);
+    return submit(stackFile(version, true, works, update, List.of(more)));
+  }
+
+  /** Unless {@code guarded}, the version's way lacks the password. */
+  private List<String> routeLabels(Version version, boolean guarded) {
+    List<String> roots = new ArrayList<>(List.of(SITE));
+    List<String> labels = new ArrayList<>();
+    if (version.way() == Way.SECOND_DOMAIN) {
+      roots.add("www." + SITE);
+    } else if (version.way() == Way.PREFIX) {
+      roots.add(SITE + "/x");
+      labels.add("dev.swarm.domain.strip-prefix@%s/x: 'true'".formatted(SITE));
+    }
+    List<String> routes = new ArrayList<>(roots);
     Rules rules = version.rules();
-    String root = SITE + ":" + version.port();
-    List<String> labels = new ArrayList<>(List.of(more));
-    boolean admin = rules.password().equals("/admin");
-    labels.add(
-        "dev.swarm.domain: '%s'"
-            .formatted(admin ? root + "," + SITE + "/admin:" + version.port() : root));
-    if (!rules.password().isEmpty()) {
-      labels.add(
-          "dev.swarm.domain.basic-auth%s: users".formatted(admin ? "@" + SITE + "/admin" : ""));
+    if (rules.password().equals("/admin")) {
+      for (String root : guarded ? roots : List.of(SITE)) {
+        routes.add(root + "/admin");
+        labels.add("dev.swarm.domain.basic-auth@%s/admin: users".formatted(root));
+      }
+    } else if (rules.password().equals("/")) {
+      labels.add("dev.swarm.domain.basic-auth: users");
     }
     if (rules.onlyOffice()) {
       labels.add("dev.swarm.domain.allow: " + ca.host().address());
     }
+    labels.add(
+        routes.stream()
+            .map(route -> route + ":" + version.port())
+            .collect(Collectors.joining(",", "dev.swarm.domain: '", "'")));
+    return labels;
+  }
+
+  /** Each version also listens on the other port, which no request may reach. */
+  private String stackFile(
+      Version version, boolean guarded, boolean works, String update, List<String> more) {
+    List<String> labels = new ArrayList<>(more);
+    labels.addAll(routeLabels(version, guarded));
+    String ports =
+        version.way() == Way.PORT
+            ? "'%s8080:%d'".formatted(guarded ? "127.0.0.1:" : "", version.port())
+            : "";
     String command =
         "caddy respond --listen=:%d wrong-port & exec caddy respond --listen=:%d v%d"
             .formatted(17_000 - version.port(), version.port(), version.number());
-    String file =
-        """
-        services:
-          web:
-            image: caddy:2.11.2
-            command: [sh, -c, "%s"]
-            secrets: [users]
-            healthcheck: {test: "wget -qO /dev/null 127.0.0.1:%d", interval: 1s, retries: 30}
-            deploy:
-              replicas: 2
-              labels: {%s}
-              update_config: {monitor: 2s, %s}
-        secrets: {users: {external: true}}
-        """
-            .formatted(
-                works ? command : "sleep 1; exit 1",
-                version.port(),
-                String.join(", ", labels),
-                update);
-    deployed.add(version);
+    return """
+    services:
+      web:
+        image: caddy:2.11.2
+        command: [sh, -c, "%s"]
+        secrets: [users]
+        ports: [%s]
+        healthcheck: {test: "wget -qO /dev/null 127.0.0.1:%d", interval: 1s, retries: 30}
+        deploy:
+          replicas: 2
+          labels: {%s}
+          update_config: {monitor: 2s, %s}
+    secrets: {users: {external: true}}
+    """
+        .formatted(
+            works ? command : "sleep 1; exit 1",
+            ports,
+            version.port(),
+            String.join(", ", labels),
+            update);
+  }
+
+  private CommandResult submit(String file) throws IOException {
     return first.swarm(
         "stack",
         "deploy",
@@ -276,6 +403,18 @@ final class RouteVersionsIT {
   }
 
   private static boolean isCorrect(Visitor visitor, String answer, Set<Version> possible) {
+    if (visitor.way() != Way.NONE) {
+      // Without its route, /x/admin is a page of its own.
+      return !answer.endsWith(" 200")
+          || possible.stream()
+              .filter(version -> answer.equals("v" + version.number() + " 200"))
+              .anyMatch(
+                  version ->
+                      version.rules().admit(visitor)
+                          || (visitor.way() == Way.PREFIX
+                              && version.way() != Way.PREFIX
+                              && version.rules().admit(new Visitor("/", false, true))));
+    }
     if (answer.matches(" 40[13]")) {
       // The proxy drops an ended version's rules on each node a few seconds later.
       return !visitor.loggedIn() || !visitor.inOffice();
@@ -284,6 +423,15 @@ final class RouteVersionsIT {
         .anyMatch(
             version ->
                 answer.equals("v" + version.number() + " 200") && version.rules().admit(visitor));
+  }
+
+  private static String url(Visitor visitor) {
+    return switch (visitor.way()) {
+      case NONE -> "https://" + SITE + visitor.path();
+      case SECOND_DOMAIN -> "https://www." + SITE + visitor.path();
+      case PREFIX -> "https://" + SITE + "/x" + visitor.path();
+      case PORT -> "http://" + SITE + ":8080" + visitor.path();
+    };
   }
 
   /** Returns the body and the status of each of several requests on one connection. */
@@ -304,7 +452,7 @@ final class RouteVersionsIT {
                 "::" + first.address() + ":",
                 "-w",
                 " %{http_code}%{errormsg}\\n",
-                "https://" + SITE + visitor.path() + "?[1-10]"));
+                url(visitor) + "?[1-10]"));
     if (visitor.loggedIn()) {
       command.add("-uann:secret");
     }
