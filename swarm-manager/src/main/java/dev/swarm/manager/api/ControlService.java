@@ -1,7 +1,5 @@
 package dev.swarm.manager.api;
 
-import dev.swarm.core.control.RetriedRequest;
-import dev.swarm.core.control.UnchangedWrites;
 import dev.swarm.core.control.cluster.ClusterControl;
 import dev.swarm.core.control.config.ConfigControl;
 import dev.swarm.core.control.network.NetworkControl;
@@ -20,7 +18,6 @@ import dev.swarm.core.proxy.ProxyServiceGuard;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.host.Timeouts;
 import dev.swarm.host.internal.ManagedPlugins;
-import dev.swarm.manager.tls.RequestIds;
 import docker.swarmkit.v1.CreateConfigRequest;
 import docker.swarmkit.v1.CreateConfigResponse;
 import docker.swarmkit.v1.CreateNetworkRequest;
@@ -208,13 +205,8 @@ public final class ControlService extends UnsupportedControlMethods {
    * Submits a request that gives a service a spec, with what the nodes say about its host paths.
    */
   private <R> void submitSpec(ServiceSpec spec, Decision<R> decision, StreamObserver<R> observer) {
-    Decision<R> permitted = UnchangedWrites.skip(Replies.caller().guard(decision));
-    RetriedRequest retried = RequestIds.current();
-    Replies.answer(
-        paths
-            .findCopies(requests.snapshot(), List.of(spec))
-            .thenCompose(copies -> requests.submit(retried.once(copies.before(permitted)))),
-        observer);
+    Replies.submitAfter(
+        paths.findCopies(requests.snapshot(), List.of(spec)), requests, decision, observer);
   }
 
   @Override

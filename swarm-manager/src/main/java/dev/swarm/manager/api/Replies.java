@@ -1,6 +1,8 @@
 package dev.swarm.manager.api;
 
+import dev.swarm.core.control.RetriedRequest;
 import dev.swarm.core.control.UnchangedWrites;
+import dev.swarm.core.deploy.HostPathPreparation.Findings;
 import dev.swarm.core.permission.Permissions;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
@@ -72,10 +74,28 @@ public final class Replies {
   /** Like {@link #submit}, but commits an unchanged object for one of Docker's clients. */
   static <R> void submitUpdate(
       Requests requests, Decision<R> decision, boolean dockerClient, StreamObserver<R> observer) {
-    // Permissions apply even to a write that changes nothing.
-    Decision<R> permitted = caller().guard(decision);
-    Decision<R> submitted = dockerClient ? permitted : UnchangedWrites.skip(permitted);
-    answer(requests.submit(RequestIds.current().once(submitted)), observer);
+    answer(requests.submit(RequestIds.current().once(permitted(decision, dockerClient))), observer);
+  }
+
+  /**
+   * Like {@link #submit}, but first awaits the nodes' answers, and commits them with the request.
+   */
+  static <R> void submitAfter(
+      CompletionStage<Findings> findings,
+      Requests requests,
+      Decision<R> decision,
+      StreamObserver<R> observer) {
+    Decision<R> permitted = permitted(decision, false);
+    RetriedRequest retried = RequestIds.current();
+    answer(
+        findings.thenCompose(found -> requests.submit(retried.once(found.before(permitted)))),
+        observer);
+  }
+
+  /** Permissions apply even to a write that changes nothing. */
+  private static <R> Decision<R> permitted(Decision<R> decision, boolean dockerClient) {
+    Decision<R> guarded = caller().guard(decision);
+    return dockerClient ? guarded : UnchangedWrites.skip(guarded);
   }
 
   public static <R> void answer(CompletionStage<R> stage, StreamObserver<R> observer) {

@@ -14,7 +14,6 @@ import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.text.Printable;
 import dev.swarm.manager.dispatcher.AgentRequests;
-import dev.swarm.manager.loop.CommitListener;
 import dev.swarm.v1.DriverCall;
 import dev.swarm.v1.DriverResult;
 import java.time.Duration;
@@ -35,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * Makes the calls of {@link DriverCalls} while this manager leads. A volume has one call at a time,
  * and never waits for another volume. A failed call is repeated with exponential backoff.
  */
-public final class ClusterVolumeRunner implements CommitListener {
+public final class ClusterVolumeRunner extends LeaderListener {
   private static final Backoff RETRIES = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(20));
 
   /** The node gives up first, and reports why. */
@@ -43,11 +42,9 @@ public final class ClusterVolumeRunner implements CommitListener {
 
   private static final Logger LOG = LoggerFactory.getLogger(ClusterVolumeRunner.class);
 
-  private final Requests state;
   private final AgentRequests agents;
   private final NodeId self;
   private final EventLoop events;
-  private volatile boolean leads;
 
   // Confined to the event loop.
   private final SortedMap<String, Work> unsettled = new TreeMap<>();
@@ -66,16 +63,10 @@ public final class ClusterVolumeRunner implements CommitListener {
   }
 
   public ClusterVolumeRunner(Requests state, AgentRequests agents, NodeId self, EventLoop events) {
-    this.state = state;
+    super(state);
     this.agents = agents;
     this.self = self;
     this.events = events;
-  }
-
-  @Override
-  public void leading(boolean begins) {
-    leads = begins;
-    restored(state.snapshot());
   }
 
   @Override
@@ -85,7 +76,7 @@ public final class ClusterVolumeRunner implements CommitListener {
 
   @Override
   public void committed(Snapshot snapshot, List<Delta> deltas) {
-    if (leads && (hasWork || !snapshot.table(StoredKinds.CLUSTER_VOLUMES).isEmpty())) {
+    if (leads() && (hasWork || !snapshot.table(StoredKinds.CLUSTER_VOLUMES).isEmpty())) {
       advanceSoon(
           deltas.stream()
               .flatMap(delta -> delta.of(StoredKinds.CLUSTER_VOLUMES).stream())
@@ -114,7 +105,7 @@ public final class ClusterVolumeRunner implements CommitListener {
       }
       Optional<ClusterVolume> volume =
           ClusterVolumes.named(now, entry.getKey())
-              .filter(found -> leads && !DriverCalls.isSettled(found));
+              .filter(found -> leads() && !DriverCalls.isSettled(found));
       if (volume.isEmpty()) {
         unsettled.remove(entry.getKey());
         continue;

@@ -9,7 +9,6 @@ import dev.swarm.core.port.EventLoop;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.internal.Indexes;
-import dev.swarm.manager.loop.CommitListener;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
@@ -23,13 +22,11 @@ import java.util.stream.Stream;
  * Surveys the host paths of projects between deploys: for changed services, new nodes and waiting
  * tasks.
  */
-public final class HostPathProbe implements CommitListener {
+public final class HostPathProbe extends LeaderListener {
   private static final Duration REPEAT_AFTER = Duration.ofSeconds(5);
 
-  private final Requests state;
   private final HostPathAgents agents;
   private final EventLoop events;
-  private volatile boolean leads;
 
   // Confined to the event loop.
   /** The stacks that the next survey covers, including those of the last one. */
@@ -43,27 +40,21 @@ public final class HostPathProbe implements CommitListener {
   private Optional<Cancellable> timer = Optional.empty();
 
   public HostPathProbe(Requests state, HostPathAgents agents, EventLoop events) {
-    this.state = state;
+    super(state);
     this.agents = agents;
     this.events = events;
   }
 
   @Override
-  public void leading(boolean begins) {
-    leads = begins;
-    restored(state.snapshot());
-  }
-
-  @Override
   public void restored(Snapshot snapshot) {
-    if (leads) {
+    if (leads()) {
       surveySoon(snapshot.services().groups(Indexes.HOST_PATH_USERS), List.of());
     }
   }
 
   @Override
   public void committed(Snapshot snapshot, List<Delta> deltas) {
-    if (!leads || snapshot.services().groups(Indexes.HOST_PATH_USERS).isEmpty()) {
+    if (!leads() || snapshot.services().groups(Indexes.HOST_PATH_USERS).isEmpty()) {
       return;
     }
     for (Delta delta : deltas) {
@@ -107,7 +98,7 @@ public final class HostPathProbe implements CommitListener {
 
   private void survey() {
     changed = asking;
-    if (asking || !leads) {
+    if (asking || !leads()) {
       return;
     }
     timer.ifPresent(Cancellable::cancel);

@@ -10,7 +10,6 @@ import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.wire.VolumeProtocol;
 import dev.swarm.manager.dispatcher.AgentRequests;
-import dev.swarm.manager.loop.CommitListener;
 import dev.swarm.v1.VolumeReference;
 import java.time.Duration;
 import java.util.HashSet;
@@ -20,44 +19,36 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Has the nodes delete the volumes that {@link KeptVolumeCleanup} names, while any are left. */
-final class KeptVolumeRemover implements CommitListener {
+final class KeptVolumeRemover extends LeaderListener {
   private static final Logger LOG = LoggerFactory.getLogger(KeptVolumeRemover.class);
 
   private static final Duration TIME_LIMIT = Duration.ofMinutes(2);
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
   private static final Duration RETRY_AFTER = Duration.ofSeconds(15);
 
-  private final Requests state;
   private final AgentRequests agents;
   private final EventLoop events;
-  private volatile boolean leads;
 
   // Confined to the event loop.
   private final Set<String> asked = new HashSet<>();
   private boolean scheduled;
 
   KeptVolumeRemover(Requests state, AgentRequests agents, EventLoop events) {
-    this.state = state;
+    super(state);
     this.agents = agents;
     this.events = events;
   }
 
   @Override
-  public void leading(boolean begins) {
-    leads = begins;
-    restored(state.snapshot());
-  }
-
-  @Override
   public void restored(Snapshot snapshot) {
-    if (leads && KeptVolumeCleanup.isPending(snapshot)) {
+    if (leads() && KeptVolumeCleanup.isPending(snapshot)) {
       events.execute(this::checkSoon);
     }
   }
 
   @Override
   public void committed(Snapshot snapshot, List<Delta> deltas) {
-    if (leads && deltas.stream().anyMatch(KeptVolumeRemover::mayBeginCleanup)) {
+    if (leads() && deltas.stream().anyMatch(KeptVolumeRemover::mayBeginCleanup)) {
       restored(snapshot);
     }
   }
@@ -79,7 +70,7 @@ final class KeptVolumeRemover implements CommitListener {
   private void check() {
     scheduled = false;
     Snapshot snapshot = state.snapshot();
-    if (!leads || !KeptVolumeCleanup.isPending(snapshot)) {
+    if (!leads() || !KeptVolumeCleanup.isPending(snapshot)) {
       return;
     }
     for (NodeVolume copy : KeptVolumeCleanup.deletable(snapshot)) {
