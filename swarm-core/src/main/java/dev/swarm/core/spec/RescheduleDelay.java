@@ -29,7 +29,7 @@ public record RescheduleDelay(Optional<Duration> limit) {
   public static final RescheduleDelay NEVER = new RescheduleDelay(Optional.empty());
 
   /** Below feature level 12, the default delay for a task that writes a node-local volume. */
-  public static final Duration LOCAL_VOLUME = Duration.ofMinutes(5);
+  private static final Duration LOCAL_VOLUME = Duration.ofMinutes(5);
 
   /** The default delay for a task that is not the only writer of a shared volume or bind mount. */
   public static final Duration SHARED_STORAGE = Duration.ofSeconds(30);

@@ -163,7 +163,7 @@ class FailoverTest {
   void replicaReturnsToItsVolumeEvenIfItsTaskHasCrashed() {
     cluster.rescheduleAfter("5m");
     start(volume(WEB, "data"));
-    outage(RescheduleDelay.LOCAL_VOLUME);
+    outage(Duration.ofMinutes(5));
     register("");
     assertRunnable(original);
     cluster.run();
@@ -234,7 +234,7 @@ class FailoverTest {
   void originalKeepsItsVolumeIfItReturnsFirst() {
     cluster.rescheduleAfter("5m");
     start(volume(WEB, "data"));
-    outage(RescheduleDelay.LOCAL_VOLUME);
+    outage(Duration.ofMinutes(5));
     state(READY);
     cluster.run();
     report(original, TaskState.FAILED);

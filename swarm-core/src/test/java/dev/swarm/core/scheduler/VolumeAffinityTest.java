@@ -11,7 +11,6 @@ import dev.swarm.core.model.RestartDelay;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
-import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.core.stage.ServiceSpecFixtures;
 import dev.swarm.core.store.Change;
@@ -132,7 +131,7 @@ class VolumeAffinityTest {
     crash(id);
     clusterFixture.advanceTime(Duration.ofMinutes(1));
     clusterFixture.state(home, Node.State.DOWN);
-    clusterFixture.advanceTime(RescheduleDelay.LOCAL_VOLUME.minusMillis(1));
+    clusterFixture.advanceTime(Duration.ofMinutes(5).minusMillis(1));
     assertTrue(current(id).isUnscheduled());
     clusterFixture.advanceTime(Duration.ofMillis(1));
     assertEquals(new NodeId("empty"), current(id).node());
@@ -157,7 +156,7 @@ class VolumeAffinityTest {
     clusterFixture.rescheduleAfter("5m");
     ServiceId id = start(DB);
     clusterFixture.state(home, Node.State.DOWN);
-    clusterFixture.advanceTime(RescheduleDelay.LOCAL_VOLUME);
+    clusterFixture.advanceTime(Duration.ofMinutes(5));
     clusterFixture.run();
     String reason = clusterFixture.apiTask(current(id).id()).getReason();
     assertTrue(reason.endsWith("; volume pgdata stayed behind on node home"), reason);

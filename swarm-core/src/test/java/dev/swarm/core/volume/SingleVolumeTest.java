@@ -278,7 +278,7 @@ class SingleVolumeTest extends VolumeScenario {
 
     pass(Duration.ofHours(1));
     assertRunOn(a, "db");
-    pass(RescheduleDelay.LOCAL_VOLUME);
+    pass(Duration.ofMinutes(5));
     assertNotEquals(a, task("db").node());
   }
 

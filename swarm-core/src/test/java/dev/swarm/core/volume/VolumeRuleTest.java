@@ -210,7 +210,7 @@ class VolumeRuleTest {
     cluster.availability(home, Availability.PAUSE);
     cluster.update(id, image(DB, "two"));
     assertWaits(id, "is paused: run 'swarm volume move data NODE'");
-    cluster.advanceTime(RescheduleDelay.LOCAL_VOLUME.multipliedBy(2));
+    cluster.advanceTime(Duration.ofMinutes(10));
     assertTrue(cluster.task(old.id()).isRunnable());
 
     ServiceSpec.Builder impatient = image(DB, "two").toBuilder();
