@@ -124,7 +124,11 @@ public record ImageReference(
 
   /** Drops the digest if there is a tag. */
   public ImageReference shortened() {
-    return tag.isPresent() ? new ImageReference(registry, path, tag, Optional.empty()) : this;
+    return tag.isPresent() ? withoutDigest() : this;
+  }
+
+  public ImageReference withoutDigest() {
+    return new ImageReference(registry, path, tag, Optional.empty());
   }
 
   @Override

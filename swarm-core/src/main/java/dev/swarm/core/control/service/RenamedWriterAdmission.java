@@ -2,6 +2,7 @@ package dev.swarm.core.control.service;
 
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
+import dev.swarm.core.docker.ImageReference;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.spec.HostData;
@@ -16,6 +17,7 @@ import dev.swarm.core.store.SoleWriters;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.VolumeUsers;
 import dev.swarm.core.store.internal.Indexes;
+import dev.swarm.v1.DeployStep;
 import dev.swarm.v1.Deployment;
 import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.Mount;
@@ -41,7 +43,7 @@ final class RenamedWriterAdmission {
         || stack.isEmpty()
         || spec.getReplicated().getReplicas() == 0
         || Storage.of(spec.getTask()) == Storage.NONE
-        || isDeploying(change.state(), stack)
+        || isPending(change.state(), stack, spec.getAnnotations().getName())
         || MultipleWriters.areAllowed(spec.getAnnotations())) {
       return Checks.OK;
     }
@@ -60,24 +62,28 @@ final class RenamedWriterAdmission {
         .findFirst();
   }
 
-  /** A deploy's dry run has passed this check, and its own services may have started since. */
-  private static boolean isDeploying(Snapshot state, String stack) {
+  /**
+   * Whether a running deploy has yet to create the service. Its dry run has passed this check, and
+   * its other services may have started since.
+   */
+  private static boolean isPending(Snapshot state, String stack, String service) {
     return state
         .table(StoredKinds.DEPLOYS)
         .find(stack)
         .filter(deploy -> deploy.deployment().getState() == Deployment.State.RUNNING)
-        .isPresent();
+        .stream()
+        .flatMap(deploy -> deploy.deployment().getPendingList().stream())
+        .anyMatch(
+            step -> step.getKind() == DeployStep.Kind.SERVICE && step.getName().equals(service));
   }
 
   private static boolean isSameProgram(ContainerSpec one, ContainerSpec other) {
-    return withoutDigest(one.getImage()).equals(withoutDigest(other.getImage()))
+    return ImageReference.parse(one.getImage())
+            .withoutDigest()
+            .equals(ImageReference.parse(other.getImage()).withoutDigest())
         && one.getCommandList().equals(other.getCommandList())
         && one.getArgsList().equals(other.getArgsList())
         && Set.copyOf(one.getEnvList()).equals(Set.copyOf(other.getEnvList()));
-  }
-
-  private static String withoutDigest(String image) {
-    return image.split("@", 2)[0];
   }
 
   /** Constraints can give two such services separate disks. */
