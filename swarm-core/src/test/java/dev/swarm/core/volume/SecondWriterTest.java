@@ -3,9 +3,11 @@ package dev.swarm.core.volume;
 import static dev.swarm.core.stage.ServiceSpecFixtures.bind;
 import static dev.swarm.core.stage.ServiceSpecFixtures.image;
 import static dev.swarm.core.stage.ServiceSpecFixtures.label;
+import static dev.swarm.core.stage.ServiceSpecFixtures.port;
 import static dev.swarm.core.stage.ServiceSpecFixtures.replicas;
 import static dev.swarm.core.stage.ServiceSpecFixtures.replicated;
 import static dev.swarm.core.stage.ServiceSpecFixtures.volume;
+import static dev.swarm.core.stage.ServiceSpecFixtures.with;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -140,6 +142,20 @@ class SecondWriterTest extends DataSafetyScenario {
 
     cluster.submit(allowingWriters(replicas(DB, 2)));
     assertEquals(2, writersOf("db").size());
+  }
+
+  @Test
+  void replicasThatCannotShareANodeNeedConsentToStartEmpty() {
+    ServiceSpec onePerNode =
+        with(
+            bind(replicated("app", 1), "/srv/app"),
+            spec -> spec.getTaskBuilder().getPlacementBuilder().setMaxReplicas(1));
+    for (ServiceSpec spec : List.of(port(DB, 5432), onePerNode)) {
+      cluster.submit(spec);
+      assertRefused(replicas(spec, 2), "would start without the data");
+      cluster.submit(allowingWriters(replicas(spec, 2)));
+      assertEquals(2, writersOf(spec.getAnnotations().getName()).size());
+    }
   }
 
   @Test

@@ -43,22 +43,27 @@ final class SecondWriterAdmission {
     }
     if (change.origin().restores()
         || spec.getReplicated().getReplicas() < 2
-        || !SoleWriters.isSingleReplica(old)
-        || keepsReplicasApart(spec)) {
+        || !SoleWriters.isSingleReplica(old)) {
       return Checks.OK;
     }
     return spec.getTask().getContainer().getMountsList().stream()
         .filter(mount -> hasOneWriter(change, old, mount))
         .findFirst()
-        .map(
-            mount ->
-                Refuse.precondition(
-                    "cannot scale service %s to %d replicas: they could write to %s at the same time, which corrupts a database. %s"
-                        .formatted(
-                            old.name(),
-                            spec.getReplicated().getReplicas(),
-                            MountWarnings.name(mount),
-                            MultipleWriters.REMEDY)));
+        .map(mount -> refusal(spec, mount));
+  }
+
+  private static Rejection refusal(ServiceSpec spec, Mount mount) {
+    String risk =
+        keepsReplicasApart(spec)
+            ? "they cannot share a node, so the new replicas would start without the data in %s"
+            : "they could write to %s at the same time, which corrupts a database";
+    return Refuse.precondition(
+        "cannot scale service %s to %d replicas: %s. %s"
+            .formatted(
+                spec.getAnnotations().getName(),
+                spec.getReplicated().getReplicas(),
+                risk.formatted(MountWarnings.name(mount)),
+                MultipleWriters.REMEDY));
   }
 
   /** Replicas that never share a node never share its disk. */
