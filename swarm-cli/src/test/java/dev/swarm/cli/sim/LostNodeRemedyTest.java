@@ -10,6 +10,7 @@ import dev.swarm.cli.remedy.Repairs;
 import dev.swarm.core.health.ProblemKind;
 import dev.swarm.core.model.NodeId;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -159,6 +160,17 @@ class LostNodeRemedyTest extends SimRemedyScenario {
       strings = {"source=data", "type=bind,source=/srv/db", "type=bind,source=/mnt/nfs/db"})
   @Repairs(ProblemKind.TASKS_WAITING)
   void advisedDrainReleasesATaskFromItsDownNode(String mount) {
+    releaseTask(mount, remedy -> remedy.from("run 'swarm node"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"source=data", "type=bind,source=/srv/db"})
+  @Repairs(ProblemKind.TASKS_WAITING)
+  void advisedUpdateReleasesOneServiceFromItsDownNode(String mount) {
+    releaseTask(mount, remedy -> remedy.before("run 'swarm node"));
+  }
+
+  private void releaseTask(String mount, UnaryOperator<Remedy> alternative) {
     simulate(
         "",
         () -> {
@@ -170,7 +182,7 @@ class LostNodeRemedyTest extends SimRemedyScenario {
           giveUp("data");
           repair(
               remedy -> {
-                remedy.run();
+                alternative.apply(remedy).run();
                 run("sleep 20s");
                 assertEquals(1, otherHost(lost).engine().running().size());
                 if (mount.equals("source=data")) {

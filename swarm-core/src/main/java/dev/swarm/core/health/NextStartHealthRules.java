@@ -158,7 +158,7 @@ final class NextStartHealthRules {
                                     node ->
                                         home.describe(state)
                                             + " but cannot run it"
-                                            + home.remedy(state, node))))
+                                            + home.remedy(state, service, node))))
         .flatMap(NextStartHealthRules::needsNode);
   }
 

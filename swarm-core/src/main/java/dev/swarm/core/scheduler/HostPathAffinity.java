@@ -1,6 +1,7 @@
 package dev.swarm.core.scheduler;
 
 import dev.swarm.core.model.Node;
+import dev.swarm.core.model.Service;
 import dev.swarm.core.placement.Room;
 import dev.swarm.core.scheduler.VolumeAffinity.Choice;
 import dev.swarm.core.store.NodeNames;
@@ -17,7 +18,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /** Keeps a task with its host paths, without a time limit. */
-record HostPathAffinity(Snapshot snapshot, HostPathLimits limits) {
+record HostPathAffinity(Snapshot snapshot, Service service, HostPathLimits limits) {
   boolean allows(Node node) {
     return limits.allows(node.id()) && limits.obstacle(snapshot).isEmpty();
   }
@@ -42,7 +43,8 @@ record HostPathAffinity(Snapshot snapshot, HostPathLimits limits) {
     }
     Node node = snapshot.nodes().find(home.nodes().getFirst()).orElseThrow();
     String where = home.describe(snapshot);
-    String orLeave = home.ofProject() ? "" : ", or " + VolumeRemedy.leaveData(snapshot, node.id());
+    String orLeave =
+        home.ofProject() ? "" : ", or " + VolumeRemedy.leaveData(snapshot, service, node);
     Optional<VolumeRule.Home> apart =
         volumes.stream().filter(volume -> !volume.node().equals(node.id())).findFirst();
     if (apart.isPresent() && !(byVolumes instanceof Choice.TimedOut)) {
@@ -66,7 +68,8 @@ record HostPathAffinity(Snapshot snapshot, HostPathLimits limits) {
     // The remedies for a volume's node would not release the task from its path.
     Choice byPath =
         place.apply(
-            node, problem -> waitFor(where + " but " + problem + home.remedy(snapshot, node)));
+            node,
+            problem -> waitFor(where + " but " + problem + home.remedy(snapshot, service, node)));
     return byPath instanceof Choice.Return && byVolumes instanceof Choice.Wait ? byVolumes : byPath;
   }
 

@@ -272,7 +272,9 @@ final class VolumeAffinity {
 
   private HostPathAffinity hostPaths(Task task) {
     return new HostPathAffinity(
-        snapshot, new HostPathRule(snapshot, service).forReplica(needs.hostPaths(), task.slot()));
+        snapshot,
+        service,
+        new HostPathRule(snapshot, service).forReplica(needs.hostPaths(), task.slot()));
   }
 
   private Choice decide(Task task) {
@@ -712,23 +714,28 @@ final class VolumeAffinity {
       return timeouts.waitForData(task, node, homes(task), reason);
     }
     boolean takesAlong =
-        snapshot.has(ClusterFeature.DATA_SAFETY)
-            || (!node.isDown()
-                && volumesOn(task, node).stream().anyMatch(name -> rule.mustKeep(name, node.id())));
+        !node.isDown()
+            && volumesOn(task, node).stream().anyMatch(name -> rule.mustKeep(name, node.id()));
     boolean movable =
         node.isReady() && !node.lacksItsEngine() && snapshot.has(ClusterFeature.VOLUMES);
+    String leave =
+        snapshot.has(ClusterFeature.DATA_SAFETY)
+            ? VolumeRemedy.leaveData(snapshot, service, node)
+            : "run 'swarm node %s %s' to start without the data, for every service on that node"
+                .formatted(
+                    takesAlong
+                        ? "drain --allow-pending --leave-volumes"
+                        : "update --availability drain",
+                    NodeNames.argument(snapshot, node.id()));
     String reason =
-        "%s but %s%s, or run 'swarm node %s %s' to start without the data, for every service on that node"
+        "%s but %s%s, or %s"
             .formatted(
                 describe(task, node),
                 problem,
                 movable
                     ? VolumeRemedy.MOVE.suffix(volumesOn(task, node).getFirst())
                     : VolumeRemedy.RECOVER_NODE.suffix(),
-                takesAlong
-                    ? "drain --allow-pending --leave-volumes"
-                    : "update --availability drain",
-                NodeNames.argument(snapshot, node.id()));
+                leave);
     return timeouts.waitForData(task, node, homes(task), reason);
   }
 

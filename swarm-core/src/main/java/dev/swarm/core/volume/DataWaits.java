@@ -3,7 +3,6 @@ package dev.swarm.core.volume;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
-import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.spec.Storage;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.SoleWriters;
@@ -50,9 +49,7 @@ public final class DataWaits {
     if (!local) {
       return VolumeRemedy.confirmOff(snapshot, down);
     }
-    String leave =
-        "%s (for this service alone, give it the label %s=0s)"
-            .formatted(VolumeRemedy.leaveData(snapshot, down.id()), RescheduleDelay.LABEL);
+    String leave = VolumeRemedy.leaveData(snapshot, service, down);
     return SoleWriters.writesSharedData(snapshot, service, task)
         ? "make sure that the node is off, and then " + leave
         : leave;

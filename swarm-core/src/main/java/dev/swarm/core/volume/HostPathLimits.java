@@ -2,6 +2,7 @@ package dev.swarm.core.volume;
 
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.Service;
 import dev.swarm.core.spec.HostPathMount;
 import dev.swarm.core.store.Snapshot;
 import java.util.List;
@@ -33,10 +34,10 @@ public record HostPathLimits(List<Limit> limits) {
     }
 
     /** Returns the text to append to a problem of the path's node. */
-    public String remedy(Snapshot snapshot, Node node) {
+    public String remedy(Snapshot snapshot, Service service, Node node) {
       return ofProject
           ? VolumeRemedy.RECOVER_PATH_NODE.suffix()
-          : VolumeRemedy.COPY_PATH.suffix(VolumeRemedy.leaveData(snapshot, node.id()));
+          : VolumeRemedy.COPY_PATH.suffix(VolumeRemedy.leaveData(snapshot, service, node));
     }
 
     public boolean allows(NodeId node) {

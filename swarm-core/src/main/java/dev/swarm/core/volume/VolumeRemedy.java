@@ -2,6 +2,7 @@ package dev.swarm.core.volume;
 
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.Service;
 import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.store.NodeNames;
 import dev.swarm.core.store.Snapshot;
@@ -82,6 +83,17 @@ public enum VolumeRemedy {
   public static String leaveData(Snapshot snapshot, NodeId node) {
     return "run 'swarm node drain --allow-pending --leave-volumes %s' to start without the data, for every service on that node"
         .formatted(NodeNames.argument(snapshot, node));
+  }
+
+  /**
+   * Like {@link #leaveData(Snapshot, NodeId)}, but offers a Down node's service its own step first.
+   */
+  public static String leaveData(Snapshot snapshot, Service service, Node node) {
+    String forAll = leaveData(snapshot, node.id());
+    return node.isDown() && !service.mode().isGlobal()
+        ? "run 'swarm service update --reschedule-after 0s %s' to start only this service without the data (reset that option once it runs), or %s"
+            .formatted(service.name(), forAll)
+        : forAll;
   }
 
   /** Returns the text to append to the problem. */
