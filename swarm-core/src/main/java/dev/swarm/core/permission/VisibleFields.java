@@ -155,7 +155,8 @@ final class VisibleFields {
           NodeImage: id names size_bytes pulled in_use last_used_at node_id node_name kept_for;
           ListVolumesResponse: copies warnings compose_containers project machines host_paths
             holds_names now volumes;
-          HostPathState: stack path uses contents stale_nodes groups; HostPathGroup: services node_ids;
+          HostPathState: stack path uses contents stale_nodes groups former_node_ids;
+          HostPathGroup: services node_ids;
           HostPathUse: service node_id constraints job converted;
           ProjectState: stack directory images; KeptImage: service tag image platforms;
           ProjectDirectory: node_id path sources former_node_ids;

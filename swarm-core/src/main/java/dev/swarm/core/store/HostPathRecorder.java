@@ -22,6 +22,7 @@ import docker.swarmkit.v1.TaskSpec;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Records where the services of projects write their host paths, while a Raft entry is applied. */
@@ -203,11 +204,23 @@ final class HostPathRecorder {
       for (HostPathUse use : state.getUsesList()) {
         if (isOf(spec, use) && left.test(use)) {
           next.addStaleNodes(use.getNodeId());
+          addFormerNode(next, use.getNodeId());
         } else {
           next.addUses(use);
         }
       }
       put(spec, next);
+    }
+  }
+
+  private void addFormerNode(HostPathState.Builder state, String node) {
+    if (ClusterFeature.DATA_SAFETY.isIn(store.featureLevel())) {
+      List<String> former =
+          Stream.concat(state.getFormerNodeIdsList().stream(), Stream.of(node))
+              .distinct()
+              .filter(id -> store.node(new NodeId(id)) != null)
+              .toList();
+      state.clearFormerNodeIds().addAllFormerNodeIds(former);
     }
   }
 

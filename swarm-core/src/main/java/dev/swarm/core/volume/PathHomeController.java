@@ -15,6 +15,7 @@ import dev.swarm.core.plan.Controller;
 import dev.swarm.core.plan.Key;
 import dev.swarm.core.plan.Plan;
 import dev.swarm.core.spec.HostData;
+import dev.swarm.core.spec.StackLabel;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
@@ -112,11 +113,7 @@ public final class PathHomeController implements Controller<PathHomeController.H
     if (!PathHomes.isRecorded(snapshot, service)) {
       return stored.map(home -> new Change.Remove(StoredKinds.PATH_HOMES, home.id()));
     }
-    Slot slot =
-        snapshot.tasksOf(service.id()).runnable().keys().stream()
-            .sorted()
-            .findFirst()
-            .orElse(new Slot.Replica(1));
+    Slot slot = new PathHomes(snapshot, service).slot();
     Node node =
         VolumeNodes.ofHostPaths(snapshot, service.id(), slot)
             .or(() -> stored.isEmpty() ? startingOn(snapshot, service, slot) : Optional.empty())
@@ -134,6 +131,7 @@ public final class PathHomeController implements Controller<PathHomeController.H
     PathHomeState.Builder next =
         old.toBuilder()
             .setService(service.name())
+            .setStack(StackLabel.of(service.spec().getAnnotations()))
             .setNodeId(node.idText())
             .clearReleased()
             .clearLocalPaths()

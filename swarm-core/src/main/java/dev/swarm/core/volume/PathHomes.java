@@ -6,6 +6,7 @@ import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.PathHome;
 import dev.swarm.core.model.Service;
+import dev.swarm.core.model.Slot;
 import dev.swarm.core.spec.HostData;
 import dev.swarm.core.spec.HostPathMount;
 import dev.swarm.core.spec.ProjectLabels;
@@ -15,6 +16,7 @@ import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.SoleWriters;
 import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.store.VolumeNodes;
 import dev.swarm.core.store.VolumeUsers;
 import dev.swarm.core.store.internal.TableIndex;
 import dev.swarm.core.volume.HostPathLimits.Kind;
@@ -103,7 +105,8 @@ public record PathHomes(Snapshot snapshot, Service service) {
         snapshot.table(StoredKinds.PATH_HOMES).stream()
             .filter(
                 home ->
-                    home.id().startsWith(stack + "_") && snapshot.serviceNamed(home.id()).isEmpty())
+                    home.state().getStack().equals(stack)
+                        && snapshot.serviceNamed(home.id()).isEmpty())
             .filter(home -> !localPaths(home, service.spec().getTask()).isEmpty())
             .sorted(Comparator.comparing(PathHome::id))
             .toList();
@@ -116,6 +119,25 @@ public record PathHomes(Snapshot snapshot, Service service) {
         .find(former.node())
         .filter(node -> VolumeUsers.admits(service, node))
         .map(node -> put(former.state().toBuilder().setService(service.name())));
+  }
+
+  Slot slot() {
+    return snapshot.tasksOf(service.id()).runnable().keys().stream()
+        .sorted()
+        .findFirst()
+        .orElse(new Slot.Replica(1));
+  }
+
+  /**
+   * Whether a restore has moved the paths from the lost node to one that the constraints allow. The
+   * record follows only once such constraints are stored.
+   */
+  public boolean isRestoredWithinReach(PathHome home) {
+    return snapshot.nodes().find(home.node()).map(Node::isDown).orElse(true)
+        && VolumeNodes.ofHostPaths(snapshot, service.id(), slot())
+            .flatMap(snapshot.nodes()::find)
+            .filter(node -> !node.id().equals(home.node()) && VolumeUsers.admits(service, node))
+            .isPresent();
   }
 
   /** Returns the paths of the task that have its data on the recorded node's own disks. */

@@ -40,6 +40,7 @@ import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.spec.ExecLabels;
+import dev.swarm.core.spec.LeaveVolumes;
 import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.spec.StackLabel;
 import dev.swarm.core.stage.ClusterFixture;
@@ -74,6 +75,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Deploys projects with host paths on three nodes. */
 class ProjectHostPathsTest {
@@ -265,8 +268,59 @@ class ProjectHostPathsTest {
     cluster.state(c, Node.State.DOWN);
     cluster.advanceTime(Duration.ofHours(1));
     assertEquals(Set.of(c), nodesOf("web"));
+    assertRefused("no other node that they allow has a copy", on(b, WEB));
+    put(b, PATH, PATH_DATA);
     up(on(b, WEB));
     assertRunOn(b, "web");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void lostNodesAnswerFromBeforeTheFirstWriteReleasesNothing(boolean removed) {
+    up(on(c, WEB));
+    cluster.state(c, Node.State.DOWN);
+    if (removed) {
+      remove(c);
+    }
+    assertRefused("no other node that they allow has a copy", on(b, WEB));
+    up(label(on(b, WEB), LeaveVolumes.LABEL, "true"));
+    assertRunOn(b, "web");
+  }
+
+  @Test
+  void droppingTheConstraintOfARemovedNodeNeedsACopy() {
+    up(on(c, WEB));
+    remove(c);
+    assertRefused("no other node that they allow has a copy", WEB);
+    put(b, PATH, PATH_DATA);
+    up(WEB);
+    assertRunOn(b, "web");
+  }
+
+  @Test
+  void returnToAFormerNodeNeedsConsentBecauseItsCopyIsOutOfDate() {
+    put(a, PATH, PATH_DATA);
+    up(WEB, WORKER);
+    put(b, PATH, PATH_DATA);
+    up(on(b, WEB), on(b, WORKER));
+    assertRunOn(b, "web", "worker");
+
+    assertRefused("the one that the service left earlier", on(a, WEB), on(a, WORKER));
+    up(
+        label(on(a, WEB), LeaveVolumes.LABEL, "true"),
+        label(on(a, WORKER), LeaveVolumes.LABEL, "true"));
+    assertRunOn(a, "web", "worker");
+  }
+
+  private void remove(NodeId node) {
+    cluster.apply(
+        NodeControl.removal(cluster.node(node), cluster.snapshot(), cluster.now())
+            .toArray(Change[]::new));
+  }
+
+  /** Asserts that a deploy with default settings is refused. */
+  private void assertRefused(String reason, ServiceSpec... services) {
+    assertContains(reason, assertThrows(AssertionError.class, () -> up(services)).toString());
   }
 
   @Test
@@ -291,9 +345,7 @@ class ProjectHostPathsTest {
   void copiedPathPassesTheGateAndNothingReturnsToTheOldCopy() {
     put(a, PATH, PATH_DATA);
     up(WEB, WORKER, READER);
-    assertContains(
-        "no other node that they allow has a copy",
-        assertThrows(AssertionError.class, () -> up(on(b, WEB), on(b, WORKER), READER)).toString());
+    assertRefused("no other node that they allow has a copy", on(b, WEB), on(b, WORKER), READER);
     put(b, PATH, PATH_DATA);
     assertContains("exclude node n1, which has host path /srv/app", refusal(on(b, WEB)));
     up(on(b, WEB), on(b, WORKER), READER);

@@ -1,6 +1,7 @@
 package dev.swarm.core.volume;
 
 import static dev.swarm.core.stage.ServiceSpecFixtures.bind;
+import static dev.swarm.core.stage.ServiceSpecFixtures.constraint;
 import static dev.swarm.core.stage.ServiceSpecFixtures.global;
 import static dev.swarm.core.stage.ServiceSpecFixtures.label;
 import static dev.swarm.core.stage.ServiceSpecFixtures.replicated;
@@ -118,6 +119,17 @@ class HostPathBackupTest extends BackupScenario {
     assertWaits("pg", PATH + " was not restored");
     assertContains("swarm volume resolve " + PATH, problems());
     accept(PathConflicts.resolve(PATH + "/", NodeId.NONE));
+    assertRunOn(z, "pg");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"BIND_MOUNT", "PROJECT"})
+  void constraintCanFollowARestoreToTheSuccessor(Way way) throws RejectedException {
+    start(constraint(way.saved(), "node.hostname==a"));
+    enable();
+    NodeId z = loseAllForThreeNodes();
+    installAndResume();
+    cluster.submit(constraint(way.saved(), "node.hostname==z"));
     assertRunOn(z, "pg");
   }
 

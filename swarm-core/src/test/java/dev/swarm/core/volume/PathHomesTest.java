@@ -5,6 +5,7 @@ import static dev.swarm.core.stage.ServiceSpecFixtures.constraint;
 import static dev.swarm.core.stage.ServiceSpecFixtures.label;
 import static dev.swarm.core.stage.ServiceSpecFixtures.replicas;
 import static dev.swarm.core.stage.ServiceSpecFixtures.replicated;
+import static dev.swarm.core.stage.ServiceSpecFixtures.volume;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -31,6 +32,7 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** With default settings, a single replica never starts without the host path that it wrote. */
@@ -123,6 +125,30 @@ class PathHomesTest extends DataSafetyScenario {
   }
 
   @Test
+  void serviceDoesNotInheritTheNodeOfAStackWithALongerName() {
+    startOnA(label(bind(replicated("shop_eu_db", 1), "/srv/db"), StackLabel.KEY, "shop_eu"));
+    remove("shop_eu_db");
+    drain(a);
+    cluster.submit(label(bind(replicated("shop_db", 1), "/srv/db"), StackLabel.KEY, "shop"));
+    assertStartsElsewhere("shop_db", Duration.ZERO);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+  void adviceForADownNodeBeginsWithTheCommandForOneService(boolean ofVolume, boolean pending) {
+    ServiceSpec app = ofVolume ? volume(replicated("app", 1), "rows") : APP;
+    startOnA(app);
+    if (pending) {
+      cluster.submit(replicas(app, 0));
+    }
+    fail(a);
+    request(app);
+    assertAdvises("app", "or run 'swarm service update --reschedule-after 0s app' to start only");
+    request(waiting(app, "0s"));
+    assertStartsElsewhere("app", Duration.ZERO);
+  }
+
+  @Test
   void upgradeRecordsARunningTaskWithoutRestartingIt() {
     cluster.cluster(11, 5);
     startOnA(APP);
@@ -146,12 +172,72 @@ class PathHomesTest extends DataSafetyScenario {
     assertStartsElsewhere("app", Duration.ZERO);
   }
 
-  @Test
-  void constraintChoosesAnotherNodeIfTheOldOneIsGone() {
+  private void lose(NodeId node, boolean removed) {
+    fail(node);
+    if (removed) {
+      remove(node);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void constraintNeedsARestoredCopyIfTheOldNodeIsGone(boolean removed) {
     startOnA(APP);
+    lose(a, removed);
+    ServiceSpec elsewhere = constraint(APP, "node.hostname!=a");
+    survey(elsewhere, Map.of(b, HostPathContent.PATH_MISSING, c, HostPathContent.PATH_EMPTY));
+    assertRefused(elsewhere, "no other node that they allow reports a copy");
+
+    survey(elsewhere, Map.of(b, HostPathContent.PATH_MISSING, c, HostPathContent.PATH_DATA));
+    request(elsewhere);
+    settle(Duration.ofMinutes(1));
+    assertTrue(writersOf("app").contains(c));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void formerCopyNeedsConsentAlthoughTheNewerOneIsGone(boolean removed) {
+    cluster.submit(on(APP, c));
+    cluster.submit(leavingVolumes(on(APP, a)));
+    lose(a, removed);
+    survey(on(APP, c), Map.of(c, HostPathContent.PATH_DATA));
+    assertRefused(on(APP, c), "the one that the service left earlier");
+    request(leavingVolumes(on(APP, c)));
+    assertStartsElsewhere("app", Duration.ofMinutes(1));
+  }
+
+  @Test
+  void constraintNeedsNoCopyAfterThePathIsResolved() {
+    cluster.submit(on(APP, a));
     remove(a);
+    accept(PathConflicts.resolve("/srv/app", NodeId.NONE));
+    survey(on(APP, c), Map.of(c, HostPathContent.PATH_MISSING));
     cluster.submit(on(APP, c));
     assertRunOn(c, "app");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void constraintNeedsNoCopyAfterTheServicesOwnDelay(boolean removed) {
+    ServiceSpec app = waiting(APP, "1m");
+    cluster.submit(on(app, a));
+    lose(a, removed);
+    settle(Duration.ofMinutes(1));
+    request(on(app, c));
+    assertStartsElsewhere("app", Duration.ofMinutes(1));
+  }
+
+  @Test
+  void scalingUpInTheSameUpdateNeedsTheCopyToo() {
+    startOnA(APP);
+    ServiceSpec several = allowingWriters(replicas(APP, 2));
+    survey(on(several, c), Map.of(a, HostPathContent.PATH_DATA));
+    assertRefused(on(several, c), "no other node that they allow reports a copy");
+
+    survey(on(several, c), Map.of(a, HostPathContent.PATH_DATA, c, HostPathContent.PATH_DATA));
+    assertRefused(constraint(several, "node.hostname!=a"), "could start on a node without a copy");
+    cluster.submit(on(several, c));
+    assertEquals(List.of(c, c), writersOf("app"));
   }
 
   @Test

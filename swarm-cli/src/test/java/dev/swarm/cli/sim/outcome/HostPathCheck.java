@@ -58,10 +58,7 @@ record HostPathCheck(RunHistory history) {
     String service = reader.service();
     Duration from = writer.created();
     Duration until = reader.started();
-    boolean copiedOrGone =
-        !reader.paths().getOrDefault(path, Set.of()).isEmpty()
-            || consents.removedNode(writer, until)
-            || history.wasDown(writer.task().getNodeId(), from, until);
+    boolean copied = !reader.paths().getOrDefault(path, Set.of()).isEmpty();
     return consents.hasOwnDelay(service, from, until)
         || consents.leftNode(Set.of(writer.host()), from, until)
         || consents.leftData(service, from, until)
@@ -69,6 +66,6 @@ record HostPathCheck(RunHistory history) {
         || history
             .events(from, until)
             .anyMatch(one -> one.is("swarm volume restore") && one.mentions(path))
-        || (copiedOrGone && consents.constrained(service, from, until));
+        || (copied && consents.constrained(service, from, until));
   }
 }

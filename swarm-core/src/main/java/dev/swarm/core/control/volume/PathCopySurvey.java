@@ -31,7 +31,9 @@ import java.util.stream.IntStream;
 public record PathCopySurvey(HostPathSurvey questions, Optional<String> home) {
   /** Returns a survey if the spec's constraints exclude a node on which the service has written. */
   public static Optional<PathCopySurvey> of(Snapshot snapshot, ServiceSpec spec) {
-    if (spec.getTask().getPlacement().getConstraintsCount() == 0
+    boolean ofProject = ProjectLabels.isProject(spec.getAnnotations());
+    // A project's service also leaves a removed node by dropping its constraints.
+    if ((spec.getTask().getPlacement().getConstraintsCount() == 0 && !ofProject)
         || !snapshot.has(ClusterFeature.DATA_SAFETY)
         || HostData.writtenPaths(spec.getTask()).isEmpty()) {
       return Optional.empty();
@@ -46,13 +48,17 @@ public record PathCopySurvey(HostPathSurvey questions, Optional<String> home) {
     }
     String stack = StackLabel.of(spec.getAnnotations());
     List<NodeId> nodes = HostPathSurvey.readyNodes(snapshot);
-    if (ProjectLabels.isProject(spec.getAnnotations())) {
+    if (ofProject) {
       List<String> paths =
           new HostPaths(snapshot.table(StoredKinds.HOST_PATHS), stack)
               .all()
               .filter(
                   path ->
-                      path.getUsesList().stream().anyMatch(use -> use.getService().equals(name)))
+                      path.getUsesList().stream()
+                          .anyMatch(
+                              use ->
+                                  use.getService().equals(name)
+                                      && !use.getConstraintsList().equals(constraints)))
               .map(HostPathState::getPath)
               .limit(VolumeProtocol.HOST_PATHS_MAX)
               .toList();
