@@ -161,7 +161,7 @@ groups:
           summary: "The swarm reports {{ $labels.kind }}"
           description: "'swarm health' gives the remedy."
       - alert: SwarmDomainFailed
-        expr: max by (kind) (swarm_health_problem{job="swarm", kind=~"DomainFailed|DomainCertificateExpiring|ProxyOutdated"}) > 0
+        expr: max by (kind) (swarm_health_problem{job="swarm", kind=~"DomainFailed|DomainCertificateExpiring|ProxyOutdated|RouteExposed"}) > 0
         for: 5m
         labels:
           severity: warning

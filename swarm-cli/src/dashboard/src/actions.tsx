@@ -1,6 +1,7 @@
 import { get, type Request } from "./api";
 import { ask, type Question } from "./dialog";
 import { DrainPrediction } from "./prediction";
+import { accessField, accessQuery } from "./rollback-access";
 import { swarm } from "./swarm";
 import type { Node, Service, ServiceSpec } from "./types";
 import { count, imageOf, isWanted, replicas } from "./words";
@@ -87,8 +88,9 @@ export function rollback(service: Service): void {
   ask({
     title: `Roll ${service.Spec.Name} back?`,
     body: <p>The service returns to its previous spec.</p>,
+    field: accessField([service]),
     button: "Roll back",
-    request: () => edit(service.ID, () => {}, { rollback: "previous" }),
+    request: (access) => edit(service.ID, () => {}, { rollback: "previous", ...accessQuery(access) }),
   });
 }
 

@@ -59,6 +59,12 @@ function ProxyNotices({ of, error }: { of?: ProxyStatus; error?: string }) {
     <>
       {error !== undefined && <p class="notice">Cannot list the domains: {error}</p>}
       {of?.Error && <p class="notice">The proxy cannot be updated: {of.Error}</p>}
+      {of?.ClosedRoutes?.map((route) => (
+        <p key={route.Address} class="notice">
+          {route.Address} answers 404, because service {route.Service} protected it. To release it, run{" "}
+          <code>{route.Release}</code>.
+        </p>
+      ))}
       {of && !of.Settings && (
         <p class="notice">
           The proxy is disabled. To serve domains, run <code>swarm proxy enable</code>.

@@ -1,9 +1,10 @@
 import { get } from "./api";
 import { ask } from "./dialog";
 import { useFetched } from "./fetched";
-import { mayOperate } from "./swarm";
+import { accessField, accessQuery } from "./rollback-access";
+import { mayOperate, swarm } from "./swarm";
 import { Table } from "./table";
-import { ago } from "./words";
+import { ago, stackOf } from "./words";
 
 /** An element of the response of GET /stacks/{name}/revisions. */
 interface Revision {
@@ -31,8 +32,13 @@ export function rollBack(stack: string, Revision?: number): void {
         are, and jobs do not run again.
       </p>
     ),
+    field: accessField([...swarm.services.values()].filter((one) => stackOf(one.Spec.Labels) === stack)),
     button: "Roll back",
-    request: () => ({ path: `stacks/${encodeURIComponent(stack)}/rollback`, body: { Revision } }),
+    request: (access) => ({
+      path: `stacks/${encodeURIComponent(stack)}/rollback`,
+      query: accessQuery(access),
+      body: { Revision },
+    }),
   });
 }
 

@@ -34,6 +34,7 @@ export interface ProxyStatus {
   Settings?: { AcmeDirectory?: string };
   Error?: string;
   Domains?: Domain[];
+  ClosedRoutes?: { Address: string; Service: string; Release: string }[];
 }
 
 const REFRESH_MS = 5_000;

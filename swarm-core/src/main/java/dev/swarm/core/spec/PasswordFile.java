@@ -88,6 +88,11 @@ public final class PasswordFile {
     return secret;
   }
 
+  /** Returns the secret's name, without the number of a superseded version. */
+  public String name() {
+    return secret.getSecretName().split("@", 2)[0];
+  }
+
   /** Returns each user's hash, which must stay out of configs and logs. */
   public SortedMap<String, String> hashes() {
     return Collections.unmodifiableSortedMap(hashes);

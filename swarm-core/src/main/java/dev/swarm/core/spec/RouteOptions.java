@@ -1,6 +1,5 @@
 package dev.swarm.core.spec;
 
-import dev.swarm.core.model.VersionNames;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -109,8 +108,7 @@ public final class RouteOptions {
     if (!allowed.isEmpty()) {
       checks.add("allow=" + String.join(",", new TreeSet<>(allowed)));
     }
-    passwords.ifPresent(
-        file -> checks.add("basic-auth=" + VersionNames.original(file.secret().getSecretName())));
+    passwords.ifPresent(file -> checks.add("basic-auth=" + file.name()));
     forwardAuth.ifPresent(auth -> checks.add("forward-auth=" + auth.service() + auth.uri()));
     if (needsCredentials() && !corsPreflight) {
       checks.add("cors-preflight=false");

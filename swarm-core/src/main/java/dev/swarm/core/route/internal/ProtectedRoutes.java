@@ -79,8 +79,15 @@ public final class ProtectedRoutes {
   }
 
   public static List<Closed> closed(Snapshot state) {
-    List<ProtectedRoute> stored = stored(state).toList();
-    return stored.isEmpty() ? List.of() : closed(stored, Site.all(state));
+    // Most records have a route, and then no password file needs to be read.
+    List<ProtectedRoute> dropped = stored(state).filter(route -> isDropped(state, route)).toList();
+    return dropped.isEmpty() ? List.of() : closed(dropped, Site.all(state));
+  }
+
+  private static boolean isDropped(Snapshot state, ProtectedRoute route) {
+    return state.serviceNamed(route.getService()).stream()
+        .flatMap(service -> DomainRoute.of(service.spec()).stream())
+        .noneMatch(declared -> declared.address().equals(address(route)));
   }
 
   private static List<Closed> closed(List<ProtectedRoute> routes, List<Site> sites) {
