@@ -2,7 +2,7 @@ import type { ComponentChildren } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { persist, type Request, submit } from "./api";
 import { refreshAll } from "./fetched";
-import { currentPlan, isSamePlan, type Plan, planOf, PlanView, unseenWarnings, Warnings } from "./plan";
+import { currentPlan, hidesValues, isSamePlan, type Plan, planOf, PlanView, unseenWarnings, Warnings } from "./plan";
 
 export type Choice = [value: string, text: string];
 
@@ -43,8 +43,9 @@ export function Dialog() {
   const [value, setValue] = useState("");
   const [failure, setFailure] = useState("");
   const [busy, setBusy] = useState(false);
-  const [planned, setPlanned] = useState<{ value: string; plan?: Plan }>();
+  const [planned, setPlanned] = useState<{ value: string; revealed: boolean; plan?: Plan }>();
   const [late, setLate] = useState<string[]>();
+  const [revealed, setRevealed] = useState(false);
   const dialog = useRef<HTMLDialogElement>(null);
   const asked = useRef(question);
   asked.current = question;
@@ -55,41 +56,46 @@ export function Dialog() {
     setBusy(false);
     setPlanned(undefined);
     setLate(undefined);
+    setRevealed(false);
   };
   useEffect(() => {
     if (question && !dialog.current?.open) dialog.current?.showModal();
     if (!question) dialog.current?.close();
   }, [question]);
   useEffect(() => {
-    if (!question || !plansByItself(question)) return undefined;
+    if (!question || !(plansByItself(question) || planned?.value === value)) return undefined;
     let active = true;
     const show = (plan?: Plan, refusal = ""): void => {
       if (!active) return;
-      setPlanned({ value, plan });
+      setPlanned({ value, revealed, plan });
       setFailure(refusal);
     };
     const timer = setTimeout(
-      () => currentPlan(() => question.request(value.trim())).then(show, (refusal) => show(undefined, message(refusal))),
+      () =>
+        currentPlan(() => question.request(value.trim()), revealed).then(show, (refusal) =>
+          show(undefined, message(refusal)),
+        ),
       planned ? TYPING_PAUSE_MS : 0,
     );
     return () => {
       active = false;
       clearTimeout(timer);
     };
-  }, [question, value]);
+  }, [question, value, revealed]);
 
   const plan = planned?.value === value ? planned.plan : undefined;
-  const planning = !!question && plansByItself(question) && planned?.value !== value;
+  const planning =
+    !!question && (planned?.value === value ? planned.revealed !== revealed : plansByItself(question));
 
   /** Sends only what the user has seen. Returns undefined if it shows another plan instead. */
   const attempt = async (confirmed: Question): Promise<{ response: unknown } | undefined> => {
     // An attempt can wait long for a leader, and closing the dialog withdraws the confirmation.
     if (asked.current !== confirmed) return undefined;
     const built = await confirmed.request(value.trim());
-    const fresh = await planOf(built);
+    const fresh = await planOf(built, revealed);
     if (asked.current !== confirmed) return undefined;
     if (plan && isSamePlan(plan, fresh)) return { response: await submit(built) };
-    setPlanned({ value, plan: fresh });
+    setPlanned({ value, revealed, plan: fresh });
     if (plan) setFailure("The plan has changed, so nothing was done. Check it, and confirm again.");
     return undefined;
   };
@@ -160,6 +166,13 @@ export function Dialog() {
           <div aria-live="polite">
             {planning ? <p class="dim">Asking the leader for the plan…</p> : plan && <PlanView of={plan} />}
           </div>
+          {plan && (revealed || planned?.revealed || hidesValues(plan)) && (
+            <p>
+              <button type="button" aria-pressed={revealed} onClick={() => setRevealed(!revealed)}>
+                Show values
+              </button>
+            </p>
+          )}
           <p role="alert" class="refusal" hidden={!failure}>
             {failure}
           </p>

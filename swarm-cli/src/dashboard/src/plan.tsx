@@ -3,7 +3,7 @@ import { count } from "./words";
 
 /** The response of a route under /preview. */
 export interface Plan {
-  Services: { Name: string; Action: string; Fields: { Action: string; Text: string }[] }[];
+  Services: { Name: string; Action: string; Fields: { Action: string; Text: string; Hidden: boolean }[] }[];
   Restarts: string[];
   Warnings: string[];
   Notes: string[];
@@ -20,9 +20,10 @@ const SIGNS: Record<string, string> = { add: "+", remove: "−", change: "~" };
 const RESTARTS_MAX = 20;
 
 /** Asks the leader what a request would do. Fails if the leader would reject the request. */
-export async function planOf(request: Request): Promise<Plan> {
+export async function planOf(request: Request, showValues = false): Promise<Plan> {
+  const query = showValues ? { ...request.query, showValues } : request.query;
   try {
-    return (await submit({ ...request, path: `preview/${request.path}` })) as Plan;
+    return (await submit({ ...request, path: `preview/${request.path}`, query })) as Plan;
   } catch (failure) {
     if (failure instanceof ApiError && (failure.status === 501 || failure.message === "page not found")) {
       return UNAVAILABLE;
@@ -32,8 +33,11 @@ export async function planOf(request: Request): Promise<Plan> {
 }
 
 /** Like {@link planOf}, and builds the request again if it has become outdated. */
-export const currentPlan = (request: () => Request | Promise<Request>): Promise<Plan> =>
-  persist(async () => planOf(await request()));
+export const currentPlan = (request: () => Request | Promise<Request>, showValues: boolean): Promise<Plan> =>
+  persist(async () => planOf(await request(), showValues));
+
+export const hidesValues = (plan: Plan): boolean =>
+  plan.Services.some((service) => service.Fields.some((field) => field.Hidden));
 
 /** Ignores numbers, because a warning may quote an error with a port or a time. */
 const gist = (warning: string): string => warning.replace(/\d+/g, "0");

@@ -65,12 +65,27 @@ public final class ComposeFile implements StackSource {
    */
   public static ComposeFile read(List<Path> files, Map<String, String> variables)
       throws IOException {
-    Arguments.notNull("files", files, "variables", variables);
+    return read(files, List.of(), variables);
+  }
+
+  /**
+   * Reads files with the variables of env files, like {@code stack deploy --env-file}.
+   *
+   * @param envFiles files in the syntax of {@code .env}, of which later ones override earlier ones
+   * @param variables the values that override those of the env files
+   * @throws IOException if a file cannot be read, is not text, or is too large
+   * @throws IllegalArgumentException if there is no Compose file
+   */
+  public static ComposeFile read(
+      List<Path> files, List<Path> envFiles, Map<String, String> variables) throws IOException {
+    Arguments.notNull("files", files, "envFiles", envFiles, "variables", variables);
     if (files.isEmpty()) {
       throw new IllegalArgumentException("specify at least one Compose file");
     }
     List<String> names = files.stream().map(file -> file.toAbsolutePath().toString()).toList();
-    return ComposeProject.load(names, InputStream.nullInputStream(), variables, true).file();
+    return ComposeProject.load(
+            names, InputStream.nullInputStream(), variables, true, List.of(), envFiles)
+        .file();
   }
 
   /**
@@ -86,13 +101,16 @@ public final class ComposeFile implements StackSource {
    * {@inheritDoc} Reads the files of its secrets and configs on each call.
    *
    * @param ordered whether {@code depends_on} applies; in a project, it always does
-   * @throws ComposeError if the stack is invalid, or the file of a secret or config cannot be read
+   * @throws ComposeError if the stack is invalid, the file of a secret or config cannot be read, or
+   *     a stack would get an empty or default value for a variable that the {@code .env} beside its
+   *     first file sets
    * @throws IllegalArgumentException if the stack's name is invalid
    */
   @Override
   public StackSpec toSpec(String stack, boolean ordered) {
     Arguments.notNull("stack", stack);
     StackNamespace namespace = StackNamespace.named(stack);
+    project.requireNoUnreadVariable();
     return project.isProject()
         ? new ProjectTranslator(project, namespace).toSpec()
         : convert(project, namespace, ordered).build();

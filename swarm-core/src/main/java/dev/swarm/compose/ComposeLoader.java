@@ -8,6 +8,7 @@ import dev.swarm.core.text.TextDecoder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -42,6 +43,9 @@ record ComposeLoader(ComposeLoader.Shared shared, Path folder, Map<String, Strin
 
     /** The files that variables were read from. */
     final Set<Path> envFiles = new TreeSet<>();
+
+    /** A stack's uses of the variables that only its {@code .env} sets. */
+    final List<UnreadDotEnv.Use> unreadVariables = new ArrayList<>();
 
     /** The flags of {@link ProjectReader#rebuild}, if it was called. */
     Optional<List<String>> rebuild = Optional.empty();
@@ -160,12 +164,10 @@ record ComposeLoader(ComposeLoader.Shared shared, Path folder, Map<String, Strin
   }
 
   private Mapping readStack(Mapping raw) {
-    StackDifferences differences = new StackDifferences(folder, shared.warnings);
+    StackDifferences differences = new StackDifferences(folder, variables, shared);
     VariableInterpolator interpolator =
         new VariableInterpolator(variables, ComposeDialect.STACK, differences);
-    Mapping tree =
-        ComposeFileSchema.FILE.read(
-            shared.interpolate ? interpolator.mapping(raw) : raw, shared.warnings);
+    Mapping tree = validateStack(shared.interpolate ? interpolator.mapping(raw) : raw);
     tree.child("services")
         .children()
         .forEach(service -> differences.check(service, folder, variables));
@@ -173,6 +175,17 @@ record ComposeLoader(ComposeLoader.Shared shared, Path folder, Map<String, Strin
         tree.with("services", tree.child("services")),
         "services",
         new ComposeEnvFileResolver(folder, variables, shared)::resolve);
+  }
+
+  /** An empty variable often makes a port or a volume invalid, so an error names that cause too. */
+  private Mapping validateStack(Mapping interpolated) {
+    try {
+      return ComposeFileSchema.FILE.read(interpolated, shared.warnings);
+    } catch (ComposeError e) {
+      throw shared.unreadVariables.isEmpty()
+          ? e
+          : new ComposeError(e.getMessage() + "\n" + UnreadDotEnv.refusal(shared.unreadVariables));
+    }
   }
 
   private Mapping readProject(Mapping raw, ComposePathResolver paths) {

@@ -74,7 +74,7 @@ final class ComposePortSchema {
     try {
       return on(port.without("host_ip"), PortSyntax.address(port.text("host_ip").orElse("")));
     } catch (IllegalArgumentException e) {
-      throw port.position().error("\"host_ip:\": " + e.getMessage());
+      throw port.at("host_ip").error(String.valueOf(e.getMessage()));
     }
   }
 

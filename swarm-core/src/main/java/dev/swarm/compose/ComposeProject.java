@@ -94,20 +94,30 @@ public final class ComposeProject {
   public static ComposeProject load(
       List<String> files, InputStream in, Map<String, String> variables, boolean interpolate)
       throws IOException {
-    return load(files, in, variables, interpolate, List.of());
+    return load(files, in, variables, interpolate, List.of(), List.of());
   }
 
-  /** Like the other {@code load}, with the profiles to use instead of {@code COMPOSE_PROFILES}. */
+  /**
+   * Like the other {@code load}.
+   *
+   * @param profiles the profiles to use instead of {@code COMPOSE_PROFILES}
+   * @param envFiles the files with the variables that {@code environment} lacks
+   */
   public static ComposeProject load(
       List<String> files,
       InputStream in,
-      Map<String, String> variables,
+      Map<String, String> environment,
       boolean interpolate,
-      List<String> profiles)
+      List<String> profiles,
+      List<Path> envFiles)
       throws IOException {
     var shared = new ComposeLoader.Shared(ComposeDialect.STACK, new InputFiles(), in, interpolate);
-    ComposeLoader loader =
-        new ComposeLoader(shared, folder(files.getFirst()), Map.copyOf(variables));
+    Path folder = folder(files.getFirst());
+    Map<String, String> variables =
+        envFiles.isEmpty()
+            ? environment
+            : DotEnvReader.environment(envFiles, folder, environment, shared);
+    ComposeLoader loader = new ComposeLoader(shared, folder, Map.copyOf(variables));
     Mapping whole = loader.load(files);
     Mapping active = ComposeProfiles.of(profiles, variables).select(whole.child("services"));
     for (String name : whole.child("services").retain(each -> !active.has(each)).names()) {
@@ -165,6 +175,24 @@ public final class ComposeProject {
     return source instanceof ComposeFile file && file.projectName().isEmpty()
         ? file.contents().withDeployed(stack, deployed).file()
         : source;
+  }
+
+  /** Refuses a stack that would get an empty or default value in place of one in {@code .env}. */
+  void requireNoUnreadVariable() {
+    List<UnreadDotEnv.Use> uses =
+        loader.shared().unreadVariables.stream()
+            .filter(use -> isDeployed(use.position().path()))
+            .toList();
+    if (!uses.isEmpty()) {
+      throw new ComposeError(UnreadDotEnv.refusal(uses));
+    }
+  }
+
+  /** An alias of an extension field has the path of the place that uses it. */
+  private boolean isDeployed(String path) {
+    return path.startsWith("services.")
+        ? serviceNames().stream().anyMatch(name -> path.startsWith("services." + name + "."))
+        : !path.startsWith("x-");
   }
 
   ServiceSelection selection() {

@@ -45,6 +45,13 @@ final class DotEnvReader {
         .parse(outer, into, shared.warnings);
   }
 
+  /** Returns the variables in the text of a file, without warnings. */
+  static Map<String, String> variables(String file, String text, Map<String, String> outer) {
+    Map<String, String> variables = new HashMap<>();
+    new DotEnvReader(file, text).parse(outer, variables, new ComposeWarnings());
+    return variables;
+  }
+
   /**
    * Returns {@code outer} over the variables of the files, or else of the folder's {@code .env}.
    */
@@ -67,7 +74,20 @@ final class DotEnvReader {
       Map<String, String> outer, Map<String, String> into, ComposeWarnings warnings) {
     Map<String, String> visible = new HashMap<>(into);
     visible.putAll(outer);
-    VariableInterpolator interpolator = VariableInterpolator.ofProject(visible, warnings);
+    VariableInterpolator interpolator =
+        new VariableInterpolator(
+            visible,
+            ComposeDialect.PROJECT,
+            (unused, position, hasDefault) -> {
+              // The variable's name may be the rest of a password with a dollar sign.
+              if (!hasDefault) {
+                warnings.warn(
+                    position.describe(
+                        "the value refers to a variable that is not set, and becomes empty; set"
+                            + " that variable, or put the value in single quotes to keep its dollar"
+                            + " sign"));
+              }
+            });
     long size = 0;
     while (take(SKIPPED).isPresent() && at < text.length()) {
       SourcePosition position = new SourcePosition(file, line, 1, "");

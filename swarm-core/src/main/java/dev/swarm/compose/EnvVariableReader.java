@@ -60,18 +60,24 @@ public final class EnvVariableReader {
    */
   public List<String> read(Path file) throws IOException {
     List<String> variables = new ArrayList<>();
+    int number = 0;
     for (String line : inputs.text(file, FILE_BYTES_MAX).lines().toList()) {
+      number++;
       // Files that were concatenated have a byte order mark at the start of each part.
       String text = line.replaceFirst("^\uFEFF", "").stripLeading();
       if (text.isEmpty() || text.startsWith("#")) {
         continue;
       }
       TextSplitter.Pair pair = TextSplitter.pair(text);
+      // An error does not quote the line, which may be part of a password or a key.
       if (pair.key().isEmpty()) {
-        throw new IOException("no variable name on line '" + text + "' of " + file);
+        throw new IOException(
+            "no variable name on line %d of %s; write NAME=value".formatted(number, file));
       }
       if (pair.key().chars().anyMatch(Character::isWhitespace)) {
-        throw new IOException("variable '" + pair.key() + "' contains whitespaces in " + file);
+        throw new IOException(
+            "the variable name on line %d of %s contains whitespaces; write NAME=value"
+                .formatted(number, file));
       }
       if (pair.hasValue()) {
         variables.add(text);

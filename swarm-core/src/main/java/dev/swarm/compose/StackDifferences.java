@@ -6,9 +6,10 @@ import dev.swarm.host.TextFileReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -17,31 +18,21 @@ final class StackDifferences implements VariableInterpolator.UnsetListener {
   private static final Pattern DECORATED =
       Pattern.compile("\\s*([^#=\\s]+)=(?:([\"'].*)|(.* #.*)|\\s.*|.*\\s)");
 
+  private static final Pattern BARE_NAME = Pattern.compile("\\s*\\w+");
+
   private final ComposeWarnings warnings;
-  private final Path dotEnv;
-  private final Map<String, Boolean> inDotEnv = new HashMap<>();
+  private final UnreadDotEnv dotEnv;
+  private final List<UnreadDotEnv.Use> unread;
 
-  StackDifferences(Path folder, ComposeWarnings warnings) {
-    this.warnings = warnings;
-    dotEnv = folder.resolve(".env");
-  }
-
-  private boolean isInDotEnv(String name) {
-    return inDotEnv.computeIfAbsent(
-        name,
-        key ->
-            lines(dotEnv).stream()
-                .anyMatch(
-                    Pattern.compile("^\\s*(export\\s+)?" + Pattern.quote(name) + "\\s*[=:]")
-                        .asPredicate()));
+  StackDifferences(Path folder, Map<String, String> variables, ComposeLoader.Shared shared) {
+    warnings = shared.warnings;
+    unread = shared.unreadVariables;
+    dotEnv = new UnreadDotEnv(folder, variables);
   }
 
   @Override
   public void unset(String name, SourcePosition position, boolean hasDefault) {
-    if (isInDotEnv(name)) {
-      warnings.differs(
-          name, position.describe("variable " + name + " is not set; " + remedy(name)));
-    } else if (!hasDefault) {
+    if (!hasDefault && !dotEnv.sets(name)) {
       warnings.differs(
           name,
           position.describe(
@@ -53,10 +44,20 @@ final class StackDifferences implements VariableInterpolator.UnsetListener {
   }
 
   @Override
+  public void replaced(String name, SourcePosition position, Predicate<String> isSame) {
+    Optional<UnreadDotEnv.Use> use = dotEnv.use(name, position, isSame);
+    use.ifPresent(unread::add);
+    if (use.isPresent() && dotEnv.sets(name)) {
+      warnings.differs(
+          name,
+          position.describe(
+              "variable " + name + " is not set; a stack does not read its value in .env"));
+    }
+  }
+
+  @Override
   public String remedy(String name) {
-    return isInDotEnv(name)
-        ? "a stack ignores its value in .env, so export it, or use 'swarm compose up'"
-        : "set it in the environment of this command";
+    return dotEnv.sets(name) ? dotEnv.remedy() : "set it in the environment of this command";
   }
 
   /** Checks a service whose paths are as written. */
@@ -67,12 +68,19 @@ final class StackDifferences implements VariableInterpolator.UnsetListener {
         .forEach(
             (name, value) -> {
               if (YamlValue.isNull(value) && !variables.containsKey(name)) {
-                unset(name, value.position(), true);
+                replaced(name, value.position(), String::isEmpty);
               }
             });
     for (Mapping file : service.mappings("env_file")) {
-      checkEnvFile(
-          ComposePathResolver.resolve(folder, file.scalar("path").orElseThrow()).normalize());
+      Scalar name = file.scalar("path").orElseThrow();
+      Path path = ComposePathResolver.resolve(folder, name).normalize();
+      List<String> lines = lines(path);
+      checkEnvFile(path, lines);
+      for (String line : lines) {
+        if (BARE_NAME.matcher(line).matches() && !variables.containsKey(line.strip())) {
+          replaced(line.strip(), name.position(), String::isEmpty);
+        }
+      }
     }
     for (Mapping mount : service.mappings("volumes")) {
       ComposePathResolver.relativeBind(mount).ifPresent(this::warnOfRelativeBind);
@@ -88,8 +96,7 @@ final class StackDifferences implements VariableInterpolator.UnsetListener {
     warnings.differs(source.position().toString(), source.position().describe(difference));
   }
 
-  private void checkEnvFile(Path file) {
-    List<String> lines = lines(file);
+  private void checkEnvFile(Path file, List<String> lines) {
     for (int i = 0; i < lines.size(); i++) {
       Matcher line = DECORATED.matcher(lines.get(i));
       if (line.matches()) {

@@ -6,6 +6,7 @@ import dev.swarm.compose.YamlValue.ScalarType;
 import dev.swarm.compose.YamlValue.Sequence;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -25,6 +26,13 @@ final class VariableInterpolator {
   /** Is notified of each use of a variable that is not set. */
   interface UnsetListener {
     void unset(String name, SourcePosition position, boolean hasDefault);
+
+    /**
+     * Is notified once the variable has been replaced with nothing or its default.
+     *
+     * @param isSame whether a value would have had the same result
+     */
+    default void replaced(String name, SourcePosition position, Predicate<String> isSame) {}
 
     /** Says where to set a required variable. */
     default String remedy(String name) {
@@ -64,6 +72,7 @@ final class VariableInterpolator {
   private String valueOf(String name, SourcePosition position) {
     if (!variables.containsKey(name)) {
       listener.unset(name, position, false);
+      listener.replaced(name, position, String::isEmpty);
     }
     return counted(variables.getOrDefault(name, ""), position);
   }
@@ -86,7 +95,15 @@ final class VariableInterpolator {
   Mapping mapping(Mapping mapping) {
     Map<String, YamlValue> entries = new LinkedHashMap<>();
     mapping.entries().forEach((key, yamlValue) -> entries.put(key, apply(yamlValue)));
-    return new Mapping(mapping.position(), entries, mapping.keys());
+    // A message about a key may quote its value.
+    Map<String, SourcePosition> keys = new LinkedHashMap<>(mapping.keys());
+    entries.forEach(
+        (key, value) ->
+            value
+                .position()
+                .substitution()
+                .ifPresent(each -> keys.put(key, mapping.at(key).with(each))));
+    return new Mapping(mapping.position(), entries, keys);
   }
 
   Scalar scalar(Scalar scalar) {
@@ -94,7 +111,8 @@ final class VariableInterpolator {
       return scalar;
     }
     String text = substitute(scalar.text(), scalar.position(), 0);
-    return new Scalar(scalar.position(), ScalarType.TEXT, text, true);
+    SourcePosition position = scalar.position().with(new Substitution(scalar.text(), text));
+    return new Scalar(position, ScalarType.TEXT, text, true);
   }
 
   private String substitute(String text, SourcePosition sourcePosition, int depth) {
@@ -113,7 +131,7 @@ final class VariableInterpolator {
         at += 2;
       } else if (text.startsWith("${", at)) {
         int end = closing(text, at, sourcePosition);
-        out.append(braced(text.substring(at + 2, end), text, sourcePosition, depth));
+        out.append(braced(text.substring(at + 2, end), sourcePosition, depth));
         at = end + 1;
       } else {
         Matcher name = NAME.matcher(text).region(at + 1, text.length());
@@ -124,7 +142,7 @@ final class VariableInterpolator {
           out.append(c);
           at++;
         } else {
-          throw invalid(text, sourcePosition);
+          throw invalid(sourcePosition);
         }
       }
     }
@@ -161,7 +179,7 @@ final class VariableInterpolator {
       end = text.lastIndexOf('}', lineEnd < 0 ? text.length() : lineEnd);
     }
     if (end < from) {
-      throw invalid(text, sourcePosition);
+      throw invalid(sourcePosition);
     }
     return end;
   }
@@ -180,10 +198,10 @@ final class VariableInterpolator {
     return -1;
   }
 
-  private String braced(String inner, String whole, SourcePosition sourcePosition, int depth) {
+  private String braced(String inner, SourcePosition sourcePosition, int depth) {
     Matcher name = NAME.matcher(inner);
     if (!name.lookingAt()) {
-      throw invalid(whole, sourcePosition);
+      throw invalid(sourcePosition);
     }
     String value = variables.get(name.group());
     if (name.end() == inner.length()) {
@@ -191,7 +209,7 @@ final class VariableInterpolator {
     }
     Matcher operator = OPERATOR.matcher(inner).region(name.end(), inner.length());
     if (!operator.lookingAt()) {
-      throw invalid(whole, sourcePosition);
+      throw invalid(sourcePosition);
     }
     String rest = inner.substring(operator.end());
     if (value == null) {
@@ -203,12 +221,22 @@ final class VariableInterpolator {
             dialect == ComposeDialect.PROJECT || isTemplate(rest)
                 ? substitute(rest, sourcePosition, depth + 1)
                 : rest;
-    return choose(
-        name.group(),
-        value == null ? null : counted(value, sourcePosition),
-        operator.group(),
-        word,
-        sourcePosition);
+    String result =
+        choose(
+            name.group(),
+            value == null ? null : counted(value, sourcePosition),
+            operator.group(),
+            word,
+            sourcePosition);
+    if (value == null) {
+      listener.replaced(
+          name.group(),
+          sourcePosition,
+          other ->
+              (other.isEmpty() && operator.group().startsWith(":"))
+                  || (other.equals(result) && operator.group().endsWith("-")));
+    }
+    return result;
   }
 
   private String choose(
@@ -236,11 +264,8 @@ final class VariableInterpolator {
     };
   }
 
-  private static ComposeError invalid(String text, SourcePosition sourcePosition) {
-    // A value without a path is from an env file, and may be a password.
-    return sourcePosition.error(
-        "invalid interpolation format"
-            + (sourcePosition.path().isEmpty() ? "" : ": \"" + text + "\"")
-            + "; write $$ for a dollar sign");
+  /** Does not quote the text, which is often a password with a dollar sign. */
+  private static ComposeError invalid(SourcePosition sourcePosition) {
+    return sourcePosition.error("invalid interpolation format; write $$ for a dollar sign");
   }
 }

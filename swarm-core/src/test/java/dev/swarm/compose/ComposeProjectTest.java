@@ -42,7 +42,7 @@ class ComposeProjectTest {
         c("deploy: {replicas: 'x3'}", "\"x3\" must be a whole number", ""),
         c("tty: 'x'", "\"x\" must be true or false", ""),
         c("deploy: {replicas: -1}", "-1 cannot be negative", ""),
-        c("deploy: {replicas: '${TAG}'}", "\"1.27\" must be a whole number", ""),
+        c("deploy: {replicas: '${TAG}'}", "\"${TAG}\" must be a whole number", ""),
         c("deploy: {mode: global, replicas: 1}", "replicas can only be used with replicated", ""),
         c("deploy: {mode: all}", "\"all\" must be one of replicated, global", ""),
         c(
@@ -80,7 +80,7 @@ class ComposeProjectTest {
         c("hostname: a\nhostname: b", "5:5: services.web.hostname: this key was already", ""),
         c("hostname: !reset x", "the tag !reset is not supported", ""),
         c("hostname: ${NOPE:?set it}", "required variable NOPE is missing a value: set it", ""),
-        c("hostname: ${", "invalid interpolation format: \"${\"; write $$", ""),
+        c("hostname: ${", "invalid interpolation format; write $$", ""),
         c("hostname: [", "not valid YAML", ""),
         c("env_file: nope.env", "services.web.env_file: ", "no such file or directory"));
   }

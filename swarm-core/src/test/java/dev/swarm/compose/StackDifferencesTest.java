@@ -13,6 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class StackDifferencesTest {
+  private static final Map<String, String> EMPTY = Map.of("PASSWORD", "", "TOKEN", "");
+
   @TempDir Path folder;
 
   private ComposeFile read(Map<String, String> variables) throws IOException {
@@ -42,16 +44,22 @@ class StackDifferencesTest {
 
   @Test
   void stackKeepsDockersValuesAndWarnsWithFileAndLine() throws IOException {
-    ComposeFile file = read(Map.of());
     assertEquals(
         List.of(
-            "A=\"chosen\"", "B=chosen # why", "C=chosen ", "D=a#b", "PASSWORD=changeme", "TOKEN"),
-        file.toSpec("app", false).getServices(0).getSpec().getTask().getContainer().getEnvList());
+            "A=\"chosen\"", "B=chosen # why", "C=chosen ", "D=a#b", "PASSWORD=changeme", "TOKEN="),
+        read(EMPTY)
+            .toSpec("app", false)
+            .getServices(0)
+            .getSpec()
+            .getTask()
+            .getContainer()
+            .getEnvList());
+    ComposeFile file = read(Map.of());
     assertLinesMatch(
         List.of(
-            ".*yaml:5:.*PASSWORD.*ignores its value in .env.*compose up'",
+            ".*yaml:5:.*PASSWORD.*does not read its value in .env",
             ".*yaml:6:.*DATA is not set.*compose up'",
-            ".*yaml:5:.*TOKEN.*compose up'",
+            ".*yaml:5:.*TOKEN.*does not read its value in .env",
             ".*web.env:1:.*quotes.*compose up'",
             ".*web.env:2:.*comments.*compose up'",
             ".*web.env:3:.*spaces.*compose up'",
@@ -63,9 +71,12 @@ class StackDifferencesTest {
 
   @Test
   void serviceWithProfileIsDeployedOnlyIfTheProfileIsActive() throws IOException {
-    assertEquals(1, read(Map.of()).toSpec("app", true).getServicesCount());
+    assertEquals(1, read(EMPTY).toSpec("app", true).getServicesCount());
     assertEquals(List.of("app_reset"), read(Map.of()).inactiveServices("app"));
     assertEquals(
-        2, read(Map.of("COMPOSE_PROFILES", "x,tools")).toSpec("app", true).getServicesCount());
+        2,
+        read(Map.of("COMPOSE_PROFILES", "x,tools", "PASSWORD", "", "TOKEN", ""))
+            .toSpec("app", true)
+            .getServicesCount());
   }
 }

@@ -38,12 +38,26 @@ public final class TaskContext {
     private long added;
 
     String expand(String source, String what) {
-      String text = TaskContext.this.expand(source, what);
+      return counted(source, TaskContext.this.expand(source, what), what);
+    }
+
+    /** Expands a value that an error must not quote. */
+    String expandHidden(String source, String what) {
+      String text;
+      try {
+        text = TaskContext.this.expand(source, JOIN);
+      } catch (TemplateError e) {
+        throw e.withoutText(what);
+      }
+      return counted(source, text, what);
+    }
+
+    private String counted(String source, String text, String what) {
       added += text.length() - source.length();
       if (added > TemplateEvaluator.CHARS_MAX) {
         throw TemplateError.at(
                 source, source.length(), "the combined output of the spec's templates is too large")
-            .in(failure(source, what));
+            .in("expanding " + what + " failed");
       }
       return text;
     }
@@ -151,12 +165,8 @@ public final class TaskContext {
     try {
       return expand(source, JOIN);
     } catch (TemplateError e) {
-      throw e.in(failure(source, what));
+      throw e.in("expanding " + what + " \"" + source + "\" failed");
     }
-  }
-
-  private static String failure(String source, String what) {
-    return "expanding " + what + " \"" + source + "\" failed";
   }
 
   /**
@@ -207,8 +217,9 @@ public final class TaskContext {
       String entry = spec.getEnv(i);
       int equals = entry.indexOf('=');
       if (equals >= 0) {
+        String name = entry.substring(0, equals);
         next.setEnv(
-            i, entry.substring(0, equals + 1) + fields.expand(entry.substring(equals + 1), "env"));
+            i, name + "=" + fields.expandHidden(entry.substring(equals + 1), "env " + name));
       }
     }
     for (int i = 0; i < spec.getMountsCount(); i++) {
@@ -228,7 +239,9 @@ public final class TaskContext {
       mount
           .getVolumeOptions()
           .getLabelsMap()
-          .forEach((key, value) -> volume.putLabels(key, fields.expand(value, "volume label")));
+          .forEach(
+              (key, value) ->
+                  volume.putLabels(key, fields.expandHidden(value, "volume label " + key)));
       if (volume.hasDriverConfig()) {
         mount
             .getVolumeOptions()
@@ -238,7 +251,8 @@ public final class TaskContext {
                 (key, value) ->
                     volume
                         .getDriverConfigBuilder()
-                        .putOptions(key, fields.expand(value, "volume driver option")));
+                        .putOptions(
+                            key, fields.expandHidden(value, "volume driver option " + key)));
       }
     }
     return next.build();

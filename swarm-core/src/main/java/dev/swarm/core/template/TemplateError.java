@@ -4,14 +4,26 @@ package dev.swarm.core.template;
 public final class TemplateError extends IllegalArgumentException {
   private static final long serialVersionUID = 1;
 
-  private TemplateError(String message) {
+  /** The line and the column. */
+  private final String position;
+
+  private TemplateError(String message, String position) {
     super(message);
+    this.position = position;
   }
 
   TemplateError in(String location) {
-    TemplateError error = new TemplateError(location + ": " + getMessage());
+    TemplateError error = new TemplateError(location + ": " + getMessage(), position);
     error.initCause(this);
     return error;
+  }
+
+  /** Omits the cause, which quotes a part of a text that may be a password. */
+  TemplateError withoutText(String field) {
+    return new TemplateError(
+        "expanding %s failed: its value is not a valid template at %s; correct the template, or write {{\"{{\"}} for two braces"
+            .formatted(field, position),
+        position);
   }
 
   /** Creates an error at the zero-based {@code offset} in {@code source}. */
@@ -25,7 +37,8 @@ public final class TemplateError extends IllegalArgumentException {
         lineStart = i + 1;
       }
     }
+    String position = line + ":" + (end - lineStart + 1);
     return new TemplateError(
-        "template parsing error: template: " + line + ":" + (end - lineStart + 1) + ": " + why);
+        "template parsing error: template: " + position + ": " + why, position);
   }
 }

@@ -138,8 +138,7 @@ public final class TextSplitter {
 
     private char next(String opened) {
       if (++at >= text.length()) {
-        throw new IllegalArgumentException(
-            opened + " at the end of \"" + text + "\" is never closed");
+        throw new IllegalArgumentException(opened + " is never closed");
       }
       return text.charAt(at);
     }

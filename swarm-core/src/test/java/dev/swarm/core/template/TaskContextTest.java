@@ -104,11 +104,30 @@ class TaskContextTest {
         "{{.Task.Slot | 1:1: unclosed action"
       })
   void errorNamesSpecFieldAndPosition(String template, String message) {
-    ContainerSpec spec = ContainerSpec.newBuilder().addEnv("A=" + template).build();
+    ContainerSpec spec = ContainerSpec.newBuilder().setHostname(template).build();
     TemplateError e = assertThrows(TemplateError.class, () -> context(TASK).expand(spec));
     String text = String.valueOf(e.getMessage());
-    assertTrue(text.startsWith("expanding env \"" + template + "\" failed"), text);
+    assertTrue(text.startsWith("expanding hostname \"" + template + "\" failed"), text);
     assertTrue(text.contains(message), text);
+  }
+
+  @Test
+  void errorInAVariableOrAVolumeOptionNamesItWithoutItsValue() {
+    ContainerSpec.Builder option = ContainerSpec.newBuilder();
+    option
+        .addMountsBuilder()
+        .getVolumeOptionsBuilder()
+        .getDriverConfigBuilder()
+        .putOptions("PW", "a{{hunter}}");
+    for (ContainerSpec spec :
+        List.of(ContainerSpec.newBuilder().addEnv("PW=a{{hunter}}").build(), option.build())) {
+      TemplateError e = assertThrows(TemplateError.class, () -> context(TASK).expand(spec));
+      String text = String.valueOf(e.getMessage());
+      assertTrue(
+          text.contains("PW failed") && text.contains("1:4") && !text.contains("hunter"), text);
+    }
+    ContainerSpec remedy = ContainerSpec.newBuilder().addEnv("PW=a{{\"{{\"}}hunter}}").build();
+    assertEquals("PW=a{{hunter}}", context(TASK).expand(remedy).getEnv(0));
   }
 
   @Test

@@ -41,6 +41,7 @@ public final class DeployOptions {
   private final Optional<ResolveImage> resolveImage;
   private final Map<String, String> credentials;
   private final ProjectOptions project;
+  private final boolean showValues;
 
   private DeployOptions(
       ProjectMode mode,
@@ -48,7 +49,9 @@ public final class DeployOptions {
       boolean ordered,
       Optional<ResolveImage> resolveImage,
       Map<String, String> credentials,
-      ProjectOptions project) {
+      ProjectOptions project,
+      boolean showValues) {
+    this.showValues = showValues;
     this.mode = mode;
     this.project = project;
     this.request = request;
@@ -65,7 +68,8 @@ public final class DeployOptions {
         false,
         Optional.empty(),
         Map.of(),
-        ProjectOptions.DEFAULTS);
+        ProjectOptions.DEFAULTS,
+        false);
   }
 
   /** Removes the services of the stack that its source no longer has. */
@@ -102,7 +106,7 @@ public final class DeployOptions {
 
   /** Deploys each service of a Compose file after those in its {@code depends_on}. */
   public DeployOptions ordered() {
-    return new DeployOptions(mode, request, true, resolveImage, credentials, project);
+    return new DeployOptions(mode, request, true, resolveImage, credentials, project, showValues);
   }
 
   /**
@@ -111,7 +115,8 @@ public final class DeployOptions {
    */
   public DeployOptions resolveImage(ResolveImage when) {
     Arguments.notNull("when", when);
-    return new DeployOptions(mode, request, ordered, Optional.of(when), credentials, project);
+    return new DeployOptions(
+        mode, request, ordered, Optional.of(when), credentials, project, showValues);
   }
 
   /**
@@ -125,11 +130,24 @@ public final class DeployOptions {
     all.put(
         registryOf(registry + "/image"),
         new Credentials(registry, username, password, "", "").encoded());
-    return new DeployOptions(mode, request, ordered, resolveImage, all, project);
+    return new DeployOptions(mode, request, ordered, resolveImage, all, project, showValues);
+  }
+
+  /**
+   * Keeps the values of variables, commands, labels and driver options in a plan, like {@code
+   * --show-values}. Such a plan may contain passwords.
+   */
+  public DeployOptions showValues() {
+    return new DeployOptions(mode, request, ordered, resolveImage, credentials, project, true);
+  }
+
+  boolean showsValues() {
+    return showValues;
   }
 
   private DeployOptions with(DeployRequest.Builder changed) {
-    return new DeployOptions(mode, changed.build(), ordered, resolveImage, credentials, project);
+    return new DeployOptions(
+        mode, changed.build(), ordered, resolveImage, credentials, project, showValues);
   }
 
   /**
@@ -158,7 +176,8 @@ public final class DeployOptions {
   }
 
   private DeployOptions with(ProjectMode changed) {
-    return new DeployOptions(changed, request, ordered, resolveImage, credentials, project);
+    return new DeployOptions(
+        changed, request, ordered, resolveImage, credentials, project, showValues);
   }
 
   /** Replaces the tasks of a project's unchanged services too, like {@code up --force-recreate}. */
@@ -205,7 +224,8 @@ public final class DeployOptions {
             project.renew(),
             project.send(),
             project.skip(),
-            Stream.concat(project.replace().stream(), Stream.of(source)).toList()));
+            Stream.concat(project.replace().stream(), Stream.of(source)).toList()),
+        showValues);
   }
 
   private DeployOptions with(boolean recreate, boolean renew, List<Path> send, List<Path> skip) {
@@ -220,7 +240,8 @@ public final class DeployOptions {
             renew,
             Stream.concat(project.send().stream(), send.stream()).toList(),
             Stream.concat(project.skip().stream(), skip.stream()).toList(),
-            project.replace()));
+            project.replace()),
+        showValues);
   }
 
   private static String registryOf(String image) {

@@ -11,6 +11,7 @@ import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.deploy.StackSource;
 import dev.swarm.core.model.WireMarker;
 import dev.swarm.core.progress.NodeProgress;
+import dev.swarm.core.spec.HiddenValues;
 import dev.swarm.core.spec.SystemService;
 import dev.swarm.core.wire.FromWire;
 import dev.swarm.v1.DeployRequest;
@@ -140,26 +141,32 @@ public final class Stacks {
    * Returns what a deploy would do, and changes nothing. The objects that the managers would reject
    * are the errors of the plan's prediction; for a Compose project, they cause a {@code
    * ComposeError}.
+   *
+   * <p>Unless you set {@link DeployOptions#showValues}, the specs have {@code (hidden)} in place of
+   * the values of variables, commands, labels and driver options, and {@code (hidden, changed)} in
+   * place of a new value that differs from the old one.
    */
   public StackPlan plan(String stack, StackSource source, DeployOptions options) {
     Arguments.notNull("stack", stack, "source", source, "options", options);
     ClientProjectCluster cluster = new ClientProjectCluster(client, connection, stack);
     StackSource active = ComposeProject.withDeployed(source, stack, cluster::services);
     Optional<ProjectDeploy> project = options.forPlan().projectDeploy(active, cluster);
-    return StackPlan.newBuilder()
-        .addAllWarnings(
-            project
-                .filter(ProjectDeploy::adopts)
-                .map(deploy -> adoptionNotes(deploy, cluster))
-                .orElse(List.of()))
-        .addAllWarnings(active.warnings())
-        .addAllWarnings(project.map(ProjectDeploy::planNotes).orElse(List.of()))
-        .addAllWarnings(project.map(ProjectDeploy::warnings).orElse(List.of()))
-        .mergeFrom(
-            project
-                .map(ProjectDeploy::plan)
-                .orElseGet(() -> plan(options.requestFor(active, cluster))))
-        .build();
+    StackPlan plan =
+        StackPlan.newBuilder()
+            .addAllWarnings(
+                project
+                    .filter(ProjectDeploy::adopts)
+                    .map(deploy -> adoptionNotes(deploy, cluster))
+                    .orElse(List.of()))
+            .addAllWarnings(active.warnings())
+            .addAllWarnings(project.map(ProjectDeploy::planNotes).orElse(List.of()))
+            .addAllWarnings(project.map(ProjectDeploy::warnings).orElse(List.of()))
+            .mergeFrom(
+                project
+                    .map(ProjectDeploy::plan)
+                    .orElseGet(() -> plan(options.requestFor(active, cluster), true)))
+            .build();
+    return options.showsValues() ? plan : HiddenValues.in(plan);
   }
 
   private static List<String> adoptionNotes(ProjectDeploy deploy, ClientProjectCluster cluster) {
@@ -184,10 +191,20 @@ public final class Stacks {
     return Stream.concat(ejection.notes().stream(), ejection.run().stream()).toList();
   }
 
-  /** Plans a complete request, without looking up images. */
+  /** Plans a complete request, without looking up images. The plan hides values. */
   public StackPlan plan(DeployRequest request) {
+    return plan(request, false);
+  }
+
+  /**
+   * Plans a complete request, without looking up images.
+   *
+   * @param showValues like {@link DeployOptions#showValues}
+   */
+  public StackPlan plan(DeployRequest request, boolean showValues) {
     Arguments.notNull("request", request);
-    return new DeployCalls(connection).plan(request);
+    StackPlan plan = new DeployCalls(connection).plan(request);
+    return showValues ? plan : HiddenValues.in(plan);
   }
 
   /**

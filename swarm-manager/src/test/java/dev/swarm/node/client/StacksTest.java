@@ -49,6 +49,16 @@ class StacksTest {
   }
 
   @Test
+  void planHasValuesOnlyOnRequest() {
+    StackBuilder shop =
+        Specs.stack().service(Specs.container("web", "web").env("SMTP_PW", "hunter2"));
+    String plan = stacks.plan("shop", shop).toString();
+    assertTrue(plan.contains("SMTP_PW=(hidden)") && !plan.contains("hunter2"), plan);
+    DeployOptions shown = DeployOptions.defaults().showValues().prune();
+    assertTrue(stacks.plan("shop", shop, shown).toString().contains("SMTP_PW=hunter2"));
+  }
+
+  @Test
   void stackBuiltInCodeIsPlannedAndDeployedInOrder() {
     cluster.addNode("worker");
     StackBuilder shop =

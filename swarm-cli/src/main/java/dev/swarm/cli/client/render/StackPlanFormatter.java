@@ -2,6 +2,7 @@ package dev.swarm.cli.client.render;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.json.diff.ChangedFieldFormatter;
+import dev.swarm.core.spec.HiddenValues;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -47,6 +48,8 @@ public final class StackPlanFormatter {
           tasks(affected);
         });
     out.lineIf(!out.toString().isEmpty(), "");
+    out.lineIf(
+        report.findValue("Hidden") != null, "To print the hidden values, pass --show-values.");
     summary();
     return out.toString();
   }
@@ -58,8 +61,7 @@ public final class StackPlanFormatter {
     heading(kind, object, text(object, "Action").replace('-', ' '));
     JsonNode lines = object.path("Lines");
     for (JsonNode line : lines.valueStream().limit(LINES_MAX).toList()) {
-      String text =
-          line.has("Hidden") ? ChangedFieldFormatter.HIDDEN : truncate(text(line, "Text"));
+      String text = line.has("Hidden") ? HiddenValues.HIDDEN : truncate(text(line, "Text"));
       out.line(INDENT + sign(line) + " " + text(line, "Line") + ": " + text);
     }
     out.lineIf(

@@ -3,6 +3,7 @@ package dev.swarm.cli.json.diff;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.json.GoDurationFormatter;
+import dev.swarm.core.spec.HiddenValues;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -12,8 +13,6 @@ import java.util.stream.Stream;
  * 2}.
  */
 public final class ChangedFieldFormatter {
-  public static final String HIDDEN = "(hidden)";
-
   private static final Pattern DURATION =
       Pattern.compile(
           "\\.(Delay|Monitor|Window|Timeout|(Start)?Interval|(Start|StopGrace)Period)$");
@@ -24,12 +23,12 @@ public final class ChangedFieldFormatter {
     String path = field.path("Path").asText();
     String values =
         Stream.of("Before", "After")
-            .filter(side -> field.has(side) || field.has(side + "Hidden"))
-            .map(side -> field.has(side) ? value(path, field.path(side)) : HIDDEN)
+            .filter(field::has)
+            .map(side -> value(path, field.path(side)))
             .collect(Collectors.joining(" -> "));
     return path.replaceFirst("^TaskTemplate\\.", "")
         + ": "
-        + (field.has("Hidden") ? HIDDEN : values);
+        + (field.has("Hidden") ? HiddenValues.HIDDEN : values);
   }
 
   private static String value(String path, JsonNode value) {

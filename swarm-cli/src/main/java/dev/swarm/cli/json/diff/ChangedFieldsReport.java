@@ -8,26 +8,20 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.json.ServiceJsonMappings;
 import dev.swarm.cli.json.diff.ServiceSpecDiff.FieldChange;
 import dev.swarm.core.deploy.StackNamespace;
+import dev.swarm.core.spec.HiddenValues;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/**
- * Lists the changed fields of a service as JSON, without the values that may be credentials.
- *
- * @param replacesSecret whether any removed text could contain a secret's unknown old value
- */
-public record ChangedFieldsReport(SensitiveTextDetector detector, boolean replacesSecret) {
+/** Lists the changed fields of a service as JSON, and marks those with {@link HiddenValues}. */
+public final class ChangedFieldsReport {
   private static final String IMAGE = "TaskTemplate.ContainerSpec.Image";
 
-  /** The fields that hold free text, which may be a credential. */
-  private static final Pattern FREE_TEXT =
-      Pattern.compile("(Env|Labels|Options|Opts)\\[|\\.(Args|Command|Test)$");
+  private ChangedFieldsReport() {}
 
   /** Compares two specs. {@code before} is empty for a new service. */
-  public ArrayNode between(Optional<ServiceSpec> before, ServiceSpec after) {
+  public static ArrayNode between(Optional<ServiceSpec> before, ServiceSpec after) {
     List<FieldChange> changes =
         ServiceSpecDiff.between(
                 before
@@ -57,38 +51,27 @@ public record ChangedFieldsReport(SensitiveTextDetector detector, boolean replac
     return !path.endsWith("Labels[" + StackNamespace.LABEL + "]");
   }
 
-  private void addField(ArrayNode fields, FieldChange change) {
+  private static void addField(ArrayNode fields, FieldChange change) {
     String action =
         change.before().isMissingNode()
             ? "add"
             : change.after().isMissingNode() ? "remove" : "change";
     ObjectNode field = fields.addObject().put("Path", change.path()).put("Action", action);
-    if (isSensitive(change)) {
+    if (isHidden(change)) {
       field.put("Hidden", true);
       return;
     }
     if (!change.before().isMissingNode()) {
-      if (replacesSecret && FREE_TEXT.matcher(change.path()).find()) {
-        field.put("BeforeHidden", true);
-      } else {
-        field.set("Before", change.before());
-      }
+      field.set("Before", change.before());
     }
     if (!change.after().isMissingNode()) {
       field.set("After", change.after());
     }
   }
 
-  private boolean isSensitive(FieldChange change) {
-    List<String> values =
-        Stream.of(change.before(), change.after())
-            .flatMap(value -> value.isArray() ? value.valueStream() : Stream.of(value))
-            .filter(JsonNode::isTextual)
-            .map(JsonNode::asText)
-            .toList();
-    return FREE_TEXT.matcher(change.path()).find()
-        ? detector.suggestsCredential(change.path())
-            || values.stream().anyMatch(detector::isSensitive)
-        : values.stream().anyMatch(detector::containsSecret);
+  private static boolean isHidden(FieldChange change) {
+    return Stream.of(change.before(), change.after())
+        .map(value -> value.isArray() ? value.path(0) : value)
+        .anyMatch(value -> HiddenValues.isPlaceholder(value.asText()));
   }
 }

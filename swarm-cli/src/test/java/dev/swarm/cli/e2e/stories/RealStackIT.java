@@ -223,7 +223,7 @@ final class RealStackIT {
     assertEquals(0, stack("plan", stackFile).code());
     String edited = Files.readString(siteFile).replace("listen 80;", "listen 80;\n    gzip on;");
     Files.writeString(siteFile, edited);
-    CommandResult plan = stack("plan", stackFile);
+    CommandResult plan = stack("plan", stackFile, "--show-values");
     assertEquals(2, plan.code(), plan::toString);
     assertTrue(plan.out().contains("+ 3:     gzip on;"), plan::toString);
     assertTrue(plan.out().contains("Tasks: 0 to start, 3 to restart, 0 to stop."), plan::toString);

@@ -73,7 +73,7 @@ final class StackOnDockerEngineIT {
       Files.writeString(file, STACK.replace("B: \"1\"", "B: \"2\""));
       CommandResult plan = stack(manager, "plan", file);
       assertEquals(2, plan.code(), plan::toString);
-      assertTrue(plan.out().contains("Env[B]: 1 -> 2\n    restarts shop_web.1"), plan::toString);
+      assertTrue(plan.out().contains("Env[B]: (hidden)\n    restarts shop_web.1"), plan::toString);
       assertTrue(plan.out().contains("Fit not checked"), plan::toString);
       stack(manager, "deploy", file).ok();
       stack(manager, "plan", file).ok();

@@ -60,7 +60,7 @@ final class ContainerSpecValidator {
   private static Optional<Rejection> env(String entry) {
     return Checks.refuseIf(
         entry.isEmpty() || entry.startsWith("="),
-        "environment entry '" + entry + "' has no name: write NAME=value");
+        "an environment entry has no name: write NAME=value");
   }
 
   private static Optional<Rejection> mount(Mount mount) {

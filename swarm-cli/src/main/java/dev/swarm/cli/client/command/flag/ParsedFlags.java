@@ -1,6 +1,7 @@
 package dev.swarm.cli.client.command.flag;
 
 import dev.swarm.cli.terminal.Flag;
+import dev.swarm.core.spec.HiddenValues;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -75,6 +76,13 @@ public final class ParsedFlags {
 
   public <T> List<T> values(String name, Function<String, T> reader) {
     return all(name).stream().map(text -> read(name, text, reader)).toList();
+  }
+
+  /** Like {@link #values}, but an error does not quote the value, which may be a password. */
+  public <T> List<T> hiddenValues(String name, Function<String, T> reader) {
+    return all(name).stream()
+        .map(text -> read(name, HiddenValues.HIDDEN, _ -> reader.apply(text)))
+        .toList();
   }
 
   private <T> T read(String name, String text, Function<String, T> reader) {

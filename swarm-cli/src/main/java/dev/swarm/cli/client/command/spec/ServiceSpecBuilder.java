@@ -153,7 +153,7 @@ public final class ServiceSpecBuilder {
   }
 
   private List<String> variables() {
-    flags.values("env", environment::complete);
+    flags.hiddenValues("env", environment::complete);
     try {
       return environment.collect(flags.all("env-file"), flags.all("env"));
     } catch (IOException e) {

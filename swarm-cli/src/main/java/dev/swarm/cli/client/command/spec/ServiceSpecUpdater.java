@@ -161,7 +161,7 @@ public final class ServiceSpecUpdater {
     old.forEach(variable -> byName.put(TextSplitter.pair(variable).key(), variable));
     flags.all("env-rm").forEach(byName::remove);
     flags
-        .values("env-add", environment::complete)
+        .hiddenValues("env-add", environment::complete)
         .forEach(variable -> byName.put(TextSplitter.pair(variable).key(), variable));
     return byName.values();
   }

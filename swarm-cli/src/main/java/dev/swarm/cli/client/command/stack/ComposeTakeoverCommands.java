@@ -33,7 +33,7 @@ public final class ComposeTakeoverCommands {
     if (compose.flags().on("dry-run")) {
       show(context, adoption.notes(), deploy.warnings());
       show(context, deploy.planNotes(), List.of());
-      return StackPlanCommand.print(context, deploy.request(), deploy.plan(), "");
+      return StackPlanCommand.print(context, deploy.request(), deploy.plan(), compose.flags());
     }
     DeployRequest request;
     try {

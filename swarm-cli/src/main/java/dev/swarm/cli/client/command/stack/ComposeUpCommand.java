@@ -1,6 +1,7 @@
 package dev.swarm.cli.client.command.stack;
 
 import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.DataPrompt;
@@ -67,6 +68,7 @@ public final class ComposeUpCommand {
             Flag.toggle("renew-anon-volumes", "Give the services new anonymous volumes")
                 .withLetter('V'),
             Flag.list("scale", "SERVICE=REPLICAS", "Override a service's number of replicas"),
+            StackPlanCommand.SHOW_VALUES,
             Flag.toggle("verbose", "Print each mount, build and step"),
             Flag.toggle("wait", "Wait only until the services are healthy, also with --detach"),
             Flag.value("wait-timeout", "seconds", "Like --timeout"),
@@ -115,6 +117,9 @@ public final class ComposeUpCommand {
 
   private static int run(CommandContext context, ParsedFlags given, List<String> services)
       throws IOException {
+    if (given.on("show-values") && !given.on("dry-run")) {
+      throw UsageError.conflict("--show-values requires --dry-run");
+    }
     DeployPreloader.start();
     ParsedFlags flags = given.on("wait") ? given.without("detach") : given;
     ComposeInvocation compose = new ComposeInvocation(context, flags);
@@ -163,7 +168,7 @@ public final class ComposeUpCommand {
     if (flags.on("dry-run")) {
       warnings.addAll(deploy.warnings());
       deploy.planNotes().forEach(note -> context.line(Printable.of(note)));
-      return StackPlanCommand.print(context, deploy.request(), deploy.plan(), "");
+      return StackPlanCommand.print(context, deploy.request(), deploy.plan(), flags);
     }
     deploy.use(builds);
     DataPrompt prompt = DataPrompt.of(context, flags);

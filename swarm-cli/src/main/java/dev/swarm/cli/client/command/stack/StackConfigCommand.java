@@ -8,6 +8,7 @@ import dev.swarm.cli.terminal.Flag;
 import dev.swarm.compose.ComposeProject;
 import dev.swarm.core.text.TextSplitter;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -24,6 +25,7 @@ public final class StackConfigCommand {
         "Output the final config file, after doing merges and interpolations",
         List.of(
             filesFlag(),
+            envFileFlag(),
             profileFlag(),
             Flag.toggle("skip-interpolation", "Skip interpolation and output only merged config")),
         StackConfigCommand::run);
@@ -32,6 +34,10 @@ public final class StackConfigCommand {
   static Flag filesFlag() {
     return Flag.list("compose-file", "file", "Path to a Compose file, or \"-\" to read from stdin")
         .withLetter('c');
+  }
+
+  static Flag envFileFlag() {
+    return Flag.list("env-file", "file", "File of variables to substitute, such as .env");
   }
 
   static Flag profileFlag() {
@@ -62,6 +68,7 @@ public final class StackConfigCommand {
         clientEnvironment.in(),
         clientEnvironment.environment(),
         interpolate,
-        parsedFlags.values("profile", name -> name));
+        parsedFlags.values("profile", name -> name),
+        parsedFlags.values("env-file", Path::of));
   }
 }

@@ -44,6 +44,7 @@ final class StackDeployRequest {
     flags.addAll(
         List.of(
             StackConfigCommand.filesFlag(),
+            StackConfigCommand.envFileFlag(),
             StackConfigCommand.profileFlag(),
             DataPrompt.flag(),
             VolumeFlags.LEAVE,

@@ -20,10 +20,16 @@ import java.util.Optional;
 public final class StackPlanCommand {
   private static final int EXIT_CHANGES = 2;
 
+  static final Flag SHOW_VALUES =
+      Flag.toggle(
+          "show-values",
+          "Print the values of variables, commands, labels, options and config lines in the plan");
+
   private StackPlanCommand() {}
 
   public static Command command() {
     List<Flag> flags = new ArrayList<>(StackDeployRequest.flags());
+    flags.add(SHOW_VALUES);
     flags.add(Flag.value("format", "string", "\"json\" or a Go template"));
     return Command.of(
         "stack plan",
@@ -40,13 +46,14 @@ public final class StackPlanCommand {
       throws IOException {
     DeployRequest request =
         StackDeployRequest.read(commandContext, parsedFlags, operands.getFirst());
-    return print(
-        commandContext, request, plan(commandContext, request), parsedFlags.text("format"));
+    return print(commandContext, request, plan(commandContext, request), parsedFlags);
   }
 
+  /** Returns the plan with its values, which only {@link #print} may print. */
   static StackPlan plan(CommandContext commandContext, DeployRequest request) throws IOException {
     StackRequests requests = new StackRequests(commandContext, request.getStack());
-    Optional<JsonNode> reply = requests.postIfSupported(requests.target("plan"), request);
+    Optional<JsonNode> reply =
+        requests.postIfSupported(requests.target("plan").with("showValues", "1"), request);
     return reply.isPresent()
         ? DeployJsonMappings.PLAN.readResponse(StackPlan.class, reply.get())
         : RemoteStackPlanner.plan(commandContext, request);
@@ -54,10 +61,14 @@ public final class StackPlanCommand {
 
   /** Prints a plan, and returns the command's exit code. */
   static int print(
-      CommandContext commandContext, DeployRequest request, StackPlan plan, String format)
+      CommandContext commandContext, DeployRequest request, StackPlan plan, ParsedFlags flags)
       throws IOException {
     plan.getWarningsList().forEach(commandContext::warn);
-    JsonNode report = new StackPlanReportBuilder(commandContext, request.getSpec(), plan).build();
+    JsonNode report =
+        new StackPlanReportBuilder(
+                commandContext, request.getSpec(), plan, flags.on(SHOW_VALUES.name()))
+            .build();
+    String format = flags.isDeclared("format") ? flags.text("format") : "";
 
     if (format.isEmpty()) {
       commandContext.print(StackPlanFormatter.render(report));

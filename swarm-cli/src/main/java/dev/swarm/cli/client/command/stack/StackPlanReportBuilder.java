@@ -10,8 +10,8 @@ import dev.swarm.cli.http.Json;
 import dev.swarm.cli.json.SecretAndConfigJsonMappings;
 import dev.swarm.cli.json.WhatIfJsonMappings;
 import dev.swarm.cli.json.diff.ChangedFieldsReport;
-import dev.swarm.cli.json.diff.SensitiveTextDetector;
 import dev.swarm.compose.ServiceDependencies;
+import dev.swarm.core.spec.HiddenValues;
 import dev.swarm.core.spec.Schedule;
 import dev.swarm.v1.DeployStep;
 import dev.swarm.v1.StackPlan;
@@ -23,22 +23,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Builds the JSON report of {@code stack plan}, without the values of secrets. */
+/** Builds the JSON report of {@code stack plan}. It never has the data of a secret. */
 final class StackPlanReportBuilder {
   private final CommandContext commandContext;
   private final StackSpec stack;
   private final StackPlan plan;
-  private final SensitiveTextDetector detector;
+  private final boolean showValues;
 
-  StackPlanReportBuilder(CommandContext commandContext, StackSpec stack, StackPlan plan) {
+  StackPlanReportBuilder(
+      CommandContext commandContext, StackSpec stack, StackPlan plan, boolean showValues) {
     this.commandContext = commandContext;
     this.stack = stack;
-    this.plan = plan;
-    this.detector =
-        new SensitiveTextDetector(
-            stack.getSecretsList().stream()
-                .map(secret -> secret.getData().toStringUtf8())
-                .toList());
+    this.plan = showValues ? plan : HiddenValues.in(plan);
+    this.showValues = showValues;
   }
 
   ObjectNode build() throws IOException {
@@ -71,15 +68,6 @@ final class StackPlanReportBuilder {
     List.of("Pending", "VolumesLeft", "Errors")
         .forEach(section -> report.set(section, prediction.path(section)));
     return report;
-  }
-
-  /** The old value of a secret is unknown, so any removed text could contain it. */
-  private boolean replacesSecret() {
-    return plan.getObjectsList().stream()
-        .anyMatch(
-            object ->
-                object.getKind() == DeployStep.Kind.SECRET
-                    && object.getAction() == DeployStep.Action.NEW_VERSION);
   }
 
   private static ObjectNode entry(ArrayNode section, String name, DeployStep.Action action) {
@@ -116,7 +104,7 @@ final class StackPlanReportBuilder {
   }
 
   private void addLines(ArrayNode lines, String before, String after) {
-    if (Stream.of(before, after).anyMatch(t -> t.contains("\0") || t.contains("PRIVATE KEY"))) {
+    if (Stream.of(before, after).anyMatch(t -> t.contains("\0"))) {
       return;
     }
     List<LineDiff.Line> edits = LineDiff.between(before.lines().toList(), after.lines().toList());
@@ -126,10 +114,10 @@ final class StackPlanReportBuilder {
               .addObject()
               .put("Action", edit.added() ? "add" : "remove")
               .put("Line", edit.number());
-      if (detector.isSensitive(edit.text()) || (replacesSecret() && !edit.added())) {
-        line.put("Hidden", true);
-      } else {
+      if (showValues) {
         line.put("Text", edit.text());
+      } else {
+        line.put("Hidden", true);
       }
     }
   }
@@ -154,9 +142,8 @@ final class StackPlanReportBuilder {
     }
     entry.set(
         "Fields",
-        new ChangedFieldsReport(detector, replacesSecret())
-            .between(
-                service.hasBefore() ? Optional.of(service.getBefore()) : Optional.empty(),
-                service.getAfter()));
+        ChangedFieldsReport.between(
+            service.hasBefore() ? Optional.of(service.getBefore()) : Optional.empty(),
+            service.getAfter()));
   }
 }

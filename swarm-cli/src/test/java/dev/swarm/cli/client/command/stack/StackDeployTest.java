@@ -11,8 +11,10 @@ import dev.swarm.cli.client.command.CommandRunner.Outcome;
 import dev.swarm.cli.client.command.framework.VersionedSpec;
 import dev.swarm.cli.http.ApiClient;
 import dev.swarm.cli.http.Json;
+import dev.swarm.cli.http.RequestTarget;
 import io.grpc.Status;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
@@ -169,18 +171,19 @@ class StackDeployTest {
         ~ secret shop_key: new version
         ~ config shop_site: new version
             - 2: (hidden)
-            + 2: root /b
+            + 2: (hidden)
         - service shop_db: remove
             stops shop_db.1 on manager
         ~ service shop_web: update
             ~ ContainerSpec.Configs[site].ConfigID: ID -> (new config shop_site)
             ~ ContainerSpec.Env[API_TOKEN]: (hidden)
             ~ ContainerSpec.Env[DB]: (hidden)
-            ~ ContainerSpec.Env[MODE]: (hidden) -> b
+            ~ ContainerSpec.Env[MODE]: (hidden)
             ~ ContainerSpec.Image: web:1 -> web:2
             ~ ContainerSpec.Secrets[key].SecretID: ID -> (new secret shop_key)
             restarts shop_web.1 on worker
 
+        To print the hidden values, pass --show-values.
         Services: 0 to create, 1 to update, 1 to remove, 0 unchanged.
         Tasks: 0 to start, 1 to restart, 1 to stop.
         The result fits on the cluster.
@@ -191,6 +194,74 @@ class StackDeployTest {
     String json = cluster.stack("plan", "shop", edited, "--format", "json").out();
     assertFalse(json.contains("hunter2") || json.contains("aHVudGVy"), json);
     assertTrue(Json.parse(json).path("Fits").asBoolean(), json);
+    String shown = cluster.stack("plan", "shop", edited, "--show-values").out();
+    assertTrue(shown.contains("Env[MODE]: a -> b") && shown.contains("+ 2: root /b"), shown);
+  }
+
+  @Test
+  void valuesOfDotEnvAreDeployedAndShownOnlyOnRequest(@TempDir Path project) throws IOException {
+    String dotEnv = Files.writeString(project.resolve(".env"), "SMTP_PW=hunter1\r\n").toString();
+    String yaml =
+        "services: {web: {image: a, command: 'serve ${SMTP_PW:-x}', environment: [SMTP_PW], deploy:"
+            + " *fast}}";
+    String file = Files.writeString(project.resolve("compose.yaml"), FAST + yaml).toString();
+    Outcome refused = cluster.run("", "stack", "deploy", "-c", file, "mail");
+    assertEquals(1, refused.code());
+    assertTrue(refused.err().contains("--env-file " + dotEnv), refused.err());
+    assertEquals(Set.of(), cluster.runningTasks("mail"));
+
+    for (String value : List.of("hunter1", "hunter2")) {
+      Files.writeString(Path.of(dotEnv), "SMTP_PW=" + value + "\r\n");
+      Outcome deploy = cluster.run("", "stack", "deploy", "-c", file, "--env-file", dotEnv, "mail");
+      assertEquals(0, deploy.code(), deploy.err());
+      assertEquals(
+          "SMTP_PW=" + value,
+          cluster
+              .get("services", "mail_web")
+              .at("/Spec/TaskTemplate/ContainerSpec/Env/0")
+              .asText());
+    }
+    String history = cluster.run("", "stack", "history", "--format=json", "mail").out();
+    assertFalse(history.contains("hunter"), history);
+
+    String[] dryRun = {
+      "compose", "-f", file, "-p", "other", "up", "--pull=never", "--dry-run", "--show-values=false"
+    };
+    Outcome hidden = cluster.run("", dryRun);
+    assertTrue(hidden.out().contains("Env[SMTP_PW]: (hidden)"), hidden::toString);
+    assertFalse(hidden.toString().contains("hunter"), hidden::toString);
+    dryRun[dryRun.length - 1] = "--show-values";
+    assertTrue(cluster.run("", dryRun).out().contains("Env[SMTP_PW]: hunter2"));
+
+    ObjectNode request = Json.object();
+    request
+        .putObject("Spec")
+        .putArray("Services")
+        .addObject()
+        .set("Spec", cluster.get("services", "mail_web").path("Spec"));
+    try (ApiClient api = cluster.api()) {
+      for (RequestTarget target :
+          List.of(
+              RequestTarget.of("preview", "stacks", "mail", "rollback"),
+              RequestTarget.of("stacks", "mail", "plan"))) {
+        JsonNode body = target.toString().endsWith("plan") ? request : Json.object();
+        String reply = api.post(target, body).toString();
+        assertTrue(reply.contains("SMTP_PW") && !reply.contains("hunter"), reply);
+        assertTrue(api.post(target.with("showValues", "1"), body).toString().contains("hunter2"));
+      }
+    }
+  }
+
+  @Test
+  void variableWithoutANameIsRefusedWithoutItsValue() {
+    for (Outcome outcome :
+        List.of(
+            cluster.run("", "service", "create", "--env", "=hunter2", "a"),
+            cluster.stack(
+                "plan", "nameless", "services: {a: {image: a, environment: [=hunter2]}}"))) {
+      assertTrue(outcome.toString().contains("NAME=value"), outcome::toString);
+      assertFalse(outcome.toString().contains("hunter"), outcome::toString);
+    }
   }
 
   @Test

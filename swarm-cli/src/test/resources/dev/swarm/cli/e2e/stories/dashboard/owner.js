@@ -167,10 +167,12 @@ async function projectLogsAreCombined() {
 async function projectRollsBackWithItsDifferences() {
   await go('stacks/shop');
   await press(button(main(), 'Roll back'));
-  await shows('ContainerSpec.Env[VERSION]: 2 -> 1', dialog());
+  await shows('ContainerSpec.Env[VERSION]: (hidden)', dialog());
   await shows('ContainerSpec.Env[DB_PASSWORD]: (hidden)', dialog());
   assert.doesNotMatch(await dialog().textContent(), /hunter/);
   await check('rollback');
+  await press(button(dialog(), 'Show values'));
+  await shows('ContainerSpec.Env[VERSION]: 2 -> 1', dialog());
   await confirm('Roll back');
   await shows('Rollback succeeded');
   assert.ok(inspect('service', 'shop_db').Spec.TaskTemplate.ContainerSpec.Env.includes('VERSION=1'));

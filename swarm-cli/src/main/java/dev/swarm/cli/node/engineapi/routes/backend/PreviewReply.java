@@ -6,8 +6,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.json.diff.ChangedFieldFormatter;
 import dev.swarm.cli.json.diff.ChangedFieldsReport;
-import dev.swarm.cli.json.diff.SensitiveTextDetector;
 import dev.swarm.cli.node.engineapi.http.ApiExchange;
+import dev.swarm.core.spec.HiddenValues;
 import dev.swarm.v1.Preview;
 import dev.swarm.v1.PreviewRequest;
 import dev.swarm.v1.PreviewedOperation;
@@ -21,9 +21,6 @@ import java.util.Optional;
 
 /** Answers a request under {@code /preview} with what its operations would do. */
 public final class PreviewReply {
-  private static final ChangedFieldsReport FIELDS =
-      new ChangedFieldsReport(new SensitiveTextDetector(List.of()), false);
-
   private PreviewReply() {}
 
   public static void send(
@@ -41,7 +38,8 @@ public final class PreviewReply {
   public static void send(ApiExchange exchange, Preview preview) throws IOException {
     ObjectNode reply = Json.object();
     ArrayNode services = reply.putArray("Services");
-    preview.getServicesList().forEach(outcome -> describe(outcome, services.addObject()));
+    Preview shown = exchange.strictFlag("showValues") ? preview : HiddenValues.in(preview);
+    shown.getServicesList().forEach(outcome -> describe(outcome, services.addObject()));
     reply.set("Restarts", Json.strings(preview.getRestartsList()));
     reply.set("Warnings", Json.strings(preview.getWarningsList()));
     reply.set("Notes", Json.strings(preview.getNotesList()));
@@ -56,10 +54,12 @@ public final class PreviewReply {
             .put("Action", outcome.getAction().name().toLowerCase(Locale.ROOT))
             .putArray("Fields");
     if (outcome.hasBefore()) {
-      for (JsonNode field : FIELDS.between(Optional.of(outcome.getBefore().getSpec()), spec)) {
+      for (JsonNode field :
+          ChangedFieldsReport.between(Optional.of(outcome.getBefore().getSpec()), spec)) {
         fields
             .addObject()
             .put("Action", field.path("Action").asText())
+            .put("Hidden", field.has("Hidden"))
             .put("Text", ChangedFieldFormatter.format(field));
       }
     }

@@ -46,7 +46,8 @@ public final class DeployRoutes extends LeaderRoutes<DeploysBlockingStub> {
   public void plan(ApiExchange exchange) throws IOException {
     Stacks stacks = stacks();
     DeployRequest request = request(exchange).toBuilder().setKeepData(exchange.keepData()).build();
-    exchange.reply(200, DeployJsonMappings.PLAN.write(stacks.plan(request)));
+    boolean showValues = exchange.strictFlag("showValues");
+    exchange.reply(200, DeployJsonMappings.PLAN.write(stacks.plan(request, showValues)));
   }
 
   public void cancel(ApiExchange exchange) throws IOException {
