@@ -106,7 +106,7 @@ final class UnreadDotEnv {
 
   private static String remedy(Path file) {
     String path = file.toString();
-    return "pass it as an env file (--env-file %s), or set the variable in the environment"
+    return "pass .env as an env file (--env-file %s), or set each variable in the environment"
         .formatted(path.matches("[\\w./\\\\:-]+") ? path : "\"" + path + "\"");
   }
 }
