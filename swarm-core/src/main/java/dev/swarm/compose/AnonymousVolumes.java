@@ -213,8 +213,8 @@ final class AnonymousVolumes {
                 mount.getTarget(),
                 global || service.getAnnotations().containsLabels(RescheduleDelay.LABEL)
                     ? ""
-                    : ". If its node fails, the replica waits 5 minutes by default, and then starts"
-                        + " without that data; to wait indefinitely, name the volume"));
+                    : ". If its node fails, the replica waits for it, unless the swarm's"
+                        + " --reschedule-after ends the wait"));
   }
 
   /** Returns a name without its replica. A new service takes a volume that was restored for it. */

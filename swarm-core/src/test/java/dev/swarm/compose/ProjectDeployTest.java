@@ -115,7 +115,7 @@ class ProjectDeployTest {
     assertLinesMatch(
         List.of("app_anon-web-cache-[a-z]{6}-\\{\\{.Task.Slot}}", "", "app_anon-web-uploads-.*"),
         first.stream().map(Mount::getSource).toList());
-    assertTrue(deploys.getLast().newVolumeNotes().getFirst().contains("waits 5 minutes"));
+    assertTrue(deploys.getLast().newVolumeNotes().getFirst().contains("the replica waits for it"));
     assertFalse(cluster.deployed.getFirst().getAnnotations().containsLabels(RescheduleDelay.LABEL));
     assertEquals(first, mountsAfterUp(service + ", environment: {A: b}"));
     assertEquals(List.of("web: updated (environment)"), deploys.getLast().changes());

@@ -9,7 +9,6 @@ import dev.swarm.core.adopt.AdoptionReport.Imported;
 import dev.swarm.core.adopt.AdoptionReport.Procedure;
 import dev.swarm.core.adopt.AdoptionReport.Restart;
 import dev.swarm.core.adopt.AdoptionReport.Step;
-import dev.swarm.core.upgrade.DataWaitForecast;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,6 +17,15 @@ import java.util.Optional;
 
 /** Formats the report of {@code swarm adopt --check}. */
 public final class AdoptionCheckFormatter {
+  /** A spec does not show the volumes that its image declares, so this names no service. */
+  static final String ANONYMOUS_VOLUMES =
+      "Tasks that restart or move lose the data in their anonymous volumes, such as an image's"
+          + " VOLUME: copy it to a named volume first.";
+
+  static final String LATER_ANONYMOUS_VOLUMES =
+      "After the adoption, a single replica keeps such data and waits for it, unless it has the"
+          + " label dev.swarm.keep-anonymous-volumes=false.";
+
   private static final int NAMES_MAX = 8;
   private static final String RESOLVE =
       "Next steps: resolve the problems above, and run this check again.";
@@ -135,9 +143,10 @@ public final class AdoptionCheckFormatter {
 
   private void effects(String option) {
     if (preview.source().isWorker()) {
-      out.paragraph("The node keeps its ID, labels and volumes.")
+      out.paragraph("The node keeps its ID, labels and named volumes.")
           .line("Stopping Docker stops its containers. Tasks that stay assigned to it restart.")
-          .line("If the node goes Down meanwhile, replicas may move without their volumes.");
+          .line("If the node goes Down meanwhile, replicas may move without their volumes.")
+          .line(ANONYMOUS_VOLUMES);
       return;
     }
     Imported imported = preview.report().imported();
@@ -155,7 +164,7 @@ public final class AdoptionCheckFormatter {
     restarts(preview.report().restarts(), option);
     out.section("Warnings:", preview.report().warnings(), this::finding);
     if (imported.services() > 0) {
-      out.paragraph(DataWaitForecast.IMAGE_VOLUMES);
+      out.paragraph(ANONYMOUS_VOLUMES).line(LATER_ANONYMOUS_VOLUMES);
     }
   }
 

@@ -6,7 +6,6 @@ import dev.swarm.core.adopt.ClusterFacts.Host;
 import dev.swarm.core.adopt.ClusterForecast;
 import dev.swarm.core.adopt.ClusterRecord;
 import dev.swarm.core.adopt.ClusterRecord.Machine;
-import dev.swarm.core.upgrade.DataWaitForecast;
 import docker.swarmkit.v1.Node;
 import docker.swarmkit.v1.NodeSpec.Availability;
 import java.util.ArrayList;
@@ -39,7 +38,8 @@ public final class ClusterAdoptionFormatter {
                     .map(one -> "%s: %s. %s".formatted(one.subject(), one.message(), one.remedy())),
                 forecast.warnings().stream())
             .toList());
-    out.paragraph(DataWaitForecast.IMAGE_VOLUMES);
+    out.paragraph(AdoptionCheckFormatter.ANONYMOUS_VOLUMES)
+        .line(AdoptionCheckFormatter.LATER_ANONYMOUS_VOLUMES);
     return "\n"
         + out.paragraph("Docker's state stays on each machine until '" + COMMAND + " --finish'.");
   }

@@ -153,7 +153,8 @@ class AdoptCommandTest {
           - node w1: it is Down
             Start it.
 
-        A single replica that writes to its image's VOLUME, as Redis does, will keep that data and wait for it, unless it has the label dev.swarm.keep-anonymous-volumes=false.
+        Tasks that restart or move lose the data in their anonymous volumes, such as an image's VOLUME: copy it to a named volume first.
+        After the adoption, a single replica keeps such data and waits for it, unless it has the label dev.swarm.keep-anonymous-volumes=false.
 
         Before 'swarm adopt' can run:
           - Docker runs
