@@ -22,7 +22,8 @@ import java.util.function.Function;
 
 /**
  * Converts the Compose keys that Docker's swarm mode ignores, such as {@code shm_size}, to service
- * labels. Docker deploys a file with any value in these keys, so an invalid value is a warning.
+ * labels. Docker deploys a file with any value in these keys, so an invalid value is a warning,
+ * unless it may be a restriction.
  */
 final class ComposeContainerOptionConverter {
   private static final YamlMappingSchema DEVICE =
@@ -79,13 +80,7 @@ final class ComposeContainerOptionConverter {
 
   private void add(
       ContainerOption option, Mapping parent, String key, Function<YamlValue, String> reader) {
-    boolean single = option == ContainerOption.SHM_SIZE || option == ContainerOption.PRIVILEGED;
-    List<YamlValue> items =
-        parent
-            .get(key)
-            .map(value -> !single && value instanceof Sequence list ? list.items() : List.of(value))
-            .orElse(List.of());
-    for (YamlValue item : items) {
+    for (YamlValue item : entries(option, parent, key)) {
       try {
         String entry = reader.apply(item);
         if (!entry.isEmpty()) {
@@ -93,11 +88,40 @@ final class ComposeContainerOptionConverter {
           found.computeIfAbsent(option, k -> new LinkedHashSet<>()).add(entry);
         }
       } catch (ComposeError e) {
-        warnings.warn("Ignoring " + e.getMessage());
+        invalid(option, item, String.valueOf(e.getMessage()));
       } catch (IllegalArgumentException e) {
-        warnings.warn("Ignoring " + item.position().describe(String.valueOf(e.getMessage())));
+        invalid(option, item, item.position().describe(String.valueOf(e.getMessage())));
       }
     }
+  }
+
+  static List<YamlValue> securityOptions(Mapping service) {
+    return entries(ContainerOption.SECURITY_OPT, service, "security_opt");
+  }
+
+  private static List<YamlValue> entries(ContainerOption option, Mapping parent, String key) {
+    boolean single = option == ContainerOption.SHM_SIZE || option == ContainerOption.PRIVILEGED;
+    return parent
+        .get(key)
+        .map(value -> !single && value instanceof Sequence list ? list.items() : List.of(value))
+        .orElse(List.of());
+  }
+
+  private void invalid(ContainerOption option, YamlValue item, String problem) {
+    if (option.mayRestrict(writtenText(item))) {
+      warnings.refuse(item, problem + "; correct or remove the entry");
+    } else {
+      warnings.warn("Ignoring " + problem);
+    }
+  }
+
+  /** A space after the colon makes YAML read an entry as a mapping. */
+  private static String writtenText(YamlValue item) {
+    if (item instanceof Mapping pair && pair.names().size() == 1) {
+      var only = pair.entries().entrySet().iterator().next();
+      return only.getKey() + ":" + writtenText(only.getValue());
+    }
+    return item instanceof Scalar scalar ? scalar.text() : item.typeName();
   }
 
   private String text(ComposeSchema schema, YamlValue value) {

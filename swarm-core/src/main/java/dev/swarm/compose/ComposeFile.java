@@ -93,9 +93,11 @@ public final class ComposeFile implements StackSource {
   public StackSpec toSpec(String stack, boolean ordered) {
     Arguments.notNull("stack", stack);
     StackNamespace namespace = StackNamespace.named(stack);
-    return project.isProject()
-        ? new ProjectTranslator(project, namespace).toSpec()
-        : convert(project, namespace, ordered).build();
+    if (project.isProject()) {
+      return new ProjectTranslator(project, namespace).toSpec();
+    }
+    DroppedRestrictions.check(project);
+    return convert(project, namespace, ordered).build();
   }
 
   static StackSpec.Builder convert(

@@ -3,6 +3,7 @@ package dev.swarm.compose;
 import dev.swarm.compose.YamlValue.Mapping;
 import dev.swarm.compose.YamlValue.Scalar;
 import dev.swarm.compose.YamlValue.Sequence;
+import dev.swarm.core.spec.HostAddresses;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -105,7 +106,7 @@ record ComposeFileMerger(ComposeDialect dialect) {
           entry.text("target").orElse(key("source", entry)).replaceFirst("^/(run/secrets/)?", "");
       case "ports" ->
           List.of(
-              key("host_ip", entry),
+              entry.text("host_ip").orElse(HostAddresses.ALL),
               key("published", entry),
               key("target", entry),
               entry.text("protocol").orElse("tcp"));

@@ -3,6 +3,7 @@ package dev.swarm.compose;
 import dev.swarm.compose.YamlValue.Mapping;
 import dev.swarm.compose.YamlValue.Scalar;
 import dev.swarm.compose.YamlValue.Sequence;
+import dev.swarm.core.spec.HostAddresses;
 import dev.swarm.core.spec.PortSyntax;
 import docker.swarmkit.v1.PortConfig;
 import java.util.ArrayList;
@@ -72,14 +73,17 @@ final class ComposePortSchema {
     port.scalar("target").ifPresent(target -> range(target, 1));
     port.scalar("published").ifPresent(published -> range(published, 0));
     try {
-      return on(port.without("host_ip"), PortSyntax.address(port.text("host_ip").orElse("")));
+      String written = port.text("host_ip").orElse("");
+      return on(port.without("host_ip"), PortSyntax.address(written), !written.isEmpty());
     } catch (IllegalArgumentException e) {
       throw port.position().error("\"host_ip:\": " + e.getMessage());
     }
   }
 
-  private static Mapping on(Mapping port, String address) {
-    return address.isEmpty() ? port : port.with("host_ip", Scalar.text(port.position(), address));
+  /** Keeps a wildcard that the file states, because it overrides a network's default address. */
+  private static Mapping on(Mapping port, String address, boolean stated) {
+    String kept = address.isEmpty() && stated ? HostAddresses.ALL : address;
+    return kept.isEmpty() ? port : port.with("host_ip", Scalar.text(port.position(), kept));
   }
 
   private static YamlValue number(YamlValue yamlValue, ComposeWarnings composeWarnings) {
@@ -113,7 +117,7 @@ final class ComposePortSchema {
                     "protocol",
                     Scalar.text(sourcePosition, port.getProtocol().name().toLowerCase(Locale.ROOT)))
                 .with("target", Scalar.integer(sourcePosition, port.getTargetPort()));
-        mapping = on(mapping, port.getHostIp());
+        mapping = on(mapping, port.getHostIp(), text.matches(".+:.*:.+"));
         long number = port.getPublishedPort();
         all.add(
             number == 0

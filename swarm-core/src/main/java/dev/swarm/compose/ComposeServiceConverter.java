@@ -2,6 +2,7 @@ package dev.swarm.compose;
 
 import dev.swarm.compose.YamlValue.Mapping;
 import dev.swarm.core.deploy.StackNamespace;
+import dev.swarm.core.spec.PortSyntax;
 import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.NetworkAttachmentConfig;
 import docker.swarmkit.v1.PortConfig;
@@ -96,14 +97,14 @@ record ComposeServiceConverter(ComposeProject project, StackNamespace stack) {
         .toList();
   }
 
-  private static PortConfig port(Mapping given) {
+  static PortConfig port(Mapping given) {
     PortConfig.Builder port = PortConfig.newBuilder();
     ComposeValues.choice(given, "protocol", PortConfig.Protocol.class).ifPresent(port::setProtocol);
     ComposeValues.choice(given, "mode", PortConfig.PublishMode.class)
         .ifPresent(port::setPublishMode);
     ComposeValues.count(given, "target").ifPresent(port::setTargetPort);
     ComposeValues.count(given, "published").ifPresent(port::setPublishedPort);
-    given.text("host_ip").ifPresent(port::setHostIp);
+    given.text("host_ip").map(PortSyntax::address).ifPresent(port::setHostIp);
     return port.build();
   }
 }

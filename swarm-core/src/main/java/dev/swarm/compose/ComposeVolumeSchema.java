@@ -10,10 +10,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * Validates a Compose service's {@code volumes} and converts them to the long syntax. A mount
- * option that is not applied causes a warning. It is no error, because Docker deploys such a file.
+ * option that is not applied causes a warning, because Docker deploys such a file. A misspelled
+ * {@code ro} fails the deploy instead.
  */
 final class ComposeVolumeSchema {
   static final ComposeSchema VOLUMES = ComposeValueSchemas.list(ComposeVolumeSchema::read);
@@ -23,6 +25,9 @@ final class ComposeVolumeSchema {
 
   /** The consistency modes tune Docker Desktop's file sharing, and never affect a Linux host. */
   private static final Set<String> DEFAULTS = Set.of("rw", "consistent", "cached", "delegated");
+
+  private static final Pattern MEANS_READ_ONLY =
+      Pattern.compile("(?i)(.*[;. ])?(r[o0]?|read[-_ ]?only)(=(true|1))?([;. ].*)?");
 
   private static final YamlMappingSchema LONG =
       new YamlMappingSchema()
@@ -99,7 +104,7 @@ final class ComposeVolumeSchema {
     }
     String target = parts.get(Math.min(1, parts.size() - 1));
     if (target.matches(".*[,; ]ro")) {
-      ignore(scalar, "\"ro\" is part of the path \"" + target + "\"; write \":ro\"", warnings);
+      refuseWritable(scalar, "\"ro\" is part of the path \"" + target + "\"", warnings);
     }
     if (parts.size() == 1) {
       return Mapping.empty(sourcePosition)
@@ -152,6 +157,8 @@ final class ComposeVolumeSchema {
             volume,
             "option \"" + option + "\": a swarm does not relabel mounts for SELinux",
             warnings);
+      } else if (MEANS_READ_ONLY.matcher(option).matches() && !options.contains("ro")) {
+        refuseWritable(volume, "the option \"" + option + "\" is unknown", warnings);
       } else if (!DEFAULTS.contains(option)) {
         ignore(
             volume,
@@ -191,6 +198,12 @@ final class ComposeVolumeSchema {
       return "private";
     }
     return option.equals("rw") ? "ro" : option;
+  }
+
+  private static void refuseWritable(YamlValue mount, String reason, ComposeWarnings warnings) {
+    warnings.refuse(
+        mount,
+        mount.position().describe(reason + ", so the mount would be writable; write \":ro\""));
   }
 
   private static void ignore(YamlValue value, String reason, ComposeWarnings warnings) {

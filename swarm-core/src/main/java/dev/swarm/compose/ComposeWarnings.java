@@ -1,10 +1,12 @@
 package dev.swarm.compose;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -19,6 +21,7 @@ final class ComposeWarnings {
   private final Set<String> warnings = new LinkedHashSet<>();
 
   private final Map<String, String> differences = new LinkedHashMap<>();
+  private final Map<SourcePosition, String> refusals = new HashMap<>();
 
   /** Records, once for each subject, that a stack reads something unlike Docker Compose. */
   void differs(String subject, String warning) {
@@ -49,6 +52,18 @@ final class ComposeWarnings {
 
   void warn(String warning) {
     warnings.add(warning);
+  }
+
+  /**
+   * Records that an entry asks for a restriction that cannot be applied. Only a deploy that uses
+   * the entry fails, so that a later file can override it, and other commands can read the file.
+   */
+  void refuse(YamlValue entry, String error) {
+    refusals.put(entry.position(), error);
+  }
+
+  Optional<String> refusalAt(SourcePosition position) {
+    return Optional.ofNullable(refusals.get(position));
   }
 
   /** Returns the warnings, each ending in a line feed. */

@@ -5,6 +5,7 @@ import dev.swarm.compose.YamlValue.Scalar;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /** Rejects the settings of a project that cannot work across nodes. */
@@ -46,8 +47,8 @@ final class ProjectLimits {
               "the client's engine is not on the nodes; mount /var/run/docker.sock"),
           Map.entry(
               "network_mode",
-              "a task can use only the host's network or overlay networks; use \"networks:\", with"
-                  + " \"internal: true\" for isolation"),
+              "a task can use only the host's network or overlay networks; remove the key, and use"
+                  + " \"networks:\", with \"internal: true\" for isolation"),
           Map.entry(
               "runtime",
               "a task cannot choose a container runtime; remove the key, and set the default"
@@ -73,6 +74,10 @@ final class ProjectLimits {
 
   static Set<String> keys() {
     return REMEDIES.keySet();
+  }
+
+  static String remedy(String key) {
+    return Objects.requireNonNull(REMEDIES.get(key));
   }
 
   /** Reports all problems in one {@link ComposeError}. */

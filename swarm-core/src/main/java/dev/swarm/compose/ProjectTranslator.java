@@ -77,11 +77,15 @@ final class ProjectTranslator {
     Mapping bound = binds.translate();
     images = new ProjectImages(project, stack, binds.embedded());
     project.allServices().children().forEach(this::findReferences);
+    BridgeOptions bridges = new BridgeOptions(bound.child("networks"));
     Mapping services =
         ComposePathResolver.named(
             bound.child("services"),
             (name, given) ->
-                networks(name, restart(name, resources(container(images.named(name, given))))));
+                networks(
+                    name,
+                    bridges.bindPorts(
+                        restart(name, resources(container(images.named(name, given)))))));
     // A secret that only a build uses stays on the client.
     Set<String> mounted =
         Stream.concat(
@@ -202,6 +206,7 @@ final class ProjectTranslator {
   }
 
   StackSpec toSpec() {
+    DroppedRestrictions.check(project);
     StackSpec.Builder spec = ComposeFile.convert(project.withTree(tree), stack, true);
     Set<String> perNode =
         spec.getServicesList().stream()
@@ -300,7 +305,7 @@ final class ProjectTranslator {
             .without("driver")
             .edit(
                 "driver_opts",
-                options -> options.retain(key -> !key.startsWith("com.docker.network.bridge.")));
+                options -> options.retain(key -> !key.startsWith(BridgeOptions.PREFIX)));
   }
 
   private static Mapping container(Mapping given) {

@@ -54,7 +54,7 @@ class ComposeContainerOptionsTest {
           shm_size: big | services.web.shm_size: must be a size
           privileged: [true] | must be true or false
           devices: [":/dev/x"] | a device must be like
-          security_opt: [seccomp=missing.json] | cannot read the seccomp profile
+          security_opt: [label=disabled] | a security option must be
           gpus: [{count: 1, device_ids: [a]}] | exclude each other
           deploy: {resources: {reservations: {devices: [{capabilities: [tpu]}]}}} | only GPUs
           """)

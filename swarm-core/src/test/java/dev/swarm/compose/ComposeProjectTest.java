@@ -143,13 +143,13 @@ class ComposeProjectTest {
       delimiter = '|',
       textBlock =
           """
-          volumes: ['data:/d:r0']           | unknown option "r0"; the mount is writable
+          volumes: ['data:/d:nocpy']        | unknown option "nocpy"; the mount is writable
           volumes: ['data:/d:ro,nocpy']     | unknown option "nocpy"; the mount is read-only
           volumes: ['/a:/d:Z']              | option "Z": a swarm does not relabel
           volumes: ['data:/d:ro,rw']        | option "rw" conflicts with "ro", which applies
           volumes: ['data:/d:rw,ro']        | option "rw" conflicts with "ro", which applies
           volumes: ['/a:/d:shared,rslave']  | option "shared" conflicts with "rslave"
-          volumes: ['data:/d,ro']           | "ro" is part of the path "/d,ro"
+          volumes: ['data:/d:ro,readonly']  | unknown option "readonly"; the mount is read-only
           tmpfs: '/t:ro,rw'                 | option "rw" conflicts with "ro"
           tmpfs: ['/t:size=1m,size=2m']     | option "size=1m" conflicts with "size=2m"
           volumes: [{type: volume, target: /d, volume: {subpath: s}}] | need a named volume

@@ -1,9 +1,11 @@
 package dev.swarm.core.deploy;
 
 import dev.swarm.core.constraint.Constraint;
+import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.service.SchedulingWarnings;
 import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Node;
+import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.spec.ContainerOption;
 import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.spec.Privilege;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -45,16 +48,20 @@ final class ContainerOptionGate {
     granted.retainAll(ContainerOption.privilegesIn(labels));
   }
 
-  /** Returns the labels to deploy, and warns about each option that does not take effect now. */
-  Map<String, String> labels() {
+  /**
+   * Returns the labels to deploy, and warns about each option that does not take effect now.
+   *
+   * @throws RejectedException if such an option may restrict the tasks
+   */
+  Map<String, String> labels() throws RejectedException {
     for (ContainerOption option : ContainerOption.values()) {
       if (option.in(labels).isEmpty()) {
         continue; // validation reports a malformed label
       }
       if (cluster.featureLevel() < ClusterFeature.CONTAINER_OPTIONS.level()) {
-        labels.remove(option.label());
-        ignore(
+        drop(
             option,
+            entry -> true,
             "it needs Swarm managers with feature level "
                 + ClusterFeature.CONTAINER_OPTIONS.level());
       } else {
@@ -65,7 +72,7 @@ final class ContainerOptionGate {
     return labels;
   }
 
-  private void grant(ContainerOption option) {
+  private void grant(ContainerOption option) throws RejectedException {
     List<String> entries = option.in(labels);
     Set<Privilege> needed = EnumSet.copyOf(granted);
     entries.forEach(entry -> needed.addAll(option.privilegesOf(entry)));
@@ -78,22 +85,23 @@ final class ContainerOptionGate {
                 Privilege.DAEMON_OPTION,
                 needed.stream().map(Privilege::key).collect(Collectors.joining(",")));
     List<Node> nodes = eligibleNodes();
+    Predicate<String> privileged = entry -> !option.privilegesOf(entry).isEmpty();
     if (nodes.stream()
         .noneMatch(
             node -> node.isReady() && node.isActive() && SchedulingWarnings.allows(node, needed))) {
-      ignore(
-          option, "no available node that meets its constraints has the daemon option " + setting);
+      drop(
+          option,
+          privileged,
+          "no available node that meets its constraints has the daemon option " + setting);
     } else if (needsEveryNode()
         && !nodes.stream().allMatch(node -> SchedulingWarnings.allows(node, needed))) {
-      ignore(
-          option, "set " + setting + " on all of its nodes, or constrain it to those that have it");
+      drop(
+          option,
+          privileged,
+          "set " + setting + " on all of its nodes, or constrain it to those that have it");
     } else {
       granted.addAll(needed);
-      return;
     }
-    List<String> kept =
-        entries.stream().filter(entry -> option.privilegesOf(entry).isEmpty()).toList();
-    labels.compute(option.label(), (key, unused) -> kept.isEmpty() ? null : option.join(kept));
   }
 
   private List<Node> eligibleNodes() {
@@ -171,7 +179,17 @@ final class ContainerOptionGate {
                     && each.getStatus() != StackRevision.Status.FAILED);
   }
 
-  private void ignore(ContainerOption option, String why) {
+  private void drop(ContainerOption option, Predicate<String> dropped, String why)
+      throws RejectedException {
+    List<String> entries = option.in(labels);
+    if (entries.stream().filter(dropped).anyMatch(option::mayRestrict)) {
+      throw new RejectedException(
+          Refuse.precondition(
+              "its %s cannot be applied: %s. To run the tasks without that restriction, remove it"
+                  .formatted(composeKey(option), why)));
+    }
+    List<String> kept = entries.stream().filter(dropped.negate()).toList();
+    labels.compute(option.label(), (key, unused) -> kept.isEmpty() ? null : option.join(kept));
     cluster.warn(
         "ignoring %s of service %s: %s"
             .formatted(composeKey(option), spec.getAnnotations().getName(), why));

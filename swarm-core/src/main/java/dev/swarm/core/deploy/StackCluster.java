@@ -44,8 +44,8 @@ public interface StackCluster {
     return List.of();
   }
 
-  /** Whether the stack has a network of that name. */
-  boolean hasNetwork(String name);
+  /** Returns the spec of the stack's network of that name. */
+  Optional<NetworkSpec> network(String name);
 
   /** Returns the ID of the swarm network with that name or ID. */
   Optional<String> networkId(String reference);

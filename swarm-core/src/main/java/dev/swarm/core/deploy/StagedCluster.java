@@ -129,10 +129,10 @@ final class StagedCluster implements StackCluster {
   }
 
   @Override
-  public boolean hasNetwork(String name) {
+  public Optional<NetworkSpec> network(String name) {
     return Networks.named(name, snapshot())
-        .filter(network -> isMember(network.object().getSpec().getAnnotations()))
-        .isPresent();
+        .map(network -> network.object().getSpec())
+        .filter(spec -> isMember(spec.getAnnotations()));
   }
 
   private boolean isMember(Annotations annotations) {

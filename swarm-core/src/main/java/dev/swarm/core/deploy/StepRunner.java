@@ -20,6 +20,7 @@ import dev.swarm.v1.ServiceProgressRequest;
 import dev.swarm.v1.ServiceRollout;
 import dev.swarm.v1.StackRevision;
 import dev.swarm.v1.StackSpec;
+import docker.swarmkit.v1.NetworkSpec;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.Optional;
 import java.util.function.Function;
@@ -154,8 +155,12 @@ record StepRunner(
   }
 
   private void createNetwork(DeployStep step) throws RejectedException {
-    if (!cluster.hasNetwork(step.getName())) {
-      cluster.createNetwork(part(step).getNetworks(0));
+    NetworkSpec wanted = part(step).getNetworks(0);
+    Optional<NetworkSpec> existing = cluster.network(step.getName());
+    if (existing.isPresent()) {
+      Refuse.ifPresent(DeclaredNetworks.conflict(existing.get(), wanted));
+    } else {
+      cluster.createNetwork(wanted);
       deploy.addDone(step.toBuilder().setAction(Action.CREATED));
     }
   }

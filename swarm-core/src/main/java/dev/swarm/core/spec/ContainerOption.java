@@ -113,6 +113,11 @@ public enum ContainerOption {
     };
   }
 
+  /** Whether a task may be less confined without an entry, which need not be valid. */
+  public boolean mayRestrict(String entry) {
+    return this == SECURITY_OPT && SecurityOption.mayRestrict(entry);
+  }
+
   /** Returns the privileges that a node must allow to run a task of a service with these labels. */
   public static Set<Privilege> privilegesIn(Map<String, String> labels) {
     Set<Privilege> needed = EnumSet.noneOf(Privilege.class);

@@ -25,6 +25,18 @@ public record SecurityOption(String key, String value) {
           "seccomp", Pattern.compile("unconfined|builtin|\\{[^;]*}"),
           "label", Pattern.compile("disable|(?:user|role|type|level|filetype):[\\w.:,-]{1,255}"));
 
+  /** The options that loosen a container's confinement, or name the engine's default. */
+  private static final Pattern UNRESTRICTING =
+      Pattern.compile(
+          "(?i)|[\\w-]+[=:] *(?:unconfined|disabled?|false)|writable-cgroups.*"
+              + "|seccomp[=:]builtin|apparmor[=:]docker-default"
+              + "|label[=:]type:(?:spc_t|container_runtime_t)");
+
+  /** Whether an option, which need not be valid, may be stricter than the engine's default. */
+  static boolean mayRestrict(String text) {
+    return !UNRESTRICTING.matcher(text.strip()).matches();
+  }
+
   /**
    * Parses {@code KEY=VALUE} or {@code KEY:VALUE}. A seccomp profile must be one line of JSON.
    *

@@ -1,10 +1,12 @@
 package dev.swarm.core.deploy;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.TextFormat;
 import dev.swarm.core.model.Node;
+import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.wire.FromWire;
 import dev.swarm.v1.RevisionSummary;
 import dev.swarm.v1.StackRevision;
@@ -46,12 +48,14 @@ class ContainerOptionGateTest {
   }
 
   /** Returns the labels to deploy for a new service, whose other fields are protobuf text. */
-  private Map<String, String> create(Map<String, String> labels, String fields) throws IOException {
+  private Map<String, String> create(Map<String, String> labels, String fields)
+      throws IOException, RejectedException {
     return deploy(spec(labels, fields), Optional.empty());
   }
 
   private Map<String, String> update(
-      Map<String, String> labels, String fields, Map<String, String> before) throws IOException {
+      Map<String, String> labels, String fields, Map<String, String> before)
+      throws IOException, RejectedException {
     return deploy(spec(labels, fields), Optional.of(spec(before, "")));
   }
 
@@ -61,7 +65,8 @@ class ContainerOptionGateTest {
     return spec.build();
   }
 
-  private Map<String, String> deploy(ServiceSpec spec, Optional<ServiceSpec> stored) {
+  private Map<String, String> deploy(ServiceSpec spec, Optional<ServiceSpec> stored)
+      throws RejectedException {
     warnings.clear();
     StackCluster cluster =
         (StackCluster)
@@ -84,7 +89,7 @@ class ContainerOptionGateTest {
   }
 
   @Test
-  void keyThatNoNodeAllowsIsAWarningAndTheOthersApply() throws IOException {
+  void keyThatNoNodeAllowsIsAWarningAndTheOthersApply() throws IOException, RejectedException {
     node("a", "READY", "devices");
     node("b", "DOWN", "security-opt");
 
@@ -101,7 +106,7 @@ class ContainerOptionGateTest {
   }
 
   @Test
-  void nodeThatAllowsTheKeyMustMeetTheConstraints() throws IOException {
+  void nodeThatAllowsTheKeyMustMeetTheConstraints() throws IOException, RejectedException {
     node("a", "READY", "gpus");
     node("b", "READY", "privileged");
 
@@ -110,7 +115,7 @@ class ContainerOptionGateTest {
   }
 
   @Test
-  void globalServiceOrServiceWithDataNeedsAllOfItsNodes() throws IOException {
+  void globalServiceOrServiceWithDataNeedsAllOfItsNodes() throws IOException, RejectedException {
     node("a", "READY", "privileged");
     node("b", "READY", "gpus");
     String volume = "task {container {mounts {type: VOLUME}}}";
@@ -123,7 +128,7 @@ class ContainerOptionGateTest {
   }
 
   @Test
-  void serviceThatLimitsItsTasksPerNodeNeedsAllOfItsNodes() throws IOException {
+  void serviceThatLimitsItsTasksPerNodeNeedsAllOfItsNodes() throws IOException, RejectedException {
     node("a", "READY", "privileged");
     node("b", "READY", "gpus");
     String hostPort = "endpoint {ports {publish_mode: HOST}} ";
@@ -135,7 +140,7 @@ class ContainerOptionGateTest {
   }
 
   @Test
-  void onlyADeployThatDidNotFailShowsThatKeysWereApplied() throws IOException {
+  void onlyADeployThatDidNotFailShowsThatKeysWereApplied() throws IOException, RejectedException {
     assertEquals(SHM, update(SHM, "", NONE));
 
     revision = revision(StackRevision.Cause.DEPLOY, StackRevision.Status.FAILED);
@@ -146,7 +151,7 @@ class ContainerOptionGateTest {
   }
 
   @Test
-  void appliedKeyIsKeptWhileItsNodeIsDown() throws IOException {
+  void appliedKeyIsKeptWhileItsNodeIsDown() throws IOException, RejectedException {
     node("a", "DOWN", "privileged");
 
     assertEquals(PRIVILEGED, update(PRIVILEGED, "", PRIVILEGED));
@@ -154,7 +159,8 @@ class ContainerOptionGateTest {
   }
 
   @Test
-  void keyThatAnEarlierDeployIgnoredIsDeferredUntilItChanges() throws IOException {
+  void keyThatAnEarlierDeployIgnoredIsDeferredUntilItChanges()
+      throws IOException, RejectedException {
     Map<String, String> deferred =
         Map.of("dev.swarm.shm-size", "1g", "dev.swarm.shm-size.deferred", "1g");
     Map<String, String> larger = Map.of("dev.swarm.shm-size", "2g");
@@ -170,7 +176,27 @@ class ContainerOptionGateTest {
   }
 
   @Test
-  void keysAreWarningsBelowTheirFeatureLevel() throws IOException {
+  void restrictionIsRejectedBelowItsFeatureLevel() {
+    level = 5;
+    Map<String, String> restriction = Map.of("dev.swarm.security-opt", "no-new-privileges=true");
+
+    assertThrows(RejectedException.class, () -> create(restriction, ""));
+  }
+
+  @Test
+  void profileAppliesWhereANodeAllowsItAndStaysWhileThatNodeIsDown()
+      throws IOException, RejectedException {
+    Map<String, String> profile = Map.of("dev.swarm.security-opt", "apparmor=strict");
+    node("a", "DOWN", "security-opt");
+    assertEquals(profile, update(profile, "", profile));
+    assertThrows(RejectedException.class, () -> create(profile, ""));
+
+    node("b", "READY", "security-opt");
+    assertEquals(profile, create(profile, ""));
+  }
+
+  @Test
+  void keysAreWarningsBelowTheirFeatureLevel() throws IOException, RejectedException {
     level = 5;
 
     assertEquals(NONE, create(SHM, ""));

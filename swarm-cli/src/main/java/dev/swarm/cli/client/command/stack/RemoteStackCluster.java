@@ -126,14 +126,14 @@ class RemoteStackCluster implements StackCluster {
   }
 
   @Override
-  public boolean hasNetwork(String name) {
+  public Optional<NetworkSpec> network(String name) {
     for (JsonNode network : unchecked(() -> fetcher.all("networks"))) {
       if (StackRmCommand.name(network).equals(name)) {
         networkIds.put(name, Named.of(network).id());
-        return true;
+        return Optional.of(NetworkJsonMappings.CREATE.readResponse(NetworkSpec.class, network));
       }
     }
-    return false;
+    return Optional.empty();
   }
 
   @Override

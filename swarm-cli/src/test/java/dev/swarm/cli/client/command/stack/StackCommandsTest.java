@@ -124,7 +124,7 @@ class StackCommandsTest {
     assertTrue(
         deploy(process + "scale: 2}}").err().contains("no command to run: specify one with"));
     assertTrue(
-        deploy("services: {a: {runtime: runsc, image: x}}")
+        deploy("services: {a: {runtime: nvidia, image: x}}")
             .err()
             .startsWith("Ignoring unsupported options: runtime\n"));
   }
@@ -167,6 +167,23 @@ class StackCommandsTest {
     assertTrue(deploy(FILE).changes().contains("\"nginx:latest@" + digest + "\""));
     assertTrue(
         deploy(FILE, "--resolve-image", "never").changes().contains("\"Image\":\"nginx:latest\""));
+  }
+
+  @Test
+  void deployIsRejectedIfAnExistingNetworkLacksARestriction() throws IOException {
+    String file = FILE + "networks: {default: {internal: true, driver_opts: {encrypted: ''}}}";
+    answers.put("GET /networks", "[{'Id':'n1','Name':'app_default','Options':null}]");
+    Outcome open = deploy(file, "-d");
+    assertEquals(1, open.code());
+    assertTrue(open.err().contains("exists without \"internal\" and \"encrypted\""), open.err());
+    assertEquals("", open.changes());
+
+    answers.put(
+        "GET /networks",
+        "[{'Id':'n1','Name':'app_default','Scope':'swarm','Containers':null,'Internal':true,"
+            + "'Options':{'encrypted':''}}]");
+    Outcome closed = deploy(file, "-d");
+    assertEquals(0, closed.code(), closed.err());
   }
 
   @Test
