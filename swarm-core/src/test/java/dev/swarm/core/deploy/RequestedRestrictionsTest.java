@@ -4,6 +4,7 @@ import static dev.swarm.core.stage.ServiceSpecFixtures.with;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.compose.ComposeFile;
 import dev.swarm.core.control.Networks;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Service;
@@ -13,6 +14,7 @@ import dev.swarm.testing.ComposeFixture;
 import dev.swarm.v1.DeployRequest;
 import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -79,6 +81,26 @@ class RequestedRestrictionsTest {
       })
   void settingThatDropsNoRestrictionIsAccepted(String keys) throws IOException {
     assertEquals(Optional.empty(), stack.rejection(request("web", keys, "")));
+  }
+
+  @Test
+  void serviceWithTheLabelInBothPlacesCanHandItsPortOver() throws IOException {
+    String file =
+        """
+        services:
+          old: &service
+            image: web
+            ports: ['%d:80']
+            labels: &both {dev.swarm.publish-address: 127.0.0.1}
+            deploy: {labels: *both, replicas: 0}
+          web: {<<: *service, ports: ['%d:80']}
+        """;
+    for (String version : List.of(file.formatted(80, 81), file.formatted(81, 80))) {
+      ComposeFile next = ComposeFixture.project(version).file();
+      stack.deploy(stack.request().setSpec(next.toSpec(DeployFixture.STACK, false)));
+    }
+
+    assertEquals(List.of(80), stack.ports(WEB));
   }
 
   @Test

@@ -12,13 +12,12 @@ import dev.swarm.core.text.Printable;
 import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.ServiceSpec;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Rejects a request that adds a misplaced or misspelled label whose purpose is to restrict the
@@ -64,9 +63,12 @@ final class RestrictionLabelAdmission {
 
   private static Optional<Rejection> check(SpecChange change, Restriction restriction) {
     ServiceSpec old = change.old().map(Service::spec).orElse(ServiceSpec.getDefaultInstance());
-    Set<Mistake> added = mistakes(change.spec(), restriction);
-    added.removeAll(mistakes(old, restriction));
-    return added.stream().findFirst().map(mistake -> refusal(mistake, restriction));
+    Map<String, Map<String, String>> before = labelsByPlace(old);
+    return mistakes(change.spec(), restriction).stream()
+        .filter(
+            mistake -> !before.getOrDefault(mistake.place(), Map.of()).containsKey(mistake.key()))
+        .findFirst()
+        .map(mistake -> refusal(mistake, restriction));
   }
 
   private static Rejection refusal(Mistake mistake, Restriction restriction) {
@@ -82,9 +84,9 @@ final class RestrictionLabelAdmission {
   }
 
   /** Finds the labels that ask for a value of the restriction that is not in effect. */
-  private static Set<Mistake> mistakes(ServiceSpec spec, Restriction restriction) {
+  private static List<Mistake> mistakes(ServiceSpec spec, Restriction restriction) {
     String applied = spec.getAnnotations().getLabelsMap().get(restriction.label());
-    Set<Mistake> mistakes = new LinkedHashSet<>();
+    List<Mistake> mistakes = new ArrayList<>();
     labelsByPlace(spec)
         .forEach(
             (place, labels) ->
