@@ -5,67 +5,36 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.core.names.BackendNames;
 import dev.swarm.core.spec.BackendProtocol;
 import java.util.List;
-import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.stream.Stream;
+import java.util.Optional;
 
 /**
  * Lets another service admit or deny each request, by the protocol of Authelia, Authentik and
  * oauth2-proxy. A 2xx response admits the request; the visitor gets any other.
  */
 final class CaddyForwardAuth {
-  /** The headers in which these services name the user, by their common prefix. */
-  private static final SortedMap<String, List<String>> IDENTITY =
-      new TreeMap<>(
-          Map.of(
-              "Remote-",
-              List.of("User", "Groups", "Name", "Email"),
-              "X-Auth-Request-",
-              List.of("User", "Groups", "Email", "Preferred-Username", "Access-Token"),
-              "X-Authentik-",
-              List.of(
-                  "Username",
-                  "Groups",
-                  "Entitlements",
-                  "Email",
-                  "Name",
-                  "Uid",
-                  "Jwt",
-                  "Meta-Jwks",
-                  "Meta-Outpost",
-                  "Meta-Provider",
-                  "Meta-App",
-                  "Meta-Version"),
-              "X-Forwarded-",
-              List.of("User", "Groups", "Email", "Preferred-Username", "Access-Token")));
+  /** The service could take {@code /open/../admin} for a path below {@code /open}. */
+  private static final String DOT_SEGMENT = "[/\\\\]\\.\\.?(?:[/\\\\;]|$)";
+
+  /** Web frameworks prefer these to the headers that describe the request, or add them to it. */
+  private static final List<String> COMPETING =
+      List.of(
+          "Forwarded",
+          "X-Forwarded-Port",
+          "X-Forwarded-Prefix",
+          "X-Forwarded-Scheme",
+          "X-Forwarded-Ssl",
+          "X-Original-*");
 
   private CaddyForwardAuth() {}
 
-  /** Removes the identity headers that a visitor sent. */
-  static void dropIdentity(ArrayNode handlers, NamedRoutes shared) {
-    handlers.add(shared.invoke("drop-identity", CaddyForwardAuth::drop));
-  }
-
-  private static void drop(ArrayNode handlers) {
-    ArrayNode names = CaddyHandlers.add(handlers, "headers").withArray("/request/delete");
-    IDENTITY.forEach(
-        (prefix, suffixes) ->
-            (prefix.equals("X-Forwarded-") ? suffixes : List.of("*"))
-                .stream().flatMap(suffix -> spellings(prefix + suffix)).forEach(names::add));
-  }
-
-  /** CGI, PHP and WSGI read an underscore as a hyphen. */
-  private static Stream<String> spellings(String name) {
-    String[] parts = name.split("-", 2);
-    return parts.length == 1
-        ? Stream.of(name)
-        : spellings(parts[1])
-            .flatMap(rest -> Stream.of(parts[0] + "-" + rest, parts[0] + "_" + rest));
-  }
-
-  static void require(ArrayNode handlers, AuthService auth, NamedRoutes shared) {
-    ObjectNode proxy = new CaddyReverseProxy(BackendProtocol.HTTP, false).keepingAlive();
+  /** {@code signIn} is the URL to which a 401 response sends the visitor. */
+  static void require(
+      ArrayNode handlers, AuthService auth, Optional<String> signIn, NamedRoutes shared) {
+    // Caddy keeps the address to dial in a variable of the request. If a request takes an idle
+    // connection, its own dial can run so late that it reads the backend's address. The backend
+    // would then join this handler's pool, and admit visitors (caddyserver/caddy#7859).
+    ObjectNode proxy = new CaddyReverseProxy(BackendProtocol.HTTP, false).onNewConnection();
+    proxy.withObject("/transport").put("dial_timeout", "1s");
     CaddyReverseProxy.resolve(
         proxy, BackendNames.tasks(auth.address()), String.valueOf(auth.port()));
     CaddyReverseProxy.dial(proxy, auth.address() + ":" + auth.port());
@@ -76,11 +45,16 @@ final class CaddyForwardAuth {
         .put("method", "GET")
         .put("uri", auth.uri().contains("?") ? auth.uri() : auth.uri() + "?");
     describeRequest(proxy.withObject("/headers/request"));
-    ObjectNode admitted = proxy.putArray("handle_response").addObject();
-    admitted.withArray("/match/status_code").add(2);
-    CaddyHandlers.addRoute(
-        admitted.putArray("routes"), shared.invoke("copy-identity", CaddyForwardAuth::copy));
+    onResponse(proxy, 2, shared.invoke("admit", CaddyForwardAuth::admit));
+    signIn.ifPresent(url -> onResponse(proxy, 401, redirect(url)));
+    handlers.add(shared.invoke("check-dots", CaddyForwardAuth::rejectDotSegments));
     handlers.add(shared.invoke(proxy));
+  }
+
+  private static void rejectDotSegments(ArrayNode handlers) {
+    ObjectNode route = CaddyHandlers.addSubroute(handlers);
+    route.withObject("/match/0/vars_regexp/{http.request.uri.path}").put("pattern", DOT_SEGMENT);
+    CaddyHandlers.respond(route, 400);
   }
 
   /** The service picks its rule by these headers, so not even a trusted proxy may set them. */
@@ -91,21 +65,36 @@ final class CaddyForwardAuth {
     headers.withArray("/set/X-Forwarded-Uri").add("{http.request.uri}");
     headers.withArray("/set/X-Forwarded-For").add("{http.vars.client_ip}");
     headers.remove("replace");
-    headers.putArray("delete").add("X-Original-*").add("Connection").add("Upgrade");
+    COMPETING.forEach(headers.putArray("delete").add("Connection").add("Upgrade")::add);
   }
 
-  private static void copy(ArrayNode handlers) {
+  /** Unless {@code handler} responds, the request continues to the backend. */
+  private static void onResponse(ObjectNode proxy, int status, ObjectNode handler) {
+    ObjectNode response = proxy.withArray("/handle_response").addObject();
+    response.withArray("/match/status_code").add(status);
+    CaddyHandlers.addRoute(response.putArray("routes"), handler);
+  }
+
+  /** Passes the user's identity to the backend, and a renewed session to the visitor. */
+  private static void admit(ArrayNode handlers) {
+    CaddyHandlers.add(handlers, "copy_response_headers").putArray("include").add("Set-Cookie");
     ArrayNode routes = CaddyHandlers.add(handlers, "subroute").putArray("routes");
-    IDENTITY.forEach(
-        (prefix, suffixes) -> {
-          for (String suffix : suffixes) {
-            String value = "{http.reverse_proxy.header." + prefix + suffix + "}";
-            ObjectNode route = routes.addObject();
-            route.withObject("/match/0/not/0/vars").putArray(value).add("");
-            CaddyHandlers.set(route, "headers")
-                .withArray("/request/set/" + prefix + suffix)
-                .add(value);
-          }
-        });
+    for (String name : CaddyVisitorHeaders.identityNames().toList()) {
+      String value = "{http.reverse_proxy.header." + name + "}";
+      ObjectNode route = routes.addObject();
+      route.withObject("/match/0/not/0/vars").putArray(value).add("");
+      CaddyHandlers.set(route, "headers").withArray("/request/set/" + name).add(value);
+    }
+  }
+
+  /** A program that asks for JSON keeps the 401, as it does behind oauth2-proxy itself. */
+  private static ObjectNode redirect(String url) {
+    ObjectNode choice = CaddyHandlers.create("subroute");
+    ArrayNode routes = choice.putArray("routes");
+    CaddyHandlers.addRoute(routes, CaddyHandlers.create("copy_response"))
+        .withArray("/match/0/header/Accept")
+        .add("*application/json*");
+    CaddyHandlers.respond(routes.addObject(), 302).withArray("/headers/Location").add(url);
+    return choice;
   }
 }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.core.control.service.DomainAdmission;
 import dev.swarm.core.model.Service;
+import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.spec.DomainRoute;
 import dev.swarm.core.spec.RouteOptions;
 import dev.swarm.core.store.Snapshot;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /** Writes the handlers that apply a route's options before Caddy forwards a request. */
 final class CaddyOptions {
@@ -28,6 +30,8 @@ final class CaddyOptions {
   private final SortedMap<String, List<Backend>> served;
   private final CaddyPasswords passwords;
   private final NamedRoutes shared;
+  private final SignInPages signInPages;
+  private final Set<ServiceId> authServices;
 
   /** For a served route, the longer paths that the proxy leaves out. */
   private final Map<DomainRoute, Set<String>> leftOut = new HashMap<>();
@@ -42,6 +46,13 @@ final class CaddyOptions {
     this.shared = shared;
     this.served = served;
     passwords = new CaddyPasswords(served.values().stream().flatMap(List::stream).toList());
+    signInPages = new SignInPages(served);
+    authServices =
+        served.values().stream()
+            .flatMap(List::stream)
+            .flatMap(backend -> backend.access().auths().stream())
+            .map(auth -> auth.service().id())
+            .collect(Collectors.toSet());
     state.services().stream().forEach(this::findLeftOut);
   }
 
@@ -86,13 +97,18 @@ final class CaddyOptions {
                     .put("status_code", 308)
                     .withArray("/headers/Location")
                     .add("https://" + domain + "{http.request.uri}"));
-    if (access.trustsIdentity()) {
-      CaddyForwardAuth.dropIdentity(handlers, shared);
+    if (access.trustsIdentity() || authServices.contains(backend.service().id())) {
+      handlers.add(CaddyVisitorHeaders.dropForged(shared));
+    } else if (access.isRestricted() || hasRestrictedNeighbor(backend.route())) {
+      handlers.add(CaddyVisitorHeaders.limitConnection(shared));
     }
     if (access.needsCredentials()) {
       ArrayNode checks = access.exemptsPreflights() ? unlessPreflight(handlers) : handlers;
       access.passwords().forEach(file -> passwords.require(checks, file));
-      access.auths().forEach(auth -> CaddyForwardAuth.require(checks, auth, shared));
+      for (AuthService auth : access.auths()) {
+        CaddyForwardAuth.require(
+            checks, auth, signInPages.url(auth, backend.route().domain()), shared);
+      }
     }
   }
 
@@ -114,12 +130,7 @@ final class CaddyOptions {
       ArrayNode paths = reject(handlers, 503).putArray("path");
       closed.forEach(path -> paths.add(path).add(path + "/*"));
     }
-    if (!closed.isEmpty()
-        || served.getOrDefault(route.domain(), List.of()).stream()
-            .anyMatch(
-                other ->
-                    (other.access().isRestricted() || !other.targets().excluded().isEmpty())
-                        && !other.route().equals(route))) {
+    if (hasRestrictedNeighbor(route)) {
       handlers.add(
           shared.invoke(
               PATH_CHECK,
@@ -128,6 +139,16 @@ final class CaddyOptions {
                       .withObject("/vars_regexp/{http.request.uri.path}")
                       .put("pattern", AMBIGUOUS_PATH)));
     }
+  }
+
+  /** Whether another path of the route's domain is restricted or closed. */
+  private boolean hasRestrictedNeighbor(DomainRoute route) {
+    return leftOut.containsKey(route)
+        || served.getOrDefault(route.domain(), List.of()).stream()
+            .anyMatch(
+                other ->
+                    (other.access().isRestricted() || !other.targets().excluded().isEmpty())
+                        && !other.route().equals(route));
   }
 
   private static ObjectNode setHeaders(ArrayNode handlers, Map<String, String> headers) {

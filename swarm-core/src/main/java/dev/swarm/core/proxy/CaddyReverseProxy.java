@@ -29,7 +29,11 @@ record CaddyReverseProxy(BackendProtocol protocol, boolean compress) {
    */
   private static final String IDLE_MAX = "1s";
 
-  /** Returns a handler without upstreams that keeps its connections alive. */
+  /**
+   * Returns a handler without upstreams that keeps its connections alive. Its pool can get a
+   * connection to the upstream of the request's next handler, which must therefore be the same
+   * service (see {@link CaddyForwardAuth}).
+   */
   ObjectNode keepingAlive() {
     ObjectNode proxy = create();
     proxy.withObject("/transport").put("dial_timeout", "1s");

@@ -68,11 +68,22 @@ final class CaddyVersions {
         CaddyReverseProxy.NOT_DELIVERED);
     if (sticky) {
       CaddyReverseProxy.makeSticky(proxy, backend, target);
-      CaddyHandlers.set(errors.addObject(), "headers")
-          .withArray("/response/delete")
-          .add("Set-Cookie");
+      dropCookie(CaddyHandlers.set(errors.addObject(), "headers").putObject("response"), target);
     }
     return CaddyHandlers.addRoute(steps, attempt);
+  }
+
+  /** Drops the sticky cookie of a failed attempt. */
+  private void dropCookie(ObjectNode response, Target target) {
+    if (backend.access().auths().isEmpty()) {
+      response.putArray("delete").add("Set-Cookie");
+    } else {
+      // Caddy cannot delete one value, and the auth service's cookies must stay.
+      response
+          .withObject("/replace/Set-Cookie/0")
+          .put("search_regexp", "^" + CaddyReverseProxy.cookie(backend, target) + "=.*")
+          .put("replace", "");
+    }
   }
 
   private ObjectNode proxy(Target target, String tasks) {

@@ -4,13 +4,8 @@ import static dev.swarm.core.proxy.RouteOptionFixture.HASH;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.ByteString;
 import dev.swarm.core.spec.AccessLogLine;
 import dev.swarm.v1.ProxySettings;
@@ -18,10 +13,7 @@ import dev.swarm.v1.UpdateProxyRequest;
 import docker.swarmkit.v1.LogMessage;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -48,42 +40,28 @@ class CaddyOptionsTest {
          "body": "{http.request.scheme} {http.request.proto} {http.request.uri} {http.request.header.X-Forwarded-Prefix}"}]}]}
       """;
 
-  /** Admits the cookie "session", and otherwise says what it was asked. */
-  private static final String AUTH =
-      """
-      {"listen": [":9091"], "automatic_https": {"disable": true}, "routes": [
-        {"match": [{"header": {"Cookie": ["session"]}}],
-         "handle": [{"handler": "static_response", "headers": {"Remote-User": ["ann"]}}]},
-        {"handle": [{"handler": "static_response", "status_code": 401, "body":
-          "{http.request.method} {http.request.uri} {http.request.header.X-Forwarded-Method} {http.request.header.X-Forwarded-Host} {http.request.header.X-Forwarded-Uri}"}]}]}
-      """;
-
-  /** Says who the user is. */
+  /** Says which host it was asked for. */
   private static final String APP =
       """
       {"listen": [":8001"], "automatic_https": {"disable": true}, "routes": [{"handle": [{"handler": "static_response",
-        "body": "{http.request.host} user={http.request.header.Remote-User}{http.request.header.Remote_user}{http.request.header.X-Authentik-Groups} {http.request.body}"}]}]}
+        "body": "{http.request.host}"}]}]}
       """;
 
   private final RouteOptionFixture shop = new RouteOptionFixture();
-  private final Path directory;
-  private Optional<Process> caddy = Optional.empty();
+  private final RealCaddy caddy;
 
   CaddyOptionsTest(@TempDir Path directory) {
-    this.directory = directory;
+    caddy = new RealCaddy(directory);
   }
 
   @BeforeEach
   void requireCaddy() throws IOException {
-    assumeTrue(
-        run(List.of("sh", "-c", "unshare -n which caddy curl openssl ip && echo found"))
-            .endsWith("found"),
-        "needs root, caddy, curl, openssl and ip");
+    RealCaddy.assumePrograms("caddy curl openssl ip");
   }
 
   @AfterEach
   void stop() {
-    caddy.ifPresent(process -> process.destroyForcibly().onExit().join());
+    caddy.stop();
   }
 
   @Test
@@ -188,7 +166,7 @@ class CaddyOptionsTest {
         "--request-target",
         "https://ann:hidden@a.test/api/" + "x".repeat(20_000));
 
-    BufferedReader log = caddy.orElseThrow().inputReader(StandardCharsets.UTF_8);
+    BufferedReader log = caddy.log();
     String api = shop.cluster.snapshot().serviceNamed("shop_api").orElseThrow().id().value();
     for (String expected : List.of("\"user_id\":\"ann\"", "\"status\":401")) {
       String line =
@@ -242,32 +220,6 @@ class CaddyOptionsTest {
   }
 
   @Test
-  void forwardAuthAdmitsOnlyWhatItsServiceAdmitsAndNamesTheUser() throws IOException {
-    shop.serve("auth", "b.test:9091");
-    shop.serve(
-        "web",
-        "a.test:8001,a.test/public:8001,a.test/down:8001",
-        "forward-auth=auth:9091/verify",
-        "forward-auth@a.test/public=false",
-        "forward-auth@a.test/down=auth:9092");
-    start();
-
-    assertEquals(
-        "GET /verify POST a.test /x?y=1",
-        get("a.test/x?y=1", "-dbody", "-HX-Forwarded-Host: b.test"));
-    String[] forged = {
-      "-HRemote-User: eve",
-      "-HRemote_User: eve",
-      "-HX-Authentik-Groups: admins",
-      "-HCookie: session",
-      "-dbody"
-    };
-    assertEquals("a.test user=ann body", get("a.test/", forged));
-    assertEquals("a.test user= body", get("a.test/public", forged));
-    assertEquals("502", status("/down", forged));
-  }
-
-  @Test
   void onlyPreflightsPassWithoutAPassword() throws IOException {
     shop.serve(
         "web", "a.test:8000,a.test/api:8000", "basic-auth=users", "cors-preflight@a.test/api=true");
@@ -289,8 +241,8 @@ class CaddyOptionsTest {
     shop.serve("web", "www.a.test/app:8000", "basic-auth=users");
     start();
 
-    assertEquals("ann.a.test user=", get("ann.a.test/"));
-    assertEquals("ann.a.test user=", get("ann.a.test/", "-HHost: ann.a.test.:443"));
+    assertEquals("ann.a.test", get("ann.a.test/"));
+    assertEquals("ann.a.test", get("ann.a.test/", "-HHost: ann.a.test.:443"));
     for (String host : List.of("www.a.test", "www.a.test.")) {
       assertEquals("401", get(host + "/app", "-w%{http_code}"), host);
       assertEquals("404", get(host + "/", "-w%{http_code}"), host);
@@ -366,9 +318,7 @@ class CaddyOptionsTest {
         get(session)
         """;
 
-    assertEquals(
-        "10.9.9.7 10.9.9.8 10.9.9.7 10.9.9.7",
-        run(List.of("nsenter", "-n", "-t" + caddy.orElseThrow().pid(), "python3", "-c", script)));
+    assertEquals("10.9.9.7 10.9.9.8 10.9.9.7 10.9.9.7", caddy.run("python3", "-c", script));
   }
 
   @Test
@@ -398,9 +348,7 @@ class CaddyOptionsTest {
         print(page.headers["Content-Encoding"], get("/plain", page.headers["ETag"]).status, get("/event-stream").status)
         """;
 
-    assertEquals(
-        "gzip 304 200",
-        run(List.of("nsenter", "-n", "-t" + caddy.orElseThrow().pid(), "python3", "-c", script)));
+    assertEquals("gzip 304 200", caddy.run("python3", "-c", script));
   }
 
   private String officeStatusWithProxyHeader(String from, String client) throws IOException {
@@ -413,52 +361,15 @@ class CaddyOptionsTest {
         tls.send(b"GET /office HTTP/1.0\\r\\nHost: a.test\\r\\n\\r\\n")
         print(tls.recv(100).split()[1].decode())
         """;
-    return run(
-        List.of(
-            "nsenter",
-            "-n",
-            "-t" + caddy.orElseThrow().pid(),
-            "python3",
-            "-c",
-            script,
-            from,
-            client));
+    return caddy.run("python3", "-c", script, from, client);
   }
 
   private void start() throws IOException {
-    ObjectMapper json = new ObjectMapper();
-    JsonNode config = json.readTree(shop.config().replaceAll("/run/secrets/[\\w.]+", "site.pem"));
-    config.withObject("/storage").put("root", directory.toString());
-    ObjectNode servers = config.withObject("/apps/http/servers");
-    servers.set("plain", json.readTree(BACKEND));
-    servers.set("auth", json.readTree(AUTH));
-    servers.set("app", json.readTree(APP));
-    servers.set("secure", json.readTree(BACKEND.replace("8000", "8443")));
-    servers.withArray("/secure/tls_connection_policies").addObject();
-    Files.writeString(directory.resolve("config.json"), config.toString());
-    Files.writeString(directory.resolve("hashes"), shop.hashes());
-    String script =
-        """
-        openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=test \\
-          -addext subjectAltName=DNS:a.test,DNS:www.a.test,DNS:b.test,DNS:*.a.test -keyout key -out chain
-        cat chain key >site.pem
-        ip link set lo up
-        ip route add local 10.0.0.0/8 dev lo
-        ip route add local 250.0.0.0/8 dev lo
-        exec env -i HOME=$PWD $(which caddy) run --config config.json --envfile=hashes
-        """;
-    Process process =
-        new ProcessBuilder("unshare", "-n", "sh", "-ec", script)
-            .directory(directory.toFile())
-            .redirectErrorStream(true)
-            .start();
-    caddy = Optional.of(process);
-    StringBuilder output = new StringBuilder();
-    while (output.indexOf("serving initial configuration") < 0) {
-      String line = process.inputReader(StandardCharsets.UTF_8).readLine();
-      assertNotNull(line, output::toString);
-      output.append(line).append('\n');
-    }
+    caddy.start(
+        shop,
+        BACKEND,
+        APP,
+        BACKEND.replace("8000\"],", "8443\"], \"tls_connection_policies\": [{}],"));
   }
 
   private void assertStatus(int expected, String... paths) throws IOException {
@@ -475,16 +386,6 @@ class CaddyOptionsTest {
   }
 
   private String get(String url, String... flags) throws IOException {
-    List<String> command =
-        new ArrayList<>(List.of("nsenter", "-n", "-t" + caddy.orElseThrow().pid()));
-    command.addAll(List.of("curl", "-gks", "-m30", "--path-as-is", "--noproxy", "*"));
-    command.addAll(List.of("--connect-to", "::127.0.0.1:", "--proto-default", "https", url));
-    command.addAll(List.of(flags));
-    return run(command);
-  }
-
-  private static String run(List<String> command) throws IOException {
-    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-    return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+    return caddy.get(url, flags);
   }
 }

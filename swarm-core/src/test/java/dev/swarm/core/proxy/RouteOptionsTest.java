@@ -8,12 +8,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.google.protobuf.ByteString;
 import dev.swarm.core.control.service.RouteOptionAdmission;
+import dev.swarm.core.model.Config;
 import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.spec.RouteOptionException;
 import dev.swarm.core.spec.RouteOptionParser;
 import dev.swarm.core.stage.ServiceSpecFixtures;
+import dev.swarm.core.store.Change;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -215,6 +219,45 @@ class RouteOptionsTest {
   @Test
   void estimatedSizeCoversTheHandlersOfAStickyRoute() throws RouteOptionException {
     assertEstimateCovers("a.test", "sticky=true");
+  }
+
+  @Test
+  void proxyOfAnEarlierReleaseStopsReusingConnectionsToTheAuthService() throws IOException {
+    shop.serve("login", "b.test:4180");
+    shop.serve("web", "a.test", "forward-auth=login:4180");
+    String id = shop.proxy().getContainer().getConfigs(0).getConfigId();
+    Config stored = shop.cluster.snapshot().configs().find(id).orElseThrow();
+    ByteString earlier =
+        ByteString.copyFromUtf8(
+            shop.config().replace("{\"enabled\":false}", "{\"idle_timeout\":\"1s\"}"));
+    shop.cluster.apply(
+        new Change.PutConfig(
+            Config.of(stored.object().getSpec().toBuilder().setData(earlier).build()).withId(id)));
+
+    shop.settle();
+
+    assertEquals(
+        List.of("{\"enabled\":false}"),
+        new ObjectMapper()
+            .readTree(shop.config()).findParents("handle_response").stream()
+                .filter(proxy -> proxy.toString().contains("X-Forwarded-Uri"))
+                .map(proxy -> proxy.at("/transport/keep_alive").toString())
+                .toList());
+    assertEquals(
+        List.of(shop.proxy().getContainer().getConfigs(0)),
+        ProxyCatalog.tasks(shop.cluster.snapshot())
+            .filter(Task::isRunnable)
+            .map(task -> task.template().spec().getContainer().getConfigs(0))
+            .toList());
+  }
+
+  /** The first check also adds the handlers that all routes share. */
+  @Test
+  void estimatedSizeCoversAnotherCheckWithItsSignInPage() throws RouteOptionException {
+    shop.serve("login", "b.test:4180");
+    shop.serve("first", "c.test", "forward-auth=login:4180/verify");
+
+    assertEstimateCovers("a.test", "forward-auth=login:4180/oauth2/auth");
   }
 
   private void assertEstimateCovers(String routes, String option) throws RouteOptionException {
