@@ -97,8 +97,10 @@ final class CaddyOptions {
                     .put("status_code", 308)
                     .withArray("/headers/Location")
                     .add("https://" + domain + "{http.request.uri}"));
-    if (access.trustsIdentity() || authServices.contains(backend.service().id())) {
-      handlers.add(CaddyVisitorHeaders.dropForged(shared));
+    if (access.trustsIdentity()) {
+      handlers.add(CaddyVisitorHeaders.dropIdentity(shared));
+    } else if (authServices.contains(backend.service().id())) {
+      handlers.add(CaddyVisitorHeaders.dropDescription(shared));
     } else if (access.isRestricted() || hasRestrictedNeighbor(backend.route())) {
       handlers.add(CaddyVisitorHeaders.limitConnection(shared));
     }

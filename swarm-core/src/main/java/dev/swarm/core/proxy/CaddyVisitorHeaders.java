@@ -66,30 +66,41 @@ final class CaddyVisitorHeaders {
     return IDENTITY.getOrDefault(prefix, List.of()).stream().map(suffix -> prefix + suffix);
   }
 
-  /** Returns the handler that removes the headers that only the proxy may set, in any spelling. */
-  static ObjectNode dropForged(NamedRoutes shared) {
+  /** Returns the handler that does what {@link #dropDescription} does, and drops the identity. */
+  static ObjectNode dropIdentity(NamedRoutes shared) {
     return shared.invoke(
-        "drop-forged",
-        handlers -> {
-          ObjectNode request = CaddyHandlers.add(handlers, "headers").putObject("request");
-          forged().forEach(request.putArray("delete")::add);
-          limitConnection(request);
-        });
+        "drop-identity", handlers -> drop(handlers, Stream.concat(identity(), description())));
   }
 
-  private static Stream<String> forged() {
-    Stream<String> identity =
-        IDENTITY.keySet().stream()
-            .flatMap(
-                prefix ->
-                    prefix.equals(FORWARDED) ? identityNames(prefix) : Stream.of(prefix + "*"));
-    return Stream.of(
-            Stream.concat(identity, DESCRIPTION.stream()).flatMap(CaddyVisitorHeaders::spellings),
-            FROM_PROXIES.stream()
-                .flatMap(CaddyVisitorHeaders::spellings)
-                .filter(name -> name.contains("_")),
-            PUNCTUATION.chars().mapToObj(mark -> "*" + Character.toString(mark) + "*"))
-        .flatMap(names -> names);
+  /**
+   * Returns the handler that keeps a visitor from describing another request. It suits an auth
+   * service's own routes, where Authentik needs a header such as {@code X-Authentik-Csrf}.
+   */
+  static ObjectNode dropDescription(NamedRoutes shared) {
+    return shared.invoke("drop-description", handlers -> drop(handlers, description()));
+  }
+
+  private static void drop(ArrayNode handlers, Stream<String> names) {
+    ObjectNode request = CaddyHandlers.add(handlers, "headers").putObject("request");
+    ArrayNode deleted = request.putArray("delete");
+    names.forEach(deleted::add);
+    PUNCTUATION.chars().forEach(mark -> deleted.add("*" + Character.toString(mark) + "*"));
+    rewriteOptions(request);
+  }
+
+  private static Stream<String> identity() {
+    return IDENTITY.keySet().stream()
+        .flatMap(
+            prefix -> prefix.equals(FORWARDED) ? identityNames(prefix) : Stream.of(prefix + "*"))
+        .flatMap(CaddyVisitorHeaders::spellings);
+  }
+
+  private static Stream<String> description() {
+    return Stream.concat(
+        DESCRIPTION.stream().flatMap(CaddyVisitorHeaders::spellings),
+        FROM_PROXIES.stream()
+            .flatMap(CaddyVisitorHeaders::spellings)
+            .filter(name -> name.contains("_")));
   }
 
   /** CGI, PHP, Rack and WSGI read an underscore as a hyphen. Other names may need underscores. */
@@ -103,14 +114,12 @@ final class CaddyVisitorHeaders {
 
   /** Returns the handler that lets a visitor's connection options ask only for a safe upgrade. */
   static ObjectNode limitConnection(NamedRoutes shared) {
-    return shared.invoke("limit-connection", CaddyVisitorHeaders::limitConnection);
+    return shared.invoke(
+        "limit-connection",
+        handlers -> rewriteOptions(CaddyHandlers.add(handlers, "headers").putObject("request")));
   }
 
-  private static void limitConnection(ArrayNode handlers) {
-    limitConnection(CaddyHandlers.add(handlers, "headers").putObject("request"));
-  }
-
-  private static void limitConnection(ObjectNode request) {
+  private static void rewriteOptions(ObjectNode request) {
     // Caddy removes each header that Connection names, also one that it has verified.
     replace(request, "Connection", "(?i)^(?:.*\\b(upgrade)\\b.*|.*)$", "$1");
     // After an upgrade to these protocols, further requests would reach the backend unchecked.

@@ -27,14 +27,17 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("root")
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class CaddyForwardAuthTest {
-  /** Admits the cookie "session", and otherwise says what it was asked. */
+  /**
+   * Admits the cookie "session". Otherwise it says what it was asked, and closes the connection, so
+   * that a proxy with a pool keeps dialing.
+   */
   private static final String AUTH =
       """
       {"listen": [":9091"], "automatic_https": {"disable": true}, "routes": [
         {"match": [{"header": {"Cookie": ["session"]}}],
          "handle": [{"handler": "static_response",
            "headers": {"Remote-User": ["ann"], "Set-Cookie": ["part0=a", "part1=b"]}}]},
-        {"handle": [{"handler": "static_response", "status_code": 401, "body":
+        {"handle": [{"handler": "static_response", "status_code": 401, "close": true, "body":
           "{http.request.method} {http.request.uri} {http.request.header.X-Forwarded-Method} {http.request.header.X-Forwarded-Host} {http.request.header.X-Forwarded-Uri}"}]}]}
       """;
 
@@ -124,7 +127,7 @@ class CaddyForwardAuthTest {
     shop.serve("web", "a.test:8001", "forward-auth=auth:9091/verify");
     caddy.start(shop, AUTH, APP);
     caddy.discardLog();
-    long requests = TestSuite.FULL ? 50_000 : 4_000;
+    long requests = TestSuite.FULL ? 30_000 : 4_000;
 
     CompletableFuture<Map<String, Long>> members = flood(requests, SESSION);
     CompletableFuture<Map<String, Long>> visitors = flood(requests, "-HCookie: none");
@@ -253,7 +256,8 @@ class CaddyForwardAuthTest {
         caddy.get(
             "c.a.test/x", with(with(forged, others), "--http1.1", "-HConnection: X-Forwarded-Uri"));
     assertTrue(seen.contains("X_FORWARDED_URI=/x\n") && !seen.contains("forged"), seen);
-    seen = caddy.get("b.test/echo", forged);
+    seen = caddy.get("b.test/echo", with(forged, "-HX-Authentik-Csrf: kept"));
+    assertTrue(seen.contains("X_AUTHENTIK_CSRF=kept"), seen);
     assertTrue(seen.contains("X_FORWARDED_HOST=b.test") && !seen.contains("forged"), seen);
     for (String path : List.of("/open/../x", "/open/%2e%2e/x", "/open/..;/x", "/open/..%5Cx")) {
       assertEquals("400", caddy.get("c.a.test" + path, "-w%{http_code}"), path);

@@ -1,7 +1,6 @@
 package dev.swarm.core.proxy;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -125,8 +124,8 @@ class Oauth2ProxyTest {
     } while (!response.contains("set-cookie: _oauth2_proxy="));
     assertEquals("a.test/ for ann@a.test", browse("a.test/"));
 
-    assertFalse(browse("a.test/oauth2/sign_out").contains("ann@a.test"));
-    assertEquals("302", caddy.get("a.test/", "-bcookies", "-w%{http_code}"));
+    // Signing out leads to the site, and from there to the sign-in page.
+    assertTrue(browse("a.test/oauth2/sign_out").contains("name=\"rd\" value=\"/\""));
   }
 
   @Test

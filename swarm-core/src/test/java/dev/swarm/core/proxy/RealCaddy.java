@@ -27,7 +27,8 @@ final class RealCaddy {
       ip link set lo up
       ip route add local 10.0.0.0/8 dev lo
       ip route add local 250.0.0.0/8 dev lo
-      exec env -i HOME=$PWD $(which caddy) run --config config.json --envfile=hashes
+      # More threads than cores make races likely.
+      exec env -i GOMAXPROCS=16 HOME=$PWD $(which caddy) run --config config.json --envfile=hashes
       """;
 
   private final Path directory;
