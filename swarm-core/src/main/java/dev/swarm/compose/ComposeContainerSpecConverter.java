@@ -19,6 +19,7 @@ final class ComposeContainerSpecConverter {
     ContainerSpec.Builder container =
         ContainerSpec.newBuilder()
             .setImage(service.text("image").orElse(""))
+            .putAllLabels(ComposeSocketLabels.misplaced(service))
             .putAllLabels(stack.labelled(service.map("labels")))
             .addAllCommand(service.texts("entrypoint"))
             .addAllArgs(service.texts("command"))

@@ -5,6 +5,7 @@ import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.spec.ContainerOption;
 import dev.swarm.core.spec.ExecLabels;
 import dev.swarm.core.spec.ProjectLabels;
+import dev.swarm.core.spec.SocketLabelMistakes;
 import dev.swarm.core.spec.StackLabel;
 import dev.swarm.v1.DeployStatus;
 import docker.swarmkit.v1.ContainerSpec;
@@ -52,12 +53,12 @@ public final class ProjectJob {
         .setName(freeName(service.getAnnotations().getName(), deployed))
         .putLabels(StackNamespace.LABEL, StackLabel.of(service.getAnnotations()))
         .putAllLabels(ContainerOption.replacingTasks(service.getAnnotations().getLabelsMap()));
-    INHERITED_LABELS.stream()
-        .filter(service.getAnnotations()::containsLabels)
-        .forEach(
+    service.getAnnotations().getLabelsMap().entrySet().stream()
+        .filter(
             label ->
-                job.getAnnotationsBuilder()
-                    .putLabels(label, service.getAnnotations().getLabelsOrThrow(label)));
+                INHERITED_LABELS.contains(label.getKey())
+                    || SocketLabelMistakes.resembles(label.getKey(), label.getValue()))
+        .forEach(label -> job.getAnnotationsBuilder().putLabels(label.getKey(), label.getValue()));
     TaskSpec.Builder task = job.getTaskBuilder().clearRestart();
     task.getRestartBuilder().setCondition(docker.swarmkit.v1.RestartPolicy.RestartCondition.NONE);
     task.getNetworksBuilderList().forEach(NetworkAttachmentConfig.Builder::clearAliases);

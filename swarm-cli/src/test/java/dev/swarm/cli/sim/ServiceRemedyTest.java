@@ -3,7 +3,13 @@ package dev.swarm.cli.sim;
 import dev.swarm.cli.remedy.Remedy;
 import dev.swarm.cli.remedy.Repairs;
 import dev.swarm.core.health.ProblemKind;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.spec.ReadOnlySocket;
+import dev.swarm.core.store.Change;
+import dev.swarm.worker.engine.EngineOffer;
+import docker.swarmkit.v1.ServiceSpec;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Follows the remedies for services and jobs. */
@@ -39,6 +45,38 @@ class ServiceRemedyTest extends SimRemedyScenario {
           run("fault power-off --for=2s " + dataHost());
           repair(Remedy::run);
         });
+  }
+
+  @Test
+  @Repairs(ProblemKind.SOCKET_UNRESTRICTED)
+  void labelRestrictsTheSocketOfAServiceFromAnEarlierRelease() {
+    simulate(
+        "",
+        () -> {
+          simulation
+              .hosts()
+              .forEach(host -> host.engine().setDefect(ServiceRemedyTest::withSocket));
+          run(
+              "swarm service create --name=web"
+                  + " --mount=type=bind,source=/run/docker.sock,target=/docker.sock web:0 serve\n"
+                  + "idle");
+          Service web = state().serviceNamed("web").orElseThrow();
+          ServiceSpec.Builder spec = web.spec().toBuilder();
+          spec.getAnnotationsBuilder().putLabels("dev.swarm.sokcet", "read-only");
+          apply(
+              List.of(
+                  new Change.PutService(
+                      web.withSpec(
+                          spec.build(), web.endpoint(), web.specVersion(), web.previous()))));
+          repair(Remedy::run);
+        });
+  }
+
+  private static EngineOffer withSocket(EngineOffer offer) {
+    return new EngineOffer(
+        offer.platform(),
+        offer.resources(),
+        offer.engine().toBuilder().addPlugins(ReadOnlySocket.PLUGIN).build());
   }
 
   @Test

@@ -107,6 +107,7 @@ public final class HealthRules {
                         + " Please report this with the leader's daemon log"));
     checkServices(facts, problems);
     DeclarationHealthRules.check(state, facts.at(), problems);
+    SocketHealthRules.check(state, problems);
     VolumeHealthRules.check(facts.missingData(), state, problems);
     facts.pending().forEach(tasks -> PendingTaskHealthRules.check(tasks, facts.at(), problems));
     facts.networks().forEach(network -> NetworkHealthRules.check(network, problems));

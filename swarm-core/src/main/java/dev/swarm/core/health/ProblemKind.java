@@ -67,6 +67,7 @@ public enum ProblemKind {
   LOGS_UNLIMITED("LogsUnlimited", "swarm", Severity.INFO, 0),
   UPGRADE_UNFINISHED("UpgradeUnfinished", "swarm", Severity.INFO, 0),
   DECLARATION_NOT_APPLIED("DeclarationNotApplied", "service", Severity.WARNING, 60),
+  SOCKET_UNRESTRICTED("SocketUnrestricted", "service", Severity.WARNING, 300),
   OTHER_WRITER("OtherWriter", "node", Severity.WARNING, 60),
   OVERLAY_PATH_FAILED("OverlayPathFailed", "path", Severity.CRITICAL, 60),
   HOST_MEMORY_LOW("HostMemoryLow", "node", Severity.WARNING, 300),

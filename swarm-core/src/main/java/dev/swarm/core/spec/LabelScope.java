@@ -78,7 +78,8 @@ public enum LabelScope {
                       RescheduleDelay.LABEL,
                       SystemService.LABEL))
               .flatMap(Function.identity());
-      case CONTAINER -> Stream.of(BackupPathsLabel.KEY, ReadOnlySocket.OPT_OUT_LABEL);
+      case CONTAINER ->
+          Stream.of(BackupPathsLabel.KEY, ReadOnlySocket.LABEL, ReadOnlySocket.OPT_OUT_LABEL);
       case VOLUME -> Stream.of(VolumeBackupLabel.KEY, VolumeKind.LABEL);
       case SWARM ->
           Stream.concat(

@@ -74,6 +74,14 @@ public final class ReadOnlySocket {
         .map(ReadOnlySocket::refusalOfMount);
   }
 
+  /** Whether a mount may lead to an API socket. Only a node knows which sockets it has. */
+  public static boolean mountsSocket(ContainerSpec container) {
+    return container.getMountsList().stream()
+        .flatMap(mount -> hostPath(mount).stream())
+        .map(ReadOnlySocket::canonical)
+        .anyMatch(path -> path.endsWith(".sock") || FULL_ACCESS.matcher(path).matches());
+  }
+
   /** Returns the host path of a bind mount, or of a volume whose options bind a path. */
   public static Optional<String> hostPath(Mount mount) {
     return Optional.of(

@@ -10,6 +10,7 @@ import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.spec.ContainerOption;
 import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.spec.ReadOnlySocket;
+import dev.swarm.core.spec.SocketLabelMistakes;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.List;
@@ -42,11 +43,29 @@ final class SchedulingLabelValidator {
             requested,
             snapshot.serviceNamed(requested.getAnnotations().getName()).map(Service::spec));
     return supported(spec, snapshot.featureLevel())
+        .or(() -> socketMistake(spec))
         .or(
             () ->
                 spec.check(
                     service -> PlacementRules.of(service.getAnnotations()),
                     rules -> PlacementRuleValidator.check(requested.getAnnotations(), snapshot)));
+  }
+
+  private static Optional<Rejection> socketMistake(SpecFieldChange<ServiceSpec> spec) {
+    return spec.check(
+        SocketLabelMistakes::find,
+        mistake ->
+            mistake.map(
+                setting ->
+                    Refuse.invalid(
+                        ("service %s would get an unrestricted Docker socket, because its %s has"
+                                + " no effect: set the label %s=%s on the service, or remove that"
+                                + " setting")
+                            .formatted(
+                                spec.requested().getAnnotations().getName(),
+                                setting,
+                                ReadOnlySocket.LABEL,
+                                ReadOnlySocket.VALUE))));
   }
 
   private static Optional<Rejection> rule(SpecFieldChange<ServiceSpec> spec, String label) {
