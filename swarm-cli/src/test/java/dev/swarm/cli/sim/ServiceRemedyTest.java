@@ -63,6 +63,8 @@ class ServiceRemedyTest extends SimRemedyScenario {
           Service web = state().serviceNamed("web").orElseThrow();
           ServiceSpec.Builder spec = web.spec().toBuilder();
           spec.getAnnotationsBuilder().putLabels("dev.swarm.sokcet", "read-only");
+          // No request could store this spec any more.
+          simulation.acknowledged().forgetServices();
           apply(
               List.of(
                   new Change.PutService(

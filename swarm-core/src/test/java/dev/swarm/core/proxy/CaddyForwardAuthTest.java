@@ -316,8 +316,8 @@ class CaddyForwardAuthTest {
   private String[] forge(String... names) throws IOException {
     List<String> headers = new ArrayList<>();
     for (String name : names) {
-      for (char separator : SEPARATORS.toCharArray()) {
-        headers.add(name.replace('-', separator));
+      for (String separator : SEPARATORS.split("", SEPARATORS.length())) {
+        headers.add(name.replace("-", separator));
         for (int at = name.indexOf('-'); at >= 0; at = name.indexOf('-', at + 1)) {
           headers.add(name.substring(0, at) + separator + name.substring(at + 1));
         }

@@ -153,7 +153,8 @@ class Oauth2ProxyTest {
                 "--reverse-proxy",
                 "--set-xauthrequest",
                 "--email-domain=a.test",
-                "--cookie-secret-file=" + Files.write(directory.resolve("cookie"), new byte[32]),
+                "--cookie-secret-file="
+                    + Files.writeString(directory.resolve("cookie"), "0f".repeat(16)),
                 "--client-id=wiki",
                 "--client-secret-file=" + Files.writeString(directory.resolve("client"), "secret"),
                 "--provider=keycloak",
