@@ -46,7 +46,7 @@ final class CaddyForwardAuth {
         .put("uri", auth.uri().contains("?") ? auth.uri() : auth.uri() + "?");
     describeRequest(proxy.withObject("/headers/request"));
     onResponse(proxy, 2, shared.invoke("admit", CaddyForwardAuth::admit));
-    signIn.ifPresent(url -> onResponse(proxy, 401, redirect(url)));
+    signIn.ifPresent(url -> onResponse(proxy, 401, shared.invoke(redirect(url))));
     handlers.add(shared.invoke("check-dots", CaddyForwardAuth::rejectDotSegments));
     handlers.add(shared.invoke(proxy));
   }

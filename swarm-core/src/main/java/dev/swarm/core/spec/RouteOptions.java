@@ -106,7 +106,7 @@ public final class RouteOptions {
         + bytes(headers.entrySet().stream().map(String::valueOf).toList(), 2, 8)
         + bytes(redirect.stream().toList(), 1, 0)
         + (corsPreflight ? OPTION_BYTES : 0)
-        + bytes(forwardAuth.stream().map(ForwardAuth::uri).toList(), 2, 4 * OPTION_BYTES)
+        + bytes(forwardAuth.stream().map(ForwardAuth::uri).toList(), 1, 2 * OPTION_BYTES)
         + (sticky ? STICKY_BYTES : 0)
         + (strippedPrefix.isEmpty() ? 0 : OPTION_BYTES + 2 * strippedPrefix.length());
   }

@@ -251,13 +251,12 @@ class RouteOptionsTest {
             .toList());
   }
 
-  /** The first check also adds the handlers that all routes share. */
+  /** Deployed services are checked against the limit too, so the estimate must never rise. */
   @Test
-  void estimatedSizeCoversAnotherCheckWithItsSignInPage() throws RouteOptionException {
+  void estimatedSizeCoversFiftyRoutesWithSingleSignOn() throws RouteOptionException {
     shop.serve("login", "b.test:4180");
-    shop.serve("first", "c.test", "forward-auth=login:4180/verify");
 
-    assertEstimateCovers("a.test", "forward-auth=login:4180/oauth2/auth");
+    assertEstimateCovers(repeat(50, "a.test/%d", ","), "forward-auth=login:4180/oauth2/auth");
   }
 
   private void assertEstimateCovers(String routes, String option) throws RouteOptionException {
