@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.core.control.service.DomainAdmission;
 import dev.swarm.core.model.Service;
+import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.route.internal.ProtectedRoutes;
 import dev.swarm.core.spec.DomainRoute;
 import dev.swarm.core.spec.RouteOptions;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /** Writes the handlers that apply a route's options before Caddy forwards a request. */
 final class CaddyOptions {
@@ -30,6 +32,8 @@ final class CaddyOptions {
   private final SortedMap<String, List<Backend>> served;
   private final CaddyPasswords passwords;
   private final NamedRoutes shared;
+  private final SignInPages signInPages;
+  private final Set<ServiceId> authServices;
 
   /** For a served route, the longer paths that the proxy leaves out. */
   private final Map<DomainRoute, Set<String>> leftOut = new HashMap<>();
@@ -46,6 +50,13 @@ final class CaddyOptions {
     this.shared = shared;
     this.served = served;
     passwords = new CaddyPasswords(served.values().stream().flatMap(List::stream).toList());
+    signInPages = new SignInPages(served);
+    authServices =
+        served.values().stream()
+            .flatMap(List::stream)
+            .flatMap(backend -> backend.access().auths().stream())
+            .map(auth -> auth.service().id())
+            .collect(Collectors.toSet());
     state.services().stream().forEach(this::findLeftOut);
     closedRoutes = ProtectedRoutes.closed(state);
   }
@@ -92,12 +103,19 @@ final class CaddyOptions {
                     .withArray("/headers/Location")
                     .add("https://" + domain + "{http.request.uri}"));
     if (access.trustsIdentity()) {
-      CaddyForwardAuth.dropIdentity(handlers, shared);
+      handlers.add(CaddyVisitorHeaders.dropIdentity(shared));
+    } else if (authServices.contains(backend.service().id())) {
+      handlers.add(CaddyVisitorHeaders.dropDescription(shared));
+    } else if (access.isRestricted() || hasRestrictedNeighbor(backend.route())) {
+      handlers.add(CaddyVisitorHeaders.limitConnection(shared));
     }
     if (access.needsCredentials()) {
       ArrayNode checks = access.exemptsPreflights() ? unlessPreflight(handlers) : handlers;
       access.passwords().forEach(file -> passwords.require(checks, file));
-      access.auths().forEach(auth -> CaddyForwardAuth.require(checks, auth, shared));
+      for (AuthService auth : access.auths()) {
+        CaddyForwardAuth.require(
+            checks, auth, signInPages.url(auth, backend.route().domain()), shared);
+      }
     }
   }
 
@@ -119,14 +137,8 @@ final class CaddyOptions {
       ArrayNode paths = reject(handlers, 503).putArray("path");
       closed.forEach(path -> paths.add(path).add(path + "/*"));
     }
-    boolean hidesRoutes = hideClosedRoutes(handlers, route);
-    if (hidesRoutes
-        || !closed.isEmpty()
-        || served.getOrDefault(route.domain(), List.of()).stream()
-            .anyMatch(
-                other ->
-                    (other.access().isRestricted() || !other.targets().excluded().isEmpty())
-                        && !other.route().equals(route))) {
+    hideClosedRoutes(handlers, route);
+    if (hasRestrictedNeighbor(route)) {
       handlers.add(
           shared.invoke(
               PATH_CHECK,
@@ -137,15 +149,17 @@ final class CaddyOptions {
     }
   }
 
-  /** Returns whether {@code route} would get the requests of some closed route. */
-  private boolean hideClosedRoutes(ArrayNode handlers, DomainRoute route) {
-    List<ProtectedRoute> below =
-        closedRoutes.stream()
-            .filter(closed -> closed.through().domain().equals(route.domain()))
-            .map(ProtectedRoutes.Closed::route)
-            .filter(closed -> route.coversPath(closed.getPath()))
-            .toList();
-    for (ProtectedRoute closed : below) {
+  /** Returns the closed routes whose requests {@code route} would get. */
+  private List<ProtectedRoute> closedBelow(DomainRoute route) {
+    return closedRoutes.stream()
+        .filter(closed -> closed.through().domain().equals(route.domain()))
+        .map(ProtectedRoutes.Closed::route)
+        .filter(closed -> route.coversPath(closed.getPath()))
+        .toList();
+  }
+
+  private void hideClosedRoutes(ArrayNode handlers, DomainRoute route) {
+    for (ProtectedRoute closed : closedBelow(route)) {
       ObjectNode match = reject(handlers, 404);
       match.putArray("host").add(closed.getDomain());
       match.putArray("path").add(closed.getPath() + "/*");
@@ -153,7 +167,17 @@ final class CaddyOptions {
         match.withArray("/path").add(closed.getPath());
       }
     }
-    return !below.isEmpty();
+  }
+
+  /** Whether another path of the route's domain is restricted or closed. */
+  private boolean hasRestrictedNeighbor(DomainRoute route) {
+    return leftOut.containsKey(route)
+        || !closedBelow(route).isEmpty()
+        || served.getOrDefault(route.domain(), List.of()).stream()
+            .anyMatch(
+                other ->
+                    (other.access().isRestricted() || !other.targets().excluded().isEmpty())
+                        && !other.route().equals(route));
   }
 
   private static ObjectNode setHeaders(ArrayNode handlers, Map<String, String> headers) {
