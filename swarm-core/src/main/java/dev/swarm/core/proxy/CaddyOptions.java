@@ -40,6 +40,9 @@ final class CaddyOptions {
 
   private final List<ProtectedRoutes.Closed> closedRoutes;
 
+  /** The rules of each service's restricted routes. */
+  private final Map<ServiceId, List<AccessRules>> restrictions;
+
   /** {@code served} lists each domain's longest path first. */
   CaddyOptions(
       ObjectNode root,
@@ -59,6 +62,14 @@ final class CaddyOptions {
             .collect(Collectors.toSet());
     state.services().stream().forEach(this::findLeftOut);
     closedRoutes = ProtectedRoutes.closed(state);
+    restrictions =
+        served.values().stream()
+            .flatMap(List::stream)
+            .filter(backend -> backend.access().isRestricted())
+            .collect(
+                Collectors.groupingBy(
+                    backend -> backend.service().id(),
+                    Collectors.mapping(Backend::access, Collectors.toList())));
   }
 
   private void findLeftOut(Service service) {
@@ -90,7 +101,7 @@ final class CaddyOptions {
         var unused = setHeaders(handlers, options.headers());
       }
     }
-    protectOtherPaths(handlers, backend.route());
+    protectOtherPaths(handlers, backend);
     for (List<String> subnets : access.allowed()) {
       subnets.forEach(reject(handlers, 403).withArray("/not/0/client_ip/ranges")::add);
     }
@@ -106,7 +117,7 @@ final class CaddyOptions {
       handlers.add(CaddyVisitorHeaders.dropIdentity(shared));
     } else if (authServices.contains(backend.service().id())) {
       handlers.add(CaddyVisitorHeaders.dropDescription(shared));
-    } else if (access.isRestricted() || hasRestrictedNeighbor(backend.route())) {
+    } else if (access.isRestricted() || hasRestrictedNeighbor(backend)) {
       handlers.add(CaddyVisitorHeaders.limitConnection(shared));
     }
     if (access.needsCredentials()) {
@@ -131,14 +142,15 @@ final class CaddyOptions {
   }
 
   /** Keeps a request from avoiding the access rules of one path through the route of another. */
-  private void protectOtherPaths(ArrayNode handlers, DomainRoute route) {
+  private void protectOtherPaths(ArrayNode handlers, Backend backend) {
+    DomainRoute route = backend.route();
     Set<String> closed = leftOut.getOrDefault(route, Set.of());
     if (!closed.isEmpty()) {
       ArrayNode paths = reject(handlers, 503).putArray("path");
       closed.forEach(path -> paths.add(path).add(path + "/*"));
     }
     hideClosedRoutes(handlers, route);
-    if (hasRestrictedNeighbor(route)) {
+    if (hasRestrictedNeighbor(backend)) {
       handlers.add(
           shared.invoke(
               PATH_CHECK,
@@ -169,9 +181,14 @@ final class CaddyOptions {
     }
   }
 
-  /** Whether another path of the route's domain is restricted or closed. */
-  private boolean hasRestrictedNeighbor(DomainRoute route) {
-    return leftOut.containsKey(route)
+  /** Whether another path of the route's domain, or of its service, is restricted or closed. */
+  private boolean hasRestrictedNeighbor(Backend backend) {
+    DomainRoute route = backend.route();
+    boolean hasOtherRules =
+        restrictions.getOrDefault(backend.service().id(), List.of()).stream()
+            .anyMatch(rules -> !rules.equals(backend.access()));
+    return (hasOtherRules && !route.path().isEmpty())
+        || leftOut.containsKey(route)
         || !closedBelow(route).isEmpty()
         || served.getOrDefault(route.domain(), List.of()).stream()
             .anyMatch(

@@ -6,7 +6,6 @@ import dev.swarm.core.text.Printable;
 import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.Comparator;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -15,10 +14,10 @@ import java.util.stream.Stream;
 
 /** Recognizes a request for the {@link ReadOnlySocket} that is misspelled or misplaced. */
 public final class SocketLabelMistakes {
-  private static final Pattern PUNCTUATION = Pattern.compile("[^a-z0-9]");
+
   private static final Pattern QUALIFIERS = Pattern.compile("docker|task|readonly");
-  private static final String NAME = letters(ReadOnlySocket.LABEL);
-  private static final String VALUE = letters(ReadOnlySocket.VALUE);
+  private static final String NAME = Nearest.letters(ReadOnlySocket.LABEL);
+  private static final String VALUE = Nearest.letters(ReadOnlySocket.VALUE);
 
   private SocketLabelMistakes() {}
 
@@ -51,23 +50,19 @@ public final class SocketLabelMistakes {
   /** Whether a label is the one for the read-only socket, or was probably meant to be. */
   public static boolean resembles(String key, String value) {
     if (key.equals(ReadOnlySocket.OPT_OUT_LABEL)) {
-      return !Set.of("true", "false").contains(letters(value));
+      return !Set.of("true", "false").contains(Nearest.letters(value));
     }
-    String name = letters(key);
+    String name = Nearest.letters(key);
     return isName(key)
         || ((name.contains("sock") || name.startsWith("devswarm"))
             && (isValue(value) || name.endsWith(VALUE)));
   }
 
   private static boolean isName(String key) {
-    return Nearest.isTypo(QUALIFIERS.matcher(letters(key)).replaceAll(""), NAME);
+    return Nearest.isTypo(QUALIFIERS.matcher(Nearest.letters(key)).replaceAll(""), NAME);
   }
 
   private static boolean isValue(String value) {
-    return letters(value).equals("ro") || Nearest.isTypo(letters(value), VALUE);
-  }
-
-  private static String letters(String text) {
-    return PUNCTUATION.matcher(text.toLowerCase(Locale.ROOT)).replaceAll("");
+    return Nearest.letters(value).equals("ro") || Nearest.isTypo(Nearest.letters(value), VALUE);
   }
 }

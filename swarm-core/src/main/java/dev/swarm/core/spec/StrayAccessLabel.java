@@ -5,11 +5,9 @@ import dev.swarm.core.text.Printable;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -22,8 +20,6 @@ public record StrayAccessLabel(
     String key, boolean isOnContainers, RouteOption meant, String scope) {
   /** Also the prefixes that people write by mistake, without punctuation. */
   private static final List<String> PREFIXES = List.of("devswarmdomain", "devswarm", "swarmdomain");
-
-  private static final Pattern PUNCTUATION = Pattern.compile("[^a-z0-9]");
 
   /** Returns none for a service without routes, which the proxy does not serve anyway. */
   public static List<StrayAccessLabel> of(ServiceSpec spec) {
@@ -54,20 +50,17 @@ public record StrayAccessLabel(
   }
 
   private static Optional<RouteOption> meant(String name) {
-    String written = letters(name);
+    String written = Nearest.letters(name);
     for (RouteOption option : RouteOption.CHECKS) {
       for (String prefix : PREFIXES) {
-        String label = prefix + letters(option.label().substring(RouteOption.PREFIX.length()));
+        String label =
+            prefix + Nearest.letters(option.label().substring(RouteOption.PREFIX.length()));
         if (written.startsWith(label) || Nearest.isTypo(written, label)) {
           return Optional.of(option);
         }
       }
     }
     return Optional.empty();
-  }
-
-  private static String letters(String name) {
-    return PUNCTUATION.matcher(name.toLowerCase(Locale.ROOT)).replaceAll("");
   }
 
   /** A scope that is not one of the routes may be misspelled too, so it could mean any of them. */

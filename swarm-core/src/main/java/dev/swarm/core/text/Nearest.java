@@ -2,6 +2,8 @@ package dev.swarm.core.text;
 
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Locale;
+import java.util.regex.Pattern;
 
 /** Suggests corrections for mistyped words by edit distance. */
 public final class Nearest {
@@ -9,7 +11,14 @@ public final class Nearest {
 
   private static final int LENGTH_MAX = 100;
 
+  private static final Pattern PUNCTUATION = Pattern.compile("[^a-z0-9]");
+
   private Nearest() {}
+
+  /** Returns the letters and digits in lower case, to compare names whatever their punctuation. */
+  public static String letters(String text) {
+    return PUNCTUATION.matcher(text.toLowerCase(Locale.ROOT)).replaceAll("");
+  }
 
   /**
    * Returns the word in {@code known} that is closest to {@code written}, or the first on a tie.

@@ -101,6 +101,15 @@ class CaddyOptionsTest {
   }
 
   @Test
+  void pathOfASecondDomainLeadsToNoProtectedPage() throws IOException {
+    shop.serve("web", "a.test:8000,b.test/shop:8000", "basic-auth@a.test=users");
+    start();
+
+    assertEquals("200", get("b.test/shop/x", "-o/dev/null", "-w%{http_code}"));
+    assertEquals("400", get("b.test/shop/..;/admin", "-o/dev/null", "-w%{http_code}"));
+  }
+
+  @Test
   void removedServicesProtectedRoutesAnswer404() throws IOException {
     shop.serve("web", "a.test:8000,*.b.test:8000");
     shop.serve("api", "a.test/admin/api:8000", "open=a.test/admin/api");

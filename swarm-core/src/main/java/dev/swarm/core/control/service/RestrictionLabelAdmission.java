@@ -2,7 +2,6 @@ package dev.swarm.core.control.service;
 
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
-import dev.swarm.core.model.Service;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.spec.HostAddresses;
@@ -62,8 +61,7 @@ final class RestrictionLabelAdmission {
   }
 
   private static Optional<Rejection> check(SpecChange change, Restriction restriction) {
-    ServiceSpec old = change.old().map(Service::spec).orElse(ServiceSpec.getDefaultInstance());
-    Map<String, Map<String, String>> before = labelsByPlace(old);
+    Map<String, Map<String, String>> before = labelsByPlace(change.storedSpec());
     return mistakes(change.spec(), restriction).stream()
         .filter(
             mistake -> !before.getOrDefault(mistake.place(), Map.of()).containsKey(mistake.key()))

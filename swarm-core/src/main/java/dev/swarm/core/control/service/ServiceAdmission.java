@@ -119,8 +119,7 @@ public final class ServiceAdmission {
 
   private Admitted run() throws RejectedException {
     if (change.origin() == Origin.REQUEST) {
-      ServiceSpec stored = change.old().map(Service::spec).orElse(ServiceSpec.getDefaultInstance());
-      change.amend(RoutePorts.resolve(change.spec(), stored, change::warn));
+      change.amend(RoutePorts.resolve(change.spec(), change.storedSpec(), change::warn));
     }
     Optional<Service> unchanged = change.old().filter(this::staysUnchanged);
     if (unchanged.isPresent()) {
