@@ -102,7 +102,7 @@ class CaddyOptionsTest {
 
   @Test
   void pathOfASecondDomainLeadsToNoProtectedPage() throws IOException {
-    shop.serve("web", "a.test:8000,b.test/shop:8000", "basic-auth@a.test=users");
+    shop.serve("web", "a.test/admin:8000,b.test/shop:8000", "basic-auth@a.test/admin=users");
     start();
 
     assertEquals("200", get("b.test/shop/x", "-o/dev/null", "-w%{http_code}"));

@@ -73,6 +73,7 @@ class OpenWaysTest {
           a.test a.test/admin www.test/shop           | basic-auth@a.test/admin=users
           a.test a.test/admin www.test www.test/admin | basic-auth@a.test/admin=users basic-auth@www.test/admin=users
           a.test a.test/hook                          | basic-auth=users basic-auth@a.test/hook=false
+          a.test a.test/hook b.test                   | basic-auth=users basic-auth@a.test/hook=false
           a.test a.test/hook b.test/hook              | basic-auth@a.test=users basic-auth@a.test/hook=false
           """)
   void routeThatAvoidsNoCheckNeedsNoLabel(String routes, String options) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.route.internal.ProtectedRoutes;
 import dev.swarm.core.spec.OpenedWays;
+import dev.swarm.core.spec.RouteOption;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.RollbackAccess;
 import docker.swarmkit.v1.ServiceSpec;
@@ -154,13 +155,23 @@ class ProtectedPageProperties {
             other.service().equals(checked.service())
                 && other.page().equals(checked.page())
                 && !other.checked()
-                && !opened.contains(other.route()),
+                && !opened.contains(other.route())
+                && !isExempted(shop, other),
             other + " avoids " + checked);
       }
       assertTrue(
           service(shop, checked).endpoint().getPortsCount() == 0 || opened.contains("8080"),
           "a port avoids " + checked);
     }
+  }
+
+  /** Whether the owner has turned the password off for the route, or for one above it. */
+  private static boolean isExempted(RouteOptionFixture shop, Arrival arrival) {
+    String prefix = RouteOption.BASIC_AUTH.label() + "@";
+    return service(shop, arrival).spec().getAnnotations().getLabelsMap().entrySet().stream()
+        .filter(label -> label.getKey().startsWith(prefix) && label.getValue().equals("false"))
+        .map(label -> label.getKey().substring(prefix.length()))
+        .anyMatch(scope -> scope.contains("/") && (arrival.route() + "/").startsWith(scope + "/"));
   }
 
   private static Service service(RouteOptionFixture shop, Arrival arrival) {

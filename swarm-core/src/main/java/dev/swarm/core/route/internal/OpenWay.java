@@ -4,6 +4,7 @@ import dev.swarm.core.net.IpLiteral;
 import dev.swarm.core.spec.DomainRoute;
 import dev.swarm.core.spec.HostAddresses;
 import dev.swarm.core.spec.OpenedWays;
+import dev.swarm.core.spec.RouteOptions;
 import docker.swarmkit.v1.PortConfig;
 import docker.swarmkit.v1.ServiceSpec;
 import java.net.InetAddress;
@@ -81,7 +82,23 @@ public record OpenWay(String service, String entrance, String page) {
         .protectedRoutes()
         .filter(page -> page.port() == entrance.port())
         .filter(page -> !checks.containsAll(routes.options(page).checks()))
-        .filter(page -> shareAPage(routes, entrance, page));
+        .filter(page -> shareAPage(routes, entrance, page))
+        .filter(page -> !isExceptionTo(page, routes, entrance));
+  }
+
+  /**
+   * Whether the route's own labels exempt it from the checks that {@code page} makes for a larger
+   * part of the site. The exception then holds although another domain lacks it.
+   */
+  private static boolean isExceptionTo(DomainRoute page, SiteRoutes routes, DomainRoute entrance) {
+    RouteOptions own = routes.options(entrance);
+    return routes
+        .receiver(entrance.domain(), own.strippedPrefix() + routes.page(page))
+        .filter(above -> above.port() == entrance.port() && routes.forwards(above))
+        .map(routes::options)
+        .filter(above -> above.strippedPrefix().equals(own.strippedPrefix()))
+        .filter(above -> above.checks().containsAll(routes.options(page).checks()))
+        .isPresent();
   }
 
   /** If two routes lead to a common page, the top page of one of them is such a page. */
