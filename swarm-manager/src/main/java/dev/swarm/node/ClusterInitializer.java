@@ -73,7 +73,12 @@ final class ClusterInitializer {
             .resolve(request.listenAddr(), request.advertiseAddr(), request.dataPathAddr());
     ClusterBootstrap cluster =
         new InitSettingsApplier(request)
-            .bootstrap(managers.certificateValidity(), new RandomIds(random), random, clock.now());
+            .bootstrap(
+                addresses.dataPath(),
+                managers.certificateValidity(),
+                new RandomIds(random),
+                random,
+                clock.now());
     return bootstrap(
         cluster.identity(),
         addresses,

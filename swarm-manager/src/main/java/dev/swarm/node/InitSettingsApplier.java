@@ -1,9 +1,12 @@
 package dev.swarm.node;
 
 import dev.swarm.core.control.cluster.ClusterControl;
+import dev.swarm.core.feature.internal.ClusterFeature;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.pki.Validity;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.port.IdSource;
+import dev.swarm.core.spec.DataPathEncryption;
 import dev.swarm.host.net.HostNetworks;
 import dev.swarm.manager.ca.ClusterBootstrap;
 import dev.swarm.worker.api.InvalidRequestException;
@@ -47,9 +50,22 @@ record InitSettingsApplier(InitRequest request) {
     return made;
   }
 
-  ClusterBootstrap bootstrap(
-      Optional<Validity> certificateValidity, IdSource ids, SecureRandom random, Instant now) {
+  /** Decides on encryption after the request's settings, which may have replaced all labels. */
+  private ClusterSpec initialSpec(String dataPathAddress) {
     ClusterSpec spec = spec(ClusterBootstrap.defaultSpec());
+    return DataPathEncryption.of(spec).isEmpty()
+            && ClusterFeature.DATA_PATH_ENCRYPTION.isIn(FeatureLevel.known())
+        ? DataPathEncryption.defaultFor(dataPathAddress).applyTo(spec)
+        : spec;
+  }
+
+  ClusterBootstrap bootstrap(
+      String dataPathAddress,
+      Optional<Validity> certificateValidity,
+      IdSource ids,
+      SecureRandom random,
+      Instant now) {
+    ClusterSpec spec = initialSpec(dataPathAddress);
     ClusterBootstrap cluster =
         certificateValidity
             .map(

@@ -3,6 +3,7 @@ package dev.swarm.cli.json;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Message;
+import dev.swarm.core.model.Meta;
 import docker.swarmkit.v1.Driver;
 import docker.swarmkit.v1.IPAMConfig;
 import docker.swarmkit.v1.IPAMOptions;
@@ -106,9 +107,18 @@ public final class NetworkJsonMappings {
     out.putObject("ConfigFrom").put("Network", spec.getNetwork());
     out.put("ConfigOnly", false);
     out.putNull("Containers");
-    out.set("Options", map(network.getDriverState().getOptionsMap()));
+    out.set("Options", map(ownOptions(network)));
     out.set("Labels", map(spec.getAnnotations().getLabelsMap()));
     return out;
+  }
+
+  /** Omits the swarm's encryption, because tools compare these options with those they set. */
+  private static Map<String, String> ownOptions(Network network) {
+    return new dev.swarm.core.model.Network(network.getId(), Meta.NONE, network)
+        .withSwarmEncryption(false)
+        .object()
+        .getDriverState()
+        .getOptionsMap();
   }
 
   private static ObjectNode map(Map<String, String> values) {

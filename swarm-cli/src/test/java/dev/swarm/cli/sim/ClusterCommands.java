@@ -6,6 +6,7 @@ import dev.swarm.core.control.cluster.FeatureLevels;
 import dev.swarm.core.health.HealthReport;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.spec.DataPathEncryption;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.wire.ToWire;
 import dev.swarm.v1.FinishRestoreRequest;
@@ -30,10 +31,16 @@ record ClusterCommands(SimClient client) {
     return switch (line.name()) {
       case "swarm update" ->
           update(
-              spec ->
-                  line.duration("dispatcher-heartbeat")
-                      .map(Durations::toWire)
-                      .ifPresent(spec.getDispatcherBuilder()::setHeartbeatPeriod));
+              spec -> {
+                line.duration("dispatcher-heartbeat")
+                    .map(Durations::toWire)
+                    .ifPresent(spec.getDispatcherBuilder()::setHeartbeatPeriod);
+                line.value("data-path-encryption")
+                    .ifPresent(
+                        value ->
+                            spec.getAnnotationsBuilder()
+                                .putLabels(DataPathEncryption.LABEL, value));
+              });
       case "swarm ca" -> {
         // With role changes, the managers are nodes, but have no agent to renew a certificate.
         if (!line.has("rotate")

@@ -2,6 +2,7 @@ package dev.swarm.cli.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.swarm.cli.remedy.Follows;
 import dev.swarm.cli.remedy.Remedy;
 import dev.swarm.cli.remedy.Repairs;
 import dev.swarm.core.health.ProblemKind;
@@ -101,6 +102,30 @@ class NodeConditionRemedyTest extends SimRemedyScenario {
         () -> {
           host(0).blockOverlayPath(host(1));
           repair(remedy -> remedy.obey("allow UDP port 4789", host(0)::unblockOverlayPath));
+        });
+  }
+
+  @Test
+  @Repairs(ProblemKind.NODE_ISOLATED)
+  @Follows("DataPathRule: decide on a manager")
+  void encryptionAdmitsANodeWithAPublicAddress() {
+    simulate(
+        "--networks",
+        () -> {
+          run("swarm update --data-path-encryption=private-only\nidle");
+          host(0).setDataPathAddress("203.0.113.1");
+          repair(Remedy::run);
+        });
+  }
+
+  @Test
+  @Repairs(ProblemKind.OVERLAY_UNENCRYPTED)
+  void upgradedSwarmWithAPublicAddressTurnsEncryptionOn() {
+    simulate(
+        "--networks",
+        () -> {
+          host(0).setDataPathAddress("203.0.113.1");
+          repair(Remedy::run);
         });
   }
 

@@ -64,6 +64,8 @@ final class OperatorGenerator {
                   name ->
                       choose.of(
                           "swarm network create extra",
+                          "swarm update --data-path-encryption="
+                              + choose.of("on", "off", "private-only"),
                           "swarm image push app:1",
                           "swarm image rm app:1",
                           "swarm network rm " + choose.of("extra", "back"),

@@ -469,6 +469,7 @@ final class SimEngine implements Engine {
           PluginDescription.newBuilder()
               .setType(Node.NETWORK_PLUGIN)
               .setName(Node.OVERLAY_AS_TOLD));
+      engine.addPluginsBuilder().setType(Node.NETWORK_PLUGIN).setName(Node.OVERLAY_ENCRYPTION);
       engine.addPluginsBuilder().setType("Log").setName("json-file");
     }
     EngineOffer offer =

@@ -41,6 +41,7 @@ final class SimWorkerHost {
   private Optional<SimEventLoop> loop = Optional.empty();
   private Optional<HostMemory> memory = Optional.empty();
   private Supplier<Optional<PathReport>> paths = Optional::empty;
+  private String dataPathAddress = "";
   private Optional<Worker> agent = Optional.empty();
   private List<String> knownManagers; // manager addresses; survives restarts
   private RootCA signer =
@@ -81,6 +82,10 @@ final class SimWorkerHost {
 
   String address() {
     return "10.0.0." + (index + 1);
+  }
+
+  void setDataPathAddress(String address) {
+    dataPathAddress = address;
   }
 
   SimEngine engine() {
@@ -233,6 +238,7 @@ final class SimWorkerHost {
             .random(simRandom.split().generator())
             .links(this::connect)
             .managers(knownManagers)
+            .dataPathAddr(() -> dataPathAddress)
             .hostReport(() -> memory, () -> paths.get())
             .tlsInfo(() -> FakeCertificateAuthority.tlsInfo(RootRotations.signing(signer)))
             .listener(

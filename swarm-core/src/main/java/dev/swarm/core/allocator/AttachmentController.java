@@ -56,7 +56,8 @@ public final class AttachmentController implements Controller<AttachmentsKey> {
       }
     }
     if (delta.networks().stream().anyMatch(AttachmentController::concernsAllNodes)
-        || EncryptionSupport.isExtendedBy(delta)) {
+        || EncryptionSupport.isExtendedBy(delta)
+        || DataPathRule.isChangedBy(delta)) {
       now.nodes().stream()
           .sorted(Comparator.comparing(Node::id))
           .forEach(node -> onNode(node, wake));

@@ -1,6 +1,7 @@
 package dev.swarm.core.allocator;
 
 import dev.swarm.core.model.Cluster;
+import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.NodeHosts;
 import dev.swarm.core.net.Subnet;
@@ -186,7 +187,9 @@ public record NetworkPlan(docker.swarmkit.v1.Network object, Optional<String> re
         ipam.putOptions(IPAM_SERIAL, "true");
       }
       made.setIpam(IPAMOptions.newBuilder().setDriver(ipam).addAllConfigs(configs));
-      return made.build();
+      return new Network("", Meta.NONE, made.build())
+          .withSwarmEncryption(DataPathRule.of(snapshot).encrypts())
+          .object();
     }
 
     private NetworkPlan refuse(String why) {

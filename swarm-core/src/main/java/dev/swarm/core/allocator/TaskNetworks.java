@@ -33,6 +33,7 @@ public final class TaskNetworks {
           Optional.empty(),
           Optional.empty(),
           Optional.empty(),
+          Optional.empty(),
           Set.of(),
           Set.of());
 
@@ -41,6 +42,7 @@ public final class TaskNetworks {
   private final Optional<AddressBook> addressBook;
   private final Optional<NetworkReach> reach;
   private final Optional<EncryptionSupport> encryption;
+  private final Optional<DataPathRule> dataPath;
   private final List<String> driversNeeded;
   private final Set<NodeId> heldBack;
   private final Set<NodeId> heldByName;
@@ -61,6 +63,7 @@ public final class TaskNetworks {
       Optional<AddressBook> addressBook,
       Optional<NetworkReach> reach,
       Optional<EncryptionSupport> encryption,
+      Optional<DataPathRule> dataPath,
       Set<NodeId> heldBack,
       Set<NodeId> heldByName) {
     this.named = named;
@@ -68,6 +71,7 @@ public final class TaskNetworks {
     this.addressBook = addressBook;
     this.reach = reach;
     this.encryption = encryption;
+    this.dataPath = dataPath;
     this.heldBack = heldBack;
     this.heldByName = heldByName;
     driversNeeded =
@@ -99,6 +103,9 @@ public final class TaskNetworks {
         Optional.of(addressBook),
         spanning.isEmpty() ? Optional.empty() : Optional.of(NetworkReach.of(snapshot, spanning)),
         encrypted ? Optional.of(EncryptionSupport.of(snapshot)) : Optional.empty(),
+        spanning.isEmpty() && ingress.isEmpty()
+            ? Optional.empty()
+            : Optional.of(DataPathRule.of(snapshot)),
         nodesStillUsing(snapshot, spanning, TaskNetworks::clash),
         nodesStillUsing(snapshot, spanning, (gone, network) -> gone.name().equals(network.name())));
   }
@@ -243,6 +250,15 @@ public final class TaskNetworks {
 
   public boolean canBeEncryptedOn(Node node) {
     return encryption.isEmpty() || encryption.get().includes(node);
+  }
+
+  /** Returns the swarm's rule for overlay traffic; empty if the task has none, not even ingress. */
+  public Optional<DataPathRule> dataPath() {
+    return dataPath;
+  }
+
+  public boolean isIsolatedOn(Node node) {
+    return dataPath.isPresent() && !dataPath.get().admits(node);
   }
 
   public boolean reaches(Node node) {

@@ -93,6 +93,7 @@ public final class HealthRules {
     // Choosing a copy keeps the data that the remedies for a Down node would give up.
     VolumeHealthRules.checkConflicts(state, problems);
     checkNodes(facts, state, problems);
+    DataPathHealthRules.check(state, problems);
     new PathHealthRules(facts, state, origins).check(hosts, problems);
     MemoryHealthRules.check(facts, hosts, problems);
     facts

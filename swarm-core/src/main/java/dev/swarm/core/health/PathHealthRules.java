@@ -1,7 +1,9 @@
 package dev.swarm.core.health;
 
+import dev.swarm.core.allocator.DataPathRule;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeCondition;
+import dev.swarm.core.model.NodeHosts;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.FailedPath;
@@ -44,10 +46,12 @@ final class PathHealthRules {
     this.state = state;
     this.origins = origins;
     now = facts.at();
+    DataPathRule dataPath = DataPathRule.of(state);
     ready =
         facts.nodes().stream()
             .filter(node -> node.state() == Node.State.READY && node.beat().isPresent())
             .filter(node -> !hasOwnNetworkProblem(node))
+            .filter(node -> state.nodes().find(node.id()).filter(dataPath::isIsolated).isEmpty())
             .collect(Collectors.toMap(NodeHealth::id, node -> node));
   }
 
@@ -74,11 +78,10 @@ final class PathHealthRules {
             }
           }
         });
-    Map<FailedPath.Cause, List<String>> paths = new EnumMap<>(FailedPath.Cause.class);
+    Map<FailedPath.Cause, List<NodePair>> paths = new EnumMap<>(FailedPath.Cause.class);
     causes.forEach(
-        (pair, cause) ->
-            paths.computeIfAbsent(cause, key -> new ArrayList<>()).add(describe(pair)));
-    paths.forEach((cause, described) -> add(cause, list(described), problems));
+        (pair, cause) -> paths.computeIfAbsent(cause, key -> new ArrayList<>()).add(pair));
+    paths.forEach((cause, pairs) -> add(cause, pairs, problems));
   }
 
   /**
@@ -109,17 +112,28 @@ final class PathHealthRules {
     return node.since().isAfter(now.plus(OverlayPaths.FAILING_MIN)) ? Instant.EPOCH : node.since();
   }
 
+  private Stream<Node> nodesOf(NodePair pair) {
+    return Stream.of(pair.first(), pair.second()).map(id -> state.nodes().find(id).orElseThrow());
+  }
+
   private String describe(NodePair pair) {
-    return Stream.of(pair.first(), pair.second())
-        .map(id -> state.nodes().find(id).orElseThrow())
-        .map(node -> "%s (%s)".formatted(node.name(), dataPath(node)))
+    return nodesOf(pair)
+        .map(
+            node ->
+                "%s (%s%s)"
+                    .formatted(
+                        node.name(),
+                        node.dataPathAddress(),
+                        NodeHosts.isBehindNat(node) ? ", behind NAT" : ""))
         .sorted()
         .collect(Collectors.joining(" and ", "between ", ""));
   }
 
-  private static String dataPath(Node node) {
-    String own = node.description().getDataPathAddr();
-    return own.isEmpty() ? node.address() : own;
+  private String natRemedy(List<NodePair> pairs) {
+    return pairs.stream().flatMap(this::nodesOf).anyMatch(NodeHosts::isBehindNat)
+        ? "; a node behind NAT needs a public data path address of its own that forwards this"
+            + " traffic, or else connect all nodes through a VPN"
+        : "";
   }
 
   private static String list(List<String> paths) {
@@ -129,7 +143,8 @@ final class PathHealthRules {
         : named;
   }
 
-  private void add(FailedPath.Cause cause, String paths, ProblemList problems) {
+  private void add(FailedPath.Cause cause, List<NodePair> pairs, ProblemList problems) {
+    String paths = list(pairs.stream().map(this::describe).toList());
     switch (cause) {
       case IP_VERSION ->
           problems.add(
@@ -146,15 +161,15 @@ final class PathHealthRules {
               name(cause),
               "overlay traffic does not pass %s, so requests to tasks on the other node time out"
                   .formatted(paths),
-              "allow UDP port %d between these addresses in both directions, in the firewalls of the hosts and of their provider"
-                  .formatted(vxlanPort()));
+              "allow UDP port %d between these addresses in both directions, in the firewalls of the hosts and of their provider%s"
+                  .formatted(vxlanPort(), natRemedy(pairs)));
       case ENCRYPTED ->
           problems.add(
               ProblemKind.OVERLAY_PATH_FAILED,
               name(cause),
               "encrypted overlay traffic does not pass " + paths,
-              "allow IP protocol 50 (ESP) and UDP port %d between these addresses in both directions, in the firewalls of the hosts and of their provider"
-                  .formatted(vxlanPort()));
+              "allow IP protocol 50 (ESP) and UDP port %d between these addresses in both directions, in the firewalls of the hosts and of their provider%s"
+                  .formatted(vxlanPort(), natRemedy(pairs)));
       case MTU ->
           problems.add(
               ProblemKind.OVERLAY_PATH_FAILED,

@@ -69,6 +69,8 @@ public enum ProblemKind {
   DECLARATION_NOT_APPLIED("DeclarationNotApplied", "service", Severity.WARNING, 60),
   OTHER_WRITER("OtherWriter", "node", Severity.WARNING, 60),
   OVERLAY_PATH_FAILED("OverlayPathFailed", "path", Severity.CRITICAL, 60),
+  NODE_ISOLATED("NodeIsolated", "node", Severity.CRITICAL, 60),
+  OVERLAY_UNENCRYPTED("OverlayUnencrypted", "swarm", Severity.WARNING, 300),
   HOST_MEMORY_LOW("HostMemoryLow", "node", Severity.WARNING, 300),
   CLUSTER_VOLUME_FAILING("ClusterVolumeFailing", "volume", Severity.WARNING, 120),
   CLUSTER_VOLUME_STRANDED("ClusterVolumeStranded", "volume", Severity.CRITICAL, 60);

@@ -39,8 +39,7 @@ public final class IpsecRules {
    * one).
    */
   public static Table host(int port, Collection<Integer> vxlanIds) {
-    String ids = vxlanIds.stream().map(String::valueOf).collect(Collectors.joining(", "));
-    String vxlan = "udp dport " + port + " @th,96,24 { " + ids + " } ";
+    String vxlan = vxlan(port, vxlanIds);
     return table(
         HOST_FAMILY,
         // NAT between the nodes invalidates the UDP checksum inside ESP, which ESP's own integrity
@@ -65,6 +64,20 @@ public final class IpsecRules {
                 vxlan + "rt ipsec exists meta mark set " + Ipsec.MARK)),
         // After source NAT, which is the last step that can change the route.
         chain("postrouting", 300, List.of(vxlan + "rt ipsec missing counter drop")));
+  }
+
+  /**
+   * Returns the table that replaces {@link #host} on a node that cannot encrypt. It keeps the
+   * networks within the node, and needs no IPsec in the kernel.
+   */
+  public static Table isolatedHost(int port, Collection<Integer> vxlanIds) {
+    List<String> drop = List.of(vxlan(port, vxlanIds) + "counter drop");
+    return table(HOST_FAMILY, chain("input", -300, drop), chain("postrouting", 300, drop));
+  }
+
+  private static String vxlan(int port, Collection<Integer> vxlanIds) {
+    String ids = vxlanIds.stream().map(String::valueOf).collect(Collectors.joining(", "));
+    return "udp dport " + port + " @th,96,24 { " + ids + " } ";
   }
 
   public static Table overlay() {

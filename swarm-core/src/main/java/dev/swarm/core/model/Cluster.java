@@ -2,6 +2,7 @@ package dev.swarm.core.model;
 
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.feature.internal.ClusterFeature;
+import dev.swarm.core.spec.DataPathEncryption;
 import dev.swarm.core.spec.ImagePrunePolicy;
 import dev.swarm.core.spec.RescheduleDelay;
 import java.util.Optional;
@@ -47,6 +48,19 @@ public record Cluster(String id, Meta meta, docker.swarmkit.v1.Cluster object) {
     return featureLevel() < ClusterFeature.IMAGE_PRUNING.level()
         ? ImagePrunePolicy.OFF
         : ImagePrunePolicy.of(object.getSpec().getAnnotations());
+  }
+
+  /** Returns the swarm's {@code --data-path-encryption}; empty if it was never set. */
+  public Optional<DataPathEncryption> dataPathEncryption() {
+    return ClusterFeature.DATA_PATH_ENCRYPTION.isIn(featureLevel())
+        ? DataPathEncryption.of(object.getSpec())
+        : Optional.empty();
+  }
+
+  /** Whether all overlay networks are encrypted. */
+  @PublicApi.Excluded
+  public boolean encryptsDataPath() {
+    return dataPathEncryption().equals(Optional.of(DataPathEncryption.ON));
   }
 
   public Cluster withMeta(Meta newMeta) {

@@ -42,9 +42,32 @@ public record Network(String id, Meta meta, docker.swarmkit.v1.Network object) {
         : OptionalInt.empty();
   }
 
-  /** Whether traffic between nodes must be encrypted. */
+  /** Whether the network's spec demands encryption. See also {@link #isEncryptedBySwarm}. */
   public boolean isEncrypted() {
     return object.getSpec().getDriverConfig().containsOptions(ENCRYPTED);
+  }
+
+  /** Whether only the swarm's {@code --data-path-encryption} encrypts this network. */
+  public boolean isEncryptedBySwarm() {
+    return object.getDriverState().containsOptions(ENCRYPTED) && !isEncrypted();
+  }
+
+  /**
+   * Returns a copy that follows the swarm's setting. The option goes into the driver's state, from
+   * which Docker Engine nodes create their networks, and never into the spec.
+   */
+  @PublicApi.Excluded
+  public Network withSwarmEncryption(boolean on) {
+    if (isEncrypted()) {
+      return this;
+    }
+    docker.swarmkit.v1.Network.Builder changed = object.toBuilder();
+    if (on) {
+      changed.getDriverStateBuilder().putOptions(ENCRYPTED, "");
+    } else {
+      changed.getDriverStateBuilder().removeOptions(ENCRYPTED);
+    }
+    return withObject(changed.build());
   }
 
   /** Returns the VXLAN IDs, in subnet order. */

@@ -263,6 +263,13 @@ public record Node(
     return status.addr();
   }
 
+  /** Returns the address for overlay traffic: the reported one, or else the connection's source. */
+  @PublicApi.Excluded
+  public String dataPathAddress() {
+    String reported = description.getDataPathAddr();
+    return reported.isEmpty() ? address() : reported;
+  }
+
   /** Returns a copy with another spec. A spec that makes the node active ends its drain. */
   public Node withSpec(NodeSpec newSpec) {
     Optional<Drain> kept =

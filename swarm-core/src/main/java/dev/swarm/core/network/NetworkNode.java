@@ -8,7 +8,7 @@ import java.util.Optional;
  * A node that is attached to an overlay network.
  *
  * @param tunnelEndpoint the node's data path address, to which other nodes send VXLAN packets;
- *     {@link #NOWHERE} while it is not known
+ *     {@link #NOWHERE} while it is not known, or the node is isolated
  * @param address the node's own address on the network, used for load balancing and DNS
  * @param stock whether it is a Docker Engine node, which learns endpoints by gossip
  */

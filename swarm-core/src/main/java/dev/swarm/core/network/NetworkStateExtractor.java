@@ -1,5 +1,6 @@
 package dev.swarm.core.network;
 
+import dev.swarm.core.allocator.DataPathRule;
 import dev.swarm.core.model.Attachment;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Node;
@@ -58,7 +59,7 @@ final class NetworkStateExtractor {
             mtu(network),
             network.isIngress(),
             network.object().getSpec().getInternal(),
-            network.isEncrypted()));
+            network.isEncrypted() || network.isEncryptedBySwarm()));
   }
 
   private static OptionalInt mtu(Network network) {
@@ -299,11 +300,17 @@ final class NetworkStateExtractor {
     boolean present = snapshot.addressesOf(network).present().contains(id);
     return own.isPresent() || present
         ? node.map(
-            found -> new NetworkNode(id, dataPath(found), own, found.carriesOverlaysByGossip()))
+            found ->
+                new NetworkNode(
+                    id, dataPath(snapshot, found), own, found.carriesOverlaysByGossip()))
         : Optional.empty();
   }
 
-  private static IpAddress dataPath(Node node) {
+  /** Without an isolated node's address, its peers neither send to it nor accept its packets. */
+  private static IpAddress dataPath(Snapshot snapshot, Node node) {
+    if (DataPathRule.of(snapshot).isIsolated(node)) {
+      return NetworkNode.NOWHERE;
+    }
     return IpAddress.parse(node.description().getDataPathAddr())
         .or(() -> IpAddress.parse(node.status().addr()))
         .filter(IpAddress::isHost)

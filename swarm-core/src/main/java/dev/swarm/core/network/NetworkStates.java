@@ -1,5 +1,6 @@
 package dev.swarm.core.network;
 
+import dev.swarm.core.allocator.DataPathRule;
 import dev.swarm.core.model.Attachment;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Node;
@@ -91,6 +92,9 @@ public record NetworkStates(long index, Table<String, NetworkState> networks) {
 
   private void touch(Snapshot snapshot, Delta delta, DirtyObjects dirtyObjects) {
     delta.networks().forEach(changed -> dirtyObjects.networks.add(changed.latest().id()));
+    if (DataPathRule.isChangedBy(delta)) {
+      snapshot.nodes().values().forEach(node -> dirtyObjects.node(snapshot, node));
+    }
     for (Delta.Changed<Service> changed : delta.services()) {
       changed.before().ifPresent(service -> dirtyObjects.service(snapshot, service));
       changed.after().ifPresent(service -> dirtyObjects.service(snapshot, service));

@@ -10,17 +10,20 @@ import java.util.stream.Stream;
 
 /**
  * A scheduler filter for nodes that can exchange traffic with the other nodes on a task's overlay
- * networks, and can encrypt it if a network requires that.
+ * networks, and can encrypt it if a network or the swarm requires that.
  */
 final class NetworkReachabilityFilter implements Filter.OfNode {
   @Override
   public boolean concerns(Needs needs) {
-    return needs.networks().spanNodes() || needs.networks().encryption().isPresent();
+    return needs.networks().dataPath().isPresent();
   }
 
   @Override
   public boolean admits(Node node, Needs needs) {
-    return needs.networks().canBeEncryptedOn(node) && needs.networks().reaches(node);
+    TaskNetworks networks = needs.networks();
+    return networks.canBeEncryptedOn(node)
+        && !networks.isIsolatedOn(node)
+        && networks.reaches(node);
   }
 
   @Override
@@ -39,9 +42,14 @@ final class NetworkReachabilityFilter implements Filter.OfNode {
     if (incapable > 0) {
       reasons.add(format(networks.encryption().orElseThrow().refusal(), incapable));
     }
-    if (nodes > incapable) {
+    long isolated =
+        which.get().filter(networks::canBeEncryptedOn).filter(networks::isIsolatedOn).count();
+    if (isolated > 0) {
+      reasons.add(format(networks.dataPath().orElseThrow().taskRefusal(), isolated));
+    }
+    if (nodes > incapable + isolated) {
       String message = networks.reach().map(NetworkReach::sentence).orElse(sentence());
-      reasons.add(format(message, nodes - incapable));
+      reasons.add(format(message, nodes - incapable - isolated));
     }
     return reasons.toString();
   }

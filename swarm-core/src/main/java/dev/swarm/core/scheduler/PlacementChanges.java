@@ -1,5 +1,6 @@
 package dev.swarm.core.scheduler;
 
+import dev.swarm.core.allocator.DataPathRule;
 import dev.swarm.core.allocator.EncryptionSupport;
 import dev.swarm.core.csi.internal.ClusterVolumeController;
 import dev.swarm.core.model.Node;
@@ -62,6 +63,9 @@ public final class PlacementChanges {
       }
       wakeIfReturned(changed);
     }
+    if (!delta.nodes().isEmpty()) {
+      DataPathRule.of(now).soleIsolatedNode().ifPresent(node -> addNode(node.id()));
+    }
     delta.services().forEach(changed -> ifListed(changed.latest().id()));
     delta.tasks().forEach(this::onTask);
     PlacementRuleChanges.changedNodes(now, delta).forEach(this::addNode);
@@ -69,6 +73,7 @@ public final class PlacementChanges {
         AddressReleaseDetector.anyIn(delta)
             || RouteChanges.anyIn(delta)
             || EncryptionSupport.isExtendedBy(delta)
+            || DataPathRule.isChangedBy(delta)
             || PlacementRuleChanges.affectsAllNodes(now, delta);
     if (!all && !volumesMayMove && changedNodes.isEmpty()) {
       return;

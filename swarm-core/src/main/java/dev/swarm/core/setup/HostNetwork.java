@@ -1,5 +1,6 @@
 package dev.swarm.core.setup;
 
+import dev.swarm.core.net.AddressScope;
 import dev.swarm.core.net.Subnet;
 import java.util.Comparator;
 import java.util.List;
@@ -18,11 +19,6 @@ public record HostNetwork(List<Entry> addresses, List<Entry> routes) {
 
   /** Shorter prefixes are catch-alls, such as a VPN's 0.0.0.0/1. */
   private static final int ROUTE_BITS_MIN = 8;
-
-  private static final List<Subnet> PRIVATE =
-      Stream.of("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10", "fc00::/7")
-          .map(text -> Subnet.parse(text).orElseThrow())
-          .toList();
 
   /** An address or a route of a network interface. */
   public record Entry(String device, String ip, Subnet subnet) {
@@ -51,15 +47,11 @@ public record HostNetwork(List<Entry> addresses, List<Entry> routes) {
             .toList());
   }
 
-  static boolean isPrivate(String ip) {
-    return PRIVATE.stream().anyMatch(range -> range.find(ip).isPresent());
-  }
-
   /** Returns the addresses that other hosts may reach, IPv4 first. */
   List<Entry> external() {
     return addresses.stream()
         .filter(address -> !LOCAL_DEVICE.matcher(address.device).matches())
-        .filter(address -> !address.ip.startsWith("169.254."))
+        .filter(address -> !address.ip.startsWith("169.254.") && !address.ip.startsWith("fe80:"))
         .sorted(Comparator.comparing(address -> !address.subnet.isIpv4()))
         .toList();
   }
@@ -70,7 +62,7 @@ public record HostNetwork(List<Entry> addresses, List<Entry> routes) {
       return false;
     }
     return from.subnet.find(ip).isPresent()
-        || (isPrivate(from.ip) == isPrivate(ip)
+        || (AddressScope.isPrivate(from.ip) == AddressScope.isPrivate(ip)
             && routes.stream()
                 .filter(route -> route.device.equals(from.device))
                 .filter(route -> route.subnet.isIpv4() == from.subnet.isIpv4())
@@ -79,7 +71,11 @@ public record HostNetwork(List<Entry> addresses, List<Entry> routes) {
 
   boolean hasPublicIpv4(String device) {
     return external().stream()
-        .anyMatch(own -> own.device.equals(device) && own.subnet.isIpv4() && !isPrivate(own.ip));
+        .anyMatch(
+            own ->
+                own.device.equals(device)
+                    && own.subnet.isIpv4()
+                    && !AddressScope.isPrivate(own.ip));
   }
 
   boolean overlaps(Subnet subnet) {

@@ -99,7 +99,7 @@ final class HostRefusals {
   }
 
   /** A new swarm has the archives' version if it installs one, and otherwise its first host's. */
-  private static List<String> initialVersion(SetupRequest request) {
+  static List<String> initialVersion(SetupRequest request) {
     return Stream.concat(
             request.hosts().stream()
                 .flatMap(host -> request.archiveFor(host).stream())

@@ -1,5 +1,6 @@
 package dev.swarm.core.setup;
 
+import dev.swarm.core.net.AddressScope;
 import dev.swarm.core.net.Subnet;
 import dev.swarm.core.setup.HostNetwork.Entry;
 import java.util.ArrayList;
@@ -41,7 +42,7 @@ final class NetworkSelector {
     HostNetwork first = hosts.getFirst();
     Map<String, List<String>> byDevice = new LinkedHashMap<>();
     for (Entry address : first.external()) {
-      if (HostNetwork.isPrivate(address.ip())) {
+      if (AddressScope.isPrivate(address.ip())) {
         neighbors(hosts, address).ifPresent(all -> byDevice.putIfAbsent(address.device(), all));
       }
     }
@@ -72,7 +73,7 @@ final class NetworkSelector {
     List<Entry> addresses = hosts.stream().map(host -> host.external().getFirst()).toList();
     boolean usable =
         countDistinct(addresses, Entry::ip) == hosts.size()
-            && countDistinct(addresses, each -> HostNetwork.isPrivate(each.ip())) == 1
+            && countDistinct(addresses, each -> AddressScope.isPrivate(each.ip())) == 1
             && countDistinct(addresses, each -> each.subnet().isIpv4()) == 1;
     return usable ? Optional.of(addresses.stream().map(Entry::ip).toList()) : Optional.empty();
   }

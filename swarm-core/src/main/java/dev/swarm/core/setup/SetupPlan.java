@@ -1,6 +1,7 @@
 package dev.swarm.core.setup;
 
 import dev.swarm.core.net.Subnet;
+import dev.swarm.core.spec.DataPathEncryption;
 import java.util.List;
 import java.util.Optional;
 
@@ -10,11 +11,13 @@ import java.util.Optional;
  * @param steps one for each host of the request, in its order
  * @param formerMembers the nodes that the hosts were before; the plan demotes the managers
  * @param pool the address pool, if the plan creates the swarm
+ * @param encryption the swarm's setting after the plan
  */
 public record SetupPlan(
     List<Step> steps,
     List<FormerMember> formerMembers,
     Optional<Subnet> pool,
+    Optional<DataPathEncryption> encryption,
     List<String> warnings,
     List<String> refusals) {
   /** A change of a host's membership. */

@@ -1,16 +1,19 @@
 package dev.swarm.core.setup;
 
+import dev.swarm.core.allocator.DataPathRule;
+import dev.swarm.core.net.AddressScope;
 import dev.swarm.core.net.Subnet;
 import dev.swarm.core.setup.SetupPlan.Action;
 import dev.swarm.core.setup.SetupPlan.Step;
 import dev.swarm.core.setup.SwarmFacts.Member;
+import dev.swarm.core.spec.DataPathEncryption;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Plans {@code swarm setup} and {@code swarm node add} from the hosts' current state, so that a
@@ -18,6 +21,8 @@ import java.util.stream.Stream;
  * FormerMember}, and creates a swarm only if every host is certain to be in none.
  */
 public final class SetupPlanner {
+  private static final Pattern WITHOUT_ENCRYPTION_SETTING = Pattern.compile("0\\.[0-4]\\..*");
+
   private final SetupRequest request;
   private final SwarmFacts swarm;
   private final List<HostFacts> newHosts;
@@ -40,6 +45,7 @@ public final class SetupPlanner {
     planner.refusals.addAll(planner.hostnameConflicts());
     planner.refusals.addAll(planner.versionConflicts());
     planner.chooseAddresses();
+    planner.checkEncryption();
     planner.checkManagerCount();
     return planner.plan(swarm.exists() ? Optional.empty() : planner.choosePool());
   }
@@ -61,7 +67,12 @@ public final class SetupPlanner {
     List<Step> steps =
         refusals.isEmpty() ? request.hosts().stream().map(this::step).toList() : List.of();
     return new SetupPlan(
-        steps, List.copyOf(formerMembers), pool, List.copyOf(warnings), List.copyOf(refusals));
+        steps,
+        List.copyOf(formerMembers),
+        pool,
+        encryption(),
+        List.copyOf(warnings),
+        List.copyOf(refusals));
   }
 
   private Step step(HostFacts host) {
@@ -198,12 +209,50 @@ public final class SetupPlanner {
     } else {
       chooseSharedNetwork();
     }
-    if (!Stream.concat(
-            addresses.values().stream(), swarm.managers().stream().map(Member::managerIp))
-        .allMatch(HostNetwork::isPrivate)) {
-      warnings.add(
-          "the nodes use public addresses, and overlay traffic is not encrypted; open UDP 4789"
-              + " only between the nodes, and create networks with '--opt encrypted'");
+  }
+
+  /** Unlike {@code swarm init}, this knows the addresses of all nodes of a new swarm. */
+  private Optional<DataPathEncryption> encryption() {
+    if (swarm.exists()) {
+      return swarm.encryption();
+    }
+    boolean anyPublic = addresses.values().stream().anyMatch(AddressScope::isPublic);
+    return Optional.of(
+        request
+            .encryption()
+            .orElse(anyPublic ? DataPathEncryption.ON : DataPathEncryption.PRIVATE_ONLY));
+  }
+
+  private void checkEncryption() {
+    DataPathEncryption setting = encryption().orElse(DataPathEncryption.OFF);
+    if (request.encryption().filter(asked -> asked != setting).isPresent()) {
+      refusals.add(
+          "--data-path-encryption applies only to a new swarm: run 'swarm update --data-path-encryption %s'"
+              .formatted(request.encryption().get().text()));
+    }
+    if (setting == DataPathEncryption.ON && !swarm.exists()) {
+      HostRefusals.initialVersion(request).stream()
+          .filter(version -> WITHOUT_ENCRYPTION_SETTING.matcher(version).matches())
+          .forEach(
+              version ->
+                  refusals.add(
+                      "Swarm %s cannot encrypt all overlay traffic: install 0.5.0 or later, or accept clear text with --data-path-encryption off"
+                          .formatted(version)));
+    }
+    for (HostFacts host : newHosts) {
+      String address = addresses.getOrDefault(host, "");
+      if (AddressScope.isPublic(address) && encryption().isEmpty()) {
+        warn(
+            host,
+            "the address is public, and overlay traffic is not encrypted; see 'swarm health'");
+      } else if (AddressScope.isPublic(address) && setting == DataPathEncryption.PRIVATE_ONLY) {
+        refuse(
+            host,
+            "the address %s is public, and the swarm does not encrypt overlay traffic: choose a private --interface, or %s"
+                .formatted(
+                    address,
+                    swarm.exists() ? DataPathRule.DECISION : "omit --data-path-encryption"));
+      }
     }
   }
 

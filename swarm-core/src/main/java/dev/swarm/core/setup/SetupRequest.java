@@ -1,6 +1,7 @@
 package dev.swarm.core.setup;
 
 import dev.swarm.core.net.Subnet;
+import dev.swarm.core.spec.DataPathEncryption;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -10,6 +11,7 @@ import java.util.stream.Stream;
  *
  * @param interfaces interface names or subnets that select the hosts' addresses; may be empty
  * @param pool the user's address pool for a new swarm
+ * @param encryption the user's choice for a new swarm
  */
 public record SetupRequest(
     List<HostFacts> managers,
@@ -17,7 +19,8 @@ public record SetupRequest(
     List<Distribution> archives,
     boolean installDocker,
     List<String> interfaces,
-    Optional<Subnet> pool) {
+    Optional<Subnet> pool,
+    Optional<DataPathEncryption> encryption) {
   List<HostFacts> hosts() {
     return Stream.concat(managers.stream(), workers.stream()).toList();
   }

@@ -1,11 +1,12 @@
 package dev.swarm.core.setup;
 
+import dev.swarm.core.spec.DataPathEncryption;
 import java.util.List;
 import java.util.Optional;
 
-/** The nodes of an existing swarm; none if the swarm must be created. */
-public record SwarmFacts(List<Member> members) {
-  public static final SwarmFacts NONE = new SwarmFacts(List.of());
+/** The nodes and the setting of an existing swarm; none if the swarm must be created. */
+public record SwarmFacts(List<Member> members, Optional<DataPathEncryption> encryption) {
+  public static final SwarmFacts NONE = new SwarmFacts(List.of(), Optional.empty());
 
   /**
    * A node.

@@ -82,7 +82,7 @@ public enum LabelScope {
       case VOLUME -> Stream.of(VolumeBackupLabel.KEY, VolumeKind.LABEL);
       case SWARM ->
           Stream.concat(
-              Stream.of(RescheduleDelay.LABEL),
+              Stream.of(RescheduleDelay.LABEL, DataPathEncryption.LABEL),
               Stream.of(ImagePrunePolicy.Setting.values()).map(ImagePrunePolicy.Setting::label));
       case NODE -> Stream.of(LeaveVolumes.LABEL);
       case NETWORK, SECRET_OR_CONFIG -> Stream.empty();

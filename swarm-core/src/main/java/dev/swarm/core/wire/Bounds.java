@@ -61,6 +61,7 @@ public final class Bounds {
               text("NodeTLSInfo.trust_root", 64 << 10),
               text("IssueNodeCertificateRequest.csr", 16 << 10),
               text("IssueNodeCertificateRequest.token", 256),
+              text("IssueNodeCertificateRequest.data_path_addr", 256),
               text("AttachNetworkRequest.config", 64 << 10),
               // One log message may be long, and a batch has many.
               text("LogMessage.data", 2 << 20),

@@ -127,6 +127,21 @@ class HostHealthTest {
   }
 
   @Test
+  void failedPathNamesTheNodeBehindNat() {
+    Node node = cluster.node(b);
+    cluster.apply(
+        new Change.PutNode(
+            node.withDescription(
+                node.description().toBuilder().addHostNetworks("192.168.1.7/24").build())));
+    fail(a, b, Cause.ENCRYPTED, 30);
+    Problem problem = diagnose().problems().getFirst();
+    assertTrue(
+        problem.getSummary().contains("a (192.0.2.1) and b (192.0.2.2, behind NAT)"),
+        problem::toString);
+    assertTrue(problem.getRemedy().contains("VPN"), problem::toString);
+  }
+
+  @Test
   void briefFailureIsNoProblem() {
     fail(a, b, Cause.BLOCKED, 29);
     assertEquals(List.of(), problems());

@@ -8,6 +8,7 @@ import dev.swarm.core.setup.Distribution.Format;
 import dev.swarm.core.setup.HostFacts.State;
 import dev.swarm.core.setup.SwarmFacts.LastHost;
 import dev.swarm.core.setup.SwarmFacts.Member;
+import dev.swarm.core.spec.DataPathEncryption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +23,8 @@ final class SetupPlannerTest {
   private final List<Distribution> archives =
       new ArrayList<>(List.of(new Distribution("a.tar.gz", Format.TAR, "0.3.0", "amd64", 17, 300)));
   private List<String> interfaces = List.of();
+  private Optional<DataPathEncryption> asked = Optional.empty();
+  private Optional<DataPathEncryption> setting = Optional.empty();
   private boolean installDocker;
 
   private static final class Machine {
@@ -86,11 +89,12 @@ final class SetupPlannerTest {
         archives,
         installDocker,
         interfaces,
-        Optional.empty());
+        Optional.empty(),
+        asked);
   }
 
   private SetupPlan plan() {
-    return SetupPlanner.setup(request(), new SwarmFacts(members));
+    return SetupPlanner.setup(request(), new SwarmFacts(members, setting));
   }
 
   private void assertSteps(String... expected) {
@@ -155,7 +159,7 @@ final class SetupPlannerTest {
     assertRefused("host2: the host has Swarm 0.2.0, but the swarm needs 0.3.0");
     join(one, State.MANAGER, "0.2.0");
     assertRefused("host3: a.tar.gz has version 0.3.0, but the swarm runs 0.2.0");
-    SetupPlan added = SetupPlanner.nodeAdd(request(), new SwarmFacts(members));
+    SetupPlan added = SetupPlanner.nodeAdd(request(), new SwarmFacts(members, setting));
     assertEquals(List.of(), added.refusals());
     assertTrue(added.warnings().getFirst().contains("the swarm runs 0.2.0"));
     worker.daemon = two.daemon;
@@ -178,7 +182,8 @@ final class SetupPlannerTest {
     assertRefused("hostnamectl");
     join(one, State.MANAGER, "0.3.0");
     assertRefused("is also that of node id1");
-    assertEquals(List.of(), SetupPlanner.nodeAdd(request(), new SwarmFacts(members)).refusals());
+    assertEquals(
+        List.of(), SetupPlanner.nodeAdd(request(), new SwarmFacts(members, setting)).refusals());
   }
 
   @Test
@@ -188,8 +193,40 @@ final class SetupPlannerTest {
     interfaces = List.of("eth0");
     assertRefused("the host has ens3 203.0.113.3");
     interfaces = List.of("203.0.113.0/24");
+    assertRefused("Swarm 0.3.0 cannot encrypt all overlay traffic");
+    asked = Optional.of(DataPathEncryption.OFF);
     assertSteps("INIT 203.0.113.1", "JOIN 203.0.113.2", "JOIN 203.0.113.3");
+  }
+
+  @Test
+  void newSwarmIsEncryptedIfAnyOfItsAddressesIsPublic() {
+    archives.set(0, new Distribution("a.tar.gz", Format.TAR, "0.5.0", "amd64", 17, 300));
+    assertEquals(Optional.of(DataPathEncryption.PRIVATE_ONLY), plan().encryption());
+
+    worker.network = NetworkSelectorTest.host("ens3 203.0.113.3/24");
+    interfaces = List.of("eth1", "ens3");
+    assertSteps("INIT 10.0.0.1", "JOIN 10.0.0.2", "JOIN 203.0.113.3");
+    assertEquals(Optional.of(DataPathEncryption.ON), plan().encryption());
+
+    asked = Optional.of(DataPathEncryption.PRIVATE_ONLY);
+    assertRefused("host3: the address 203.0.113.3 is public");
+  }
+
+  @Test
+  void onlyAPrivateOnlySwarmRefusesAPublicHost() {
+    join(one, State.MANAGER, "0.3.0");
+    interfaces = List.of("eth0");
+    assertSteps("NONE", "JOIN 203.0.113.2", "JOIN 203.0.113.3");
     assertTrue(plan().warnings().toString().contains("not encrypted"));
+
+    setting = Optional.of(DataPathEncryption.PRIVATE_ONLY);
+    assertRefused("choose a private --interface, or decide on a manager");
+
+    setting = Optional.of(DataPathEncryption.ON);
+    assertSteps("NONE", "JOIN 203.0.113.2", "JOIN 203.0.113.3");
+    assertFalse(plan().warnings().toString().contains("not encrypted"));
+    asked = Optional.of(DataPathEncryption.OFF);
+    assertRefused("applies only to a new swarm");
   }
 
   @Test

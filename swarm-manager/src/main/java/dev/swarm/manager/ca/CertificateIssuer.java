@@ -1,6 +1,7 @@
 package dev.swarm.manager.ca;
 
 import com.google.protobuf.ByteString;
+import dev.swarm.core.allocator.DataPathRule;
 import dev.swarm.core.control.cluster.ExternalAuthorities;
 import dev.swarm.core.control.cluster.FeatureLevels;
 import dev.swarm.core.control.cluster.RootRotations;
@@ -26,6 +27,7 @@ import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.IdSource;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.manager.tls.CallerAddress;
 import docker.swarmkit.v1.CAConfig;
 import docker.swarmkit.v1.Certificate;
 import docker.swarmkit.v1.GetUnlockKeyResponse;
@@ -197,6 +199,16 @@ public final class CertificateIssuer {
     }
     if (request.getAvailability() == NodeSpec.Availability.UNRECOGNIZED) {
       return failed(Rejection.invalid("node availability must be active, pause or drain"));
+    }
+    // Docker Engine has no feature level, and sends no address.
+    Optional<String> exposed =
+        DataPathRule.of(now)
+            .joinRefusal(
+                request.getFeatureLevel() == 0
+                    ? CallerAddress.current()
+                    : request.getDataPathAddr());
+    if (exposed.isPresent()) {
+      return failed(Rejection.invalid(exposed.get()));
     }
     NodeId id = new NodeId(ids.next());
     return sign(cluster, csr, id, role.get())

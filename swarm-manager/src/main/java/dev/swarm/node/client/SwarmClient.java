@@ -3,6 +3,7 @@ package dev.swarm.node.client;
 import com.google.protobuf.Message;
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.spec.DataPathEncryption;
 import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.host.tls.BorrowedThread;
 import dev.swarm.host.tls.UserCredential;
@@ -384,6 +385,21 @@ public final class SwarmClient implements AutoCloseable {
   public Optional<String> rescheduleAfter() {
     return Optional.ofNullable(
         cluster().getSpec().getAnnotations().getLabelsMap().get(RescheduleDelay.LABEL));
+  }
+
+  /**
+   * Sets whether all overlay networks are encrypted, like {@code swarm update
+   * --data-path-encryption}. Existing networks change too, and their tasks keep running.
+   */
+  public Cluster setDataPathEncryption(DataPathEncryption value) {
+    Arguments.notNull("value", value);
+    return updateCluster(
+        spec -> spec.getAnnotationsBuilder().putLabels(DataPathEncryption.LABEL, value.text()));
+  }
+
+  /** Returns the value of {@link #setDataPathEncryption}; empty if the swarm has none. */
+  public Optional<DataPathEncryption> dataPathEncryption() {
+    return DataPathEncryption.of(cluster().getSpec());
   }
 
   /** Returns the tokens with which nodes join this swarm. */

@@ -24,8 +24,10 @@ import dev.swarm.core.pki.PeerIdentity;
 import dev.swarm.core.pki.PrivateKeys;
 import dev.swarm.core.pki.RootCertificate;
 import dev.swarm.core.port.Clock;
+import dev.swarm.core.spec.DataPathEncryption;
 import dev.swarm.core.store.Change;
 import dev.swarm.manager.tls.Caller;
+import dev.swarm.manager.tls.CallerAddress;
 import dev.swarm.v1.CreateInvitationRequest;
 import dev.swarm.v1.CreateInvitationResponse;
 import docker.swarmkit.v1.GetRootCACertificateRequest;
@@ -335,6 +337,31 @@ class CertificateIssuanceTest {
         .toCompletableFuture()
         .join();
     join(asking(csr, tokens(OURS).getWorker()).setFeatureLevel(8)).value();
+  }
+
+  @Test
+  void privateSwarmRefusesAPublicDataPathBeforeItCreatesANode() {
+    var swarm = OURS.cluster().object().toBuilder();
+    swarm.setSpec(DataPathEncryption.PRIVATE_ONLY.applyTo(swarm.getSpec()));
+    requests.commit(List.of(new Change.PutCluster(OURS.cluster().withObject(swarm.build()))));
+    var before = requests.snapshot();
+    var request = asking(csr, tokens(OURS).getWorker());
+    CallerAddress.at(Context.current(), "203.0.113.2")
+        .run(
+            () -> {
+              String why =
+                  join(request.clone().setDataPathAddr("2001:db8::2"))
+                      .refusal(Status.Code.INVALID_ARGUMENT);
+              assertTrue(why.contains("private --data-path-addr"), why);
+              assertTrue(why.contains("swarm update --data-path-encryption on"), why);
+              String dockerEngine =
+                  join(request.clone().clearFeatureLevel()).refusal(Status.Code.INVALID_ARGUMENT);
+              assertTrue(dockerEngine.contains("203.0.113.2"), dockerEngine);
+              assertSame(before, requests.snapshot());
+
+              join(request.clone().setDataPathAddr("10.0.0.2")).value();
+              join(request).value(); // a node without overlay networks
+            });
   }
 
   @Test

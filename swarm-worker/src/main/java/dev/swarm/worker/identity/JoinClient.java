@@ -37,15 +37,21 @@ public final class JoinClient {
   public NodeIdentity join(
       HostPort manager, Optional<JoinToken> token, NodeSpec.Availability availability)
       throws JoinException, InterruptedException {
-    return join(manager, token, availability, true);
+    return join(manager, token, availability, true, "");
   }
 
-  /** Unless {@code canManage}, the manager refuses a manager token as a failed precondition. */
+  /**
+   * Joins with the facts for which the manager may refuse the node.
+   *
+   * @param canManage if false, the manager refuses a manager token as a failed precondition
+   * @param dataPathAddr empty if the node has no overlay networks
+   */
   public NodeIdentity join(
       HostPort manager,
       Optional<JoinToken> token,
       NodeSpec.Availability availability,
-      boolean canManage)
+      boolean canManage,
+      String dataPathAddr)
       throws JoinException, InterruptedException {
     RootCertificate root = fetchRoot(manager, token);
     ManagedChannel channel = channels.openAnonymous(manager, root);
@@ -57,6 +63,7 @@ public final class JoinClient {
               IssueNodeCertificateRequest.newBuilder()
                   .setToken(token.map(JoinToken::format).orElse(""))
                   .setAvailability(availability)
+                  .setDataPathAddr(dataPathAddr)
                   .build(),
               canManage);
       if (token.isEmpty()) {

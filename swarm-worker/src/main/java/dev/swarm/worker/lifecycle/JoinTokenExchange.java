@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,16 +47,23 @@ final class JoinTokenExchange {
   /**
    * Asks the managers that the request names, one after the other, until one accepts. Blocks.
    *
+   * @param dataPath returns the data path address that this node has if it joins through a manager
    * @param callbacks a thread pool for network replies
    * @throws JoinException the most significant failure: a refusal outranks a timeout
    */
   static IssuedIdentity join(
-      JoinRequest request, boolean canManage, Clock clock, SecureRandom random, Executor callbacks)
+      JoinRequest request,
+      boolean canManage,
+      Function<HostPort, String> dataPath,
+      Clock clock,
+      SecureRandom random,
+      Executor callbacks)
       throws JoinException, InterruptedException {
     Optional<JoinToken> token = token(request.joinToken());
     return ask(
         request.remoteAddrs(),
-        (client, manager) -> client.join(manager, token, request.availability(), canManage),
+        (client, manager) ->
+            client.join(manager, token, request.availability(), canManage, dataPath.apply(manager)),
         clock,
         random,
         callbacks);

@@ -89,6 +89,10 @@ final class MembershipController {
     return true;
   }
 
+  boolean hasOverlayNetworks() {
+    return host.runtime().networks().isPresent();
+  }
+
   ManagerRole.Factory managers() {
     return managers;
   }

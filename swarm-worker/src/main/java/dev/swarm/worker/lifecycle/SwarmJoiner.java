@@ -131,7 +131,13 @@ final class SwarmJoiner {
             .managers()
             .obstacle(NodeAddresses.listen(defaults.get().listenFor(request.listenAddr())));
     try {
-      return JoinTokenExchange.join(request, obstacle.isEmpty(), clock, random, blocking);
+      return JoinTokenExchange.join(
+          request,
+          obstacle.isEmpty(),
+          manager -> dataPathAddress(request, manager),
+          clock,
+          random,
+          blocking);
     } catch (JoinException e) {
       if (obstacle.isPresent()
           && Status.fromThrowable(e).getCode() == Status.Code.FAILED_PRECONDITION) {
@@ -163,6 +169,20 @@ final class SwarmJoiner {
     }
   }
 
+  private String dataPathAddress(JoinRequest request, HostPort manager) {
+    return membershipController.hasOverlayNetworks()
+        ? NodeAddresses.dataPath(request.dataPathAddr(), advertiseAddress(request, manager))
+        : "";
+  }
+
+  private String advertiseAddress(JoinRequest request, HostPort manager) {
+    InetSocketAddress listen = NodeAddresses.listen(defaults.get().listenFor(request.listenAddr()));
+    String requested = defaults.get().advertiseFor(request.advertiseAddr());
+    return requested.isEmpty()
+        ? chooseAddress(listen, LocalAddress.towards(manager, listen.getPort()))
+        : NodeAddresses.advertise(requested, listen);
+  }
+
   /** A node that listens on one address is reachable only there, whichever it connects from. */
   private static String chooseAddress(InetSocketAddress listen, String source) {
     InetAddress bound = listen.getAddress();
@@ -177,13 +197,8 @@ final class SwarmJoiner {
       JoinRequest request, JoinTokenExchange.IssuedIdentity issuedIdentity, Duration timeout)
       throws InterruptedException {
     String listenText = defaults.get().listenFor(request.listenAddr());
-    InetSocketAddress listen = NodeAddresses.listen(listenText);
     String requested = defaults.get().advertiseFor(request.advertiseAddr());
-    String advertise =
-        requested.isEmpty()
-            ? chooseAddress(
-                listen, LocalAddress.towards(issuedIdentity.manager(), listen.getPort()))
-            : NodeAddresses.advertise(requested, listen);
+    String advertise = advertiseAddress(request, issuedIdentity.manager());
     Optional<KeyPassphrase> unlock = JoinTokenExchange.unlockKey(issuedIdentity, clock, blocking);
     Lock operation = machine.operationLock();
     operation.lockInterruptibly();

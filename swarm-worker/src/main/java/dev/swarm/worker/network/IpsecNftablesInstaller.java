@@ -3,6 +3,7 @@ package dev.swarm.worker.network;
 import dev.swarm.core.kernel.IpsecRules;
 import dev.swarm.core.kernel.KernelState;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
@@ -15,6 +16,9 @@ final class IpsecNftablesInstaller {
 
   private final KernelPrograms programs;
   private final Map<String, Installed> byNamespace = new HashMap<>();
+
+  /** The overlay namespaces that are known to have no table. */
+  private final Set<String> cleared = new HashSet<>();
 
   IpsecNftablesInstaller(KernelPrograms programs) {
     this.programs = programs;
@@ -32,14 +36,31 @@ final class IpsecNftablesInstaller {
         .keySet()
         .removeIf(name -> !name.equals(KernelState.HOST) && !namespaces.contains(name));
     for (String namespace : namespaces) {
+      cleared.remove(namespace);
       put(namespace, IpsecRules.overlay(), audit);
     }
+  }
+
+  /** Deletes the table from the namespaces of plain networks, which may have been encrypted. */
+  void removeFromNamespaces(Set<String> namespaces) throws KernelException {
+    cleared.retainAll(namespaces);
+    String table = "table " + IpsecRules.overlay().family() + " " + IpsecRules.TABLE + "\n";
+    for (String namespace : namespaces) {
+      if (!cleared.contains(namespace)) {
+        require(run(namespace, "add " + table + "delete " + table));
+        cleared.add(namespace);
+      }
+    }
+  }
+
+  boolean isOnHost() throws KernelException {
+    return list(KernelState.HOST, IpsecRules.HOST_FAMILY).succeeded();
   }
 
   /** Deletes the host's IPsec nftables table, and returns whether it is gone. */
   boolean removeFromHost() throws KernelException {
     byNamespace.remove(KernelState.HOST);
-    if (!list(KernelState.HOST, IpsecRules.HOST_FAMILY).succeeded()) {
+    if (!isOnHost()) {
       return true;
     }
     String script = "delete table " + IpsecRules.HOST_FAMILY + " " + IpsecRules.TABLE + "\n";

@@ -3,6 +3,7 @@ package dev.swarm.worker.network;
 import dev.swarm.core.kernel.DesiredIpsec;
 import dev.swarm.core.kernel.Ipsec;
 import dev.swarm.core.kernel.IpsecKeys;
+import dev.swarm.core.kernel.IpsecRules;
 import dev.swarm.core.kernel.NodeFacts;
 import dev.swarm.core.kernel.XfrmCommands;
 import dev.swarm.core.kernel.XfrmListing;
@@ -12,6 +13,7 @@ import docker.swarmkit.v1.EncryptionKey;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -108,24 +110,44 @@ public final class OverlayEncryption {
    */
   void beforeChange(NetworkView view, NodeFacts facts, boolean audit) throws KernelException {
     DesiredIpsec desired = DesiredIpsec.of(view, facts, keys);
-    if (!desired.isEmpty()) {
-      clean = false;
+    if (desired.isEmpty()) {
+      return;
+    }
+    clean = false;
+    if (unsupported().isEmpty()) {
       tables.putOnHost(desired.hostTable().orElseThrow(), audit);
       updateXfrm(desired, audit);
+    } else {
+      // Fine for a swarm's only node. Otherwise, the managers report the node as isolated.
+      tables.putOnHost(IpsecRules.isolatedHost(desired.port(), desired.vxlanIds()), audit);
     }
   }
 
   /**
-   * Installs encryption rules in encrypted networks' namespaces, or removes IPsec if no such
+   * Keeps encryption rules only in encrypted networks' namespaces, and removes IPsec if no such
    * network remains.
    */
   void afterChange(NetworkView view, NodeFacts facts, boolean audit) throws KernelException {
     DesiredIpsec desired = DesiredIpsec.of(view, facts, keys);
     tables.putInNamespaces(desired.namespaces(), audit);
-    if (desired.isEmpty() && !clean) {
+    if (clean) {
+      return;
+    }
+    // The host's table goes last, so it shows a restarted daemon that others may be left.
+    if (!desired.isEmpty() || tables.isOnHost()) {
+      tables.removeFromNamespaces(plainNamespaces(view, facts));
+    }
+    if (desired.isEmpty()) {
       updateXfrm(desired, true);
       clean = tables.removeFromHost() && problem.isEmpty();
     }
+  }
+
+  private static Set<String> plainNamespaces(NetworkView view, NodeFacts facts) {
+    return view.networks().values().stream()
+        .filter(network -> !network.shape().encrypted())
+        .map(network -> facts.namespaceOf(network.shape().id()))
+        .collect(Collectors.toSet());
   }
 
   /**

@@ -68,8 +68,13 @@ class OverlayEncryptionTest {
   }
 
   private static NetworkView view() {
+    return view(true);
+  }
+
+  private static NetworkView view(boolean encrypted) {
     NetworkShape shape =
-        new NetworkShape("net", "net", List.of(), 4097, OptionalInt.empty(), false, false, true);
+        new NetworkShape(
+            "net", "net", List.of(), 4097, OptionalInt.empty(), false, false, encrypted);
     NodeId peer = new NodeId("peer");
     Table.Builder<NodeId, NetworkNode> nodes = Table.<NodeId, NetworkNode>empty().edit();
     nodes.put(peer, new NetworkNode(peer, Ipv4.of("192.0.2.2"), Optional.empty()));
@@ -121,6 +126,26 @@ class OverlayEncryptionTest {
     String removed = calls();
     change(NetworkView.EMPTY, true);
     assertEquals(removed, calls());
+  }
+
+  @Test
+  void nodeWithoutIpsecOnlyBlocksTheTrafficAndHasNoProblem() throws IOException {
+    fail("unshare --net ip -batch -");
+    change(view(), true);
+    assertEquals("", encryption.problem());
+    assertTrue(calls().lines().anyMatch("nft -f -"::equals), calls());
+    assertFalse(calls().lines().anyMatch(call -> call.startsWith("ip ")), calls());
+  }
+
+  @Test
+  void rulesOfANetworkThatIsNoLongerEncryptedAreRemovedOnce() throws IOException {
+    change(view(), false);
+    Files.delete(directory.resolve("calls"));
+    change(view(false), false);
+    String removal = calls();
+    assertTrue(removal.contains(FACTS.namespaceOf("net")), removal);
+    change(view(false), true);
+    assertEquals(removal, calls());
   }
 
   @Test

@@ -2,6 +2,7 @@ package dev.swarm.cli.client.render;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.http.DockerCommandHintRewriter;
+import dev.swarm.core.spec.DataPathEncryption;
 import dev.swarm.core.spec.ImagePrunePolicy.Setting;
 import dev.swarm.core.spec.RescheduleDelay;
 import java.time.Duration;
@@ -100,6 +101,7 @@ public final class InfoFormatter {
                 + ", subnet size /"
                 + cluster.path("SubnetSize").asLong(DEFAULT_SUBNET_SIZE));
     line("Data path port", cluster.path("DataPathPort").asText());
+    line("Data path encryption", spec.path("Labels").path(DataPathEncryption.LABEL).asText());
     long history = spec.path("Orchestration").path("TaskHistoryRetentionLimit").asLong();
     line("Task history", history < 0 ? "all" : String.valueOf(history));
     JsonNode raft = spec.path("Raft");

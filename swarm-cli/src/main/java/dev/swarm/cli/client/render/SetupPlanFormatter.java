@@ -2,9 +2,11 @@ package dev.swarm.cli.client.render;
 
 import dev.swarm.core.setup.FormerMember;
 import dev.swarm.core.setup.SetupPlan;
+import dev.swarm.core.spec.DataPathEncryption;
 import dev.swarm.core.spec.HostData;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** Formats the plan of {@code swarm setup}. */
@@ -36,7 +38,11 @@ public final class SetupPlanFormatter {
                   former.node().isManager() ? "demote, but keep as a worker" : "keep",
                   volumes(former)));
     }
-    return text + "Firewalls must allow TCP 2377 and UDP 4789 between the nodes.\n\n";
+    return text
+        + (plan.encryption().equals(Optional.of(DataPathEncryption.ON))
+            ? "Overlay traffic is encrypted. Firewalls must allow TCP 2377, UDP 4789 and IP"
+                + " protocol 50 (ESP) between the nodes.\n\n"
+            : "Firewalls must allow TCP 2377 and UDP 4789 between the nodes.\n\n");
   }
 
   /** Returns the warning about a node that only the user may remove. */

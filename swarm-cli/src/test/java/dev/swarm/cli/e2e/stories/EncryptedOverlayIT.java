@@ -24,6 +24,7 @@ import dev.swarm.core.network.NetworkService;
 import dev.swarm.core.network.NetworkShape;
 import dev.swarm.core.network.NetworkState;
 import dev.swarm.core.network.NetworkView;
+import dev.swarm.core.network.PublishedPort;
 import dev.swarm.core.store.Table;
 import docker.swarmkit.v1.EncryptionKey;
 import java.nio.file.Path;
@@ -55,6 +56,7 @@ final class EncryptedOverlayIT {
   private static final String NAME = "encrypted-overlay";
   private static final String SECRET = "secret";
   private static final String PLAIN = "plain";
+  private static final String INGRESS = "ingress";
   private static final int FIRST_KEY = 24832;
   private static final ServiceId WEB = new ServiceId("web");
   private static final String ONE = "10.20.1.5";
@@ -165,6 +167,12 @@ final class EncryptedOverlayIT {
     aRestartedDaemonWithoutKeysRestoresTheRulesAndKeepsTrafficEncrypted();
     log.step("a key rotation");
     trafficStaysEncryptedDuringKeyRotation();
+    log.step("the swarm's setting changes");
+    runningContainersFollowAChangeOfTheSwarmsSetting();
+    log.step("an encrypted ingress network");
+    aPublishedPortReachesAnotherNodeOnlyThroughEsp();
+    log.step("a node that cannot encrypt");
+    aNodeWithoutIpsecKeepsItsNetworksToItself();
     log.step("a node behind NAT");
     aNodeBehindNatIsReachable();
     log.step("IPv6 addresses");
@@ -287,6 +295,89 @@ final class EncryptedOverlayIT {
     assertEquals("8", alpha.run("ip xfrm state count | tr -dc 0-9").line(), "four for each peer");
   }
 
+  private void runningContainersFollowAChangeOfTheSwarmsSetting() {
+    NetworkState secret = network(SECRET, 1);
+    NetworkView plain =
+        new NetworkView(
+            1,
+            new TreeMap<>(
+                Map.of(
+                    SECRET,
+                    new NetworkState(
+                        shape(SECRET, 1, false, false),
+                        secret.endpoints(),
+                        secret.services(),
+                        secret.nodes()))));
+    alpha.apply(plain);
+    beta.restartDaemon();
+    beta.apply(plain);
+    assertEquals(List.of(), esp(capture(() -> assertReaches("one", TWO))));
+
+    // Containers that started on the plain network have its MTU.
+    List.of("one", "two").forEach(name -> in(name, "ip link set eth0 mtu 1450").ok());
+    rotateTo(FIRST_KEY + 2, alpha);
+    rotateTo(FIRST_KEY + 2, beta);
+    assertOnlyEsp(
+        capture(
+            () -> {
+              assertReaches("one", "-s 1422 " + TWO);
+              assertEquals("300000", in("one", "wget -qO- " + VIP + "/file | wc -c").line());
+            }));
+    List.of("one", "two").forEach(name -> in(name, "ip link set eth0 mtu 1424").ok());
+  }
+
+  private void aPublishedPortReachesAnotherNodeOnlyThroughEsp() {
+    String address = "10.20.3.5";
+    Table.Builder<TaskId, NetworkEndpoint> tasks = Table.<TaskId, NetworkEndpoint>empty().edit();
+    tasks.put(new TaskId(address), task(address, beta.id(), true));
+    Table.Builder<ServiceId, NetworkService> services =
+        Table.<ServiceId, NetworkService>empty().edit();
+    PublishedPort port = new PublishedPort(PublishedPort.Transport.TCP, 8080, 80);
+    services.put(WEB, new NetworkService(WEB, "web", Optional.empty(), List.of(port)));
+    NetworkState ingress =
+        new NetworkState(
+            shape(INGRESS, 3, true, true),
+            tasks.build(),
+            services.build(),
+            network(INGRESS, 3).nodes());
+    NetworkView both =
+        new NetworkView(1, new TreeMap<>(Map.of(SECRET, network(SECRET, 1), INGRESS, ingress)));
+    beta.expect("three", INGRESS, Ipv4.of(address));
+    alpha.apply(both);
+    beta.apply(both);
+    beta.start("three", Ipv4.of(address));
+    in("three", "ip route add default via 10.20.3.203").ok();
+    in("three", "httpd -h /www").ok();
+
+    // The capture omits the client's own packets.
+    assertOnlyEsp(
+        capture(
+            () ->
+                assertEquals(
+                    "300000", guest.run("wget -T 20 -qO- 10.74.0.1:8080/file | wc -c").line())));
+    alpha.apply(view());
+    beta.apply(view());
+  }
+
+  private void aNodeWithoutIpsecKeepsItsNetworksToItself() {
+    alpha.run("ip xfrm policy flush; ip xfrm state flush").ok();
+    alpha.restartDaemonWithoutIpsec();
+    alpha.apply(view());
+    assertNotEquals("", alpha.encryption().unsupported());
+    assertEquals("", alpha.encryption().problem());
+    assertReaches("one", "10.20.1.201");
+    assertEquals(List.of(), capture(() -> assertLost("one", TWO)));
+
+    in("docker", "nft flush chain ip docker out").ok();
+    String before = icmpCounters("one");
+    assertLost("docker", ONE);
+    assertEquals(before, icmpCounters("one"));
+
+    alpha.restartDaemon();
+    rotateTo(FIRST_KEY + 2, alpha);
+    assertReaches("one", TWO);
+  }
+
   private void aNodeBehindNatIsReachable() {
     guest
         .run(
@@ -381,13 +472,14 @@ final class EncryptedOverlayIT {
           .forEach(task -> tasks.put(task.task(), task));
       services.put(WEB, new NetworkService(WEB, "web", Optional.of(Ipv4.of(VIP)), List.of()));
     }
-    List<Ipv4Prefix> subnets = List.of(Ipv4Prefix.of(subnet + "0/24"));
     return new NetworkState(
-        new NetworkShape(
-            id, id, subnets, 5000 + number, OptionalInt.empty(), false, false, encrypted),
-        tasks.build(),
-        services.build(),
-        nodes.build());
+        shape(id, number, false, encrypted), tasks.build(), services.build(), nodes.build());
+  }
+
+  private static NetworkShape shape(String id, int number, boolean ingress, boolean encrypted) {
+    List<Ipv4Prefix> subnets = List.of(Ipv4Prefix.of("10.20." + number + ".0/24"));
+    return new NetworkShape(
+        id, id, subnets, 5000 + number, OptionalInt.empty(), ingress, false, encrypted);
   }
 
   private static NetworkNode node(NodeId id, IpAddress advertised, String onOverlay) {

@@ -34,6 +34,7 @@ final class VirtualMachineNode {
 
   private final VirtualMachine guest;
   private final String name;
+  private final List<String> prefix;
   private final KernelPrograms programs;
   private final Set<String> settings;
   private final SortedMap<String, SortedMap<Ipv4, String>> ports = new TreeMap<>();
@@ -57,7 +58,7 @@ final class VirtualMachineNode {
     this.name = name;
     advertised = address;
     local = address;
-    List<String> prefix = new ArrayList<>(guest.prefix());
+    prefix = new ArrayList<>(guest.prefix());
     prefix.addAll(List.of("nsenter", "--net=/run/netns/" + name, "--"));
     programs = new KernelPrograms(prefix, Thread::startVirtualThread);
     daemon = Daemon.start(programs);
@@ -85,6 +86,14 @@ final class VirtualMachineNode {
   /** Discards everything that the daemon holds in memory, including the keys. */
   void restartDaemon() {
     daemon = Daemon.start(programs);
+  }
+
+  /** Like {@link #restartDaemon}, but the daemon's test of the kernel's IPsec support fails. */
+  void restartDaemonWithoutIpsec() {
+    List<String> failing = new ArrayList<>(prefix);
+    failing.addAll(
+        List.of("bash", "-c", "[ \"$*\" != 'unshare --net ip -batch -' ] && exec \"$@\"", "-"));
+    daemon = Daemon.start(new KernelPrograms(failing, Thread::startVirtualThread));
   }
 
   NodeFacts facts() {

@@ -23,6 +23,7 @@ import docker.swarmkit.v1.ListClustersResponse;
 import docker.swarmkit.v1.RootCA;
 import docker.swarmkit.v1.UpdateClusterRequest;
 import docker.swarmkit.v1.UpdateClusterResponse;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -70,6 +71,7 @@ public final class ClusterControl {
     }
     Optional<Rejection> refused =
         ClusterSpecValidator.checkAgainst(old, request.getSpec())
+            .or(() -> DataPathSetting.check(draft, old, request.getSpec()))
             .or(() -> FeatureLevels.refusalOfLimit(old, request));
     if (refused.isPresent()) {
       return Verdict.reject(refused.get());
@@ -77,19 +79,21 @@ public final class ClusterControl {
     return switch (RootRotations.asked(
         old.object().getRootCa(), request.getSpec().getCaConfig(), secrets)) {
       case RootRotations.Outcome.Refused(Rejection rejection) -> Verdict.reject(rejection);
-      case RootRotations.Outcome.Root(RootCA root) -> update(request, secrets, old, root, context);
+      case RootRotations.Outcome.Root(RootCA root) ->
+          update(request, secrets, draft, old, root, context);
     };
   }
 
   private static Verdict<UpdateClusterResponse> update(
       UpdateClusterRequest request,
       ClusterSecrets secrets,
+      Snapshot draft,
       Cluster old,
       RootCA root,
       Decision.Context context) {
     docker.swarmkit.v1.Cluster.Builder object =
         Blacklist.withoutExpired(old.object(), context.now()).toBuilder()
-            .setSpec(withoutKeys(request.getSpec()))
+            .setSpec(DataPathSetting.keptIn(withoutKeys(request.getSpec()), old))
             .setRootCa(root);
     rotate(object.getRootCaBuilder(), request.getRotation(), secrets);
     if (request.hasFeatureLevelMax()) {
@@ -102,8 +106,10 @@ public final class ClusterControl {
                 request.getRotation().getManagerUnlockKey(),
                 secrets::unlockKey));
     Meta touched = old.meta().touched(context.index(), context.now().toEpochMilli());
+    List<Change> changes = new ArrayList<>(List.of(new Change.PutCluster(made)));
+    changes.addAll(DataPathSetting.networkChanges(draft, made));
     return Verdict.accept(
-        List.of(new Change.PutCluster(made)),
+        changes,
         snapshot ->
             UpdateClusterResponse.newBuilder()
                 .setCluster(redacted(snapshot.cluster().orElseGet(() -> made.withMeta(touched))))

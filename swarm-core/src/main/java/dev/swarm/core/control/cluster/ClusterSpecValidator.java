@@ -5,6 +5,7 @@ import dev.swarm.core.control.Refuse;
 import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.spec.DataPathEncryption;
 import dev.swarm.core.spec.Defaults;
 import dev.swarm.core.spec.ImagePrunePolicy.Setting;
 import dev.swarm.core.spec.RescheduleDelay;
@@ -52,6 +53,7 @@ final class ClusterSpecValidator {
                     TASK_HISTORY_MAX,
                     "task-history-limit"))
         .or(() -> raft(spec.getRaft()))
+        .or(() -> dataPathEncryption(spec))
         .or(() -> Checks.each(policies(spec), ClusterSpecValidator::admission))
         .or(
             () ->
@@ -62,6 +64,14 @@ final class ClusterSpecValidator {
             () ->
                 Checks.each(
                     spec.getCaConfig().getExternalCasList(), ClusterSpecValidator::external));
+  }
+
+  private static Optional<Rejection> dataPathEncryption(ClusterSpec spec) {
+    return Checks.refuseIf(
+        spec.getAnnotations().containsLabels(DataPathEncryption.LABEL)
+            && DataPathEncryption.of(spec).isEmpty(),
+        "--data-path-encryption (the label %s) must be on, off or private-only"
+            .formatted(DataPathEncryption.LABEL));
   }
 
   private static Optional<Rejection> certificates(CAConfig ca) {

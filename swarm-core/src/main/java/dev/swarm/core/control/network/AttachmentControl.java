@@ -1,6 +1,7 @@
 package dev.swarm.core.control.network;
 
 import dev.swarm.core.allocator.AddressBook;
+import dev.swarm.core.allocator.DataPathRule;
 import dev.swarm.core.allocator.EncryptionSupport;
 import dev.swarm.core.allocator.NodeAttachments;
 import dev.swarm.core.allocator.TaskNetworks;
@@ -81,6 +82,13 @@ public final class AttachmentControl {
               EncryptionSupport encryption = EncryptionSupport.of(draft);
               if (network.isEncrypted() && !encryption.includes(asking.get())) {
                 return Verdict.reject(Refuse.precondition(cannotEncrypt(network, encryption)));
+              }
+              DataPathRule dataPath = DataPathRule.of(draft);
+              if (!dataPath.admits(asking.get())) {
+                return Verdict.reject(
+                    Refuse.precondition(
+                        "cannot attach to network %s: %s; see 'swarm health'"
+                            .formatted(network.name(), dataPath.cause(asking.get()))));
               }
               return attach(
                   asking.get(), request, network, draft, new TaskId(context.ids().next()));

@@ -103,7 +103,9 @@ public enum ClusterFeature {
   SECRET_DRIVERS(11, "use a secret driver"),
 
   /** By default, a task starts neither without its data nor beside a second writer. */
-  DATA_SAFETY(12, "keep every task with its data");
+  DATA_SAFETY(12, "keep every task with its data"),
+  /** Also daemons that change a network's encryption, or isolate it if they cannot encrypt. */
+  DATA_PATH_ENCRYPTION(12, "set --data-path-encryption");
 
   private final int level;
   private final String operation;

@@ -8,7 +8,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Duration;
 import dev.swarm.core.control.ControlApiFixture;
 import dev.swarm.core.model.FeatureLevel;
-import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.Kind;
 import docker.swarmkit.v1.CAConfig;
@@ -17,7 +16,6 @@ import docker.swarmkit.v1.ClusterSpec;
 import docker.swarmkit.v1.GetClusterRequest;
 import docker.swarmkit.v1.ListClustersRequest;
 import docker.swarmkit.v1.RootCA;
-import docker.swarmkit.v1.RootRotation;
 import docker.swarmkit.v1.UpdateClusterRequest;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -30,7 +28,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 class ClusterControlTest {
   private final ClusterSecrets secrets = new FakeClusterSecrets();
-  private int unlockKeys;
   private final ControlApiFixture controlApiFixture = new ControlApiFixture();
 
   @BeforeEach
@@ -159,35 +156,6 @@ class ClusterControlTest {
 
   private Rejection reject(UpdateClusterRequest request) {
     return controlApiFixture.reject(ClusterControl.update(request, secrets));
-  }
-
-  private final class FakeClusterSecrets implements ClusterSecrets {
-    @Override
-    public String joinToken(RootCA root) {
-      return "new for " + root.getCaCert().toStringUtf8();
-    }
-
-    @Override
-    public ByteString unlockKey() {
-      return ByteString.copyFromUtf8("key " + ++unlockKeys);
-    }
-
-    @Override
-    public RootRotation newRoot(RootCA root) {
-      return RootRotation.newBuilder()
-          .setCaCert(ByteString.copyFromUtf8("new after " + root.getCaCert().toStringUtf8()))
-          .setCaKey(ByteString.copyFromUtf8("its key"))
-          .build();
-    }
-
-    @Override
-    public RootRotation givenRoot(RootCA root, ByteString cert, ByteString key)
-        throws CredentialException {
-      if (!cert.toStringUtf8().startsWith("root")) {
-        throw new CredentialException("it is no root");
-      }
-      return RootRotation.newBuilder().setCaCert(cert).setCaKey(key).build();
-    }
   }
 
   @Test

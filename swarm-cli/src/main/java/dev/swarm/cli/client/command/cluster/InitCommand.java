@@ -1,6 +1,7 @@
 package dev.swarm.cli.client.command.cluster;
 
 import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.http.DaemonErrorException;
@@ -75,6 +76,12 @@ public final class InitCommand {
   private static int run(
       CommandContext commandContext, ParsedFlags parsedFlags, List<String> operands)
       throws IOException {
+    if (parsedFlags.on("force-new-cluster")
+        && SwarmSpecFlags.dataPathEncryption(parsedFlags).isPresent()) {
+      throw UsageError.conflict(
+          "--force-new-cluster keeps the swarm's --data-path-encryption: change it afterward with"
+              + " 'swarm update'");
+    }
     String nodeId = init(commandContext, request(parsedFlags));
     commandContext.print("Swarm initialized: current node (" + nodeId + ") is now a manager.\n\n");
     JoinInstructionsPrinter.print(commandContext, nodeId, "worker");

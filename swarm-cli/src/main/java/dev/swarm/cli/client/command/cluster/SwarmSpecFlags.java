@@ -11,6 +11,7 @@ import dev.swarm.cli.json.JsonSpecEditor;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.port.Reason;
+import dev.swarm.core.spec.DataPathEncryption;
 import dev.swarm.core.spec.Defaults;
 import dev.swarm.core.text.DurationParser;
 import dev.swarm.core.text.InvalidValueException;
@@ -25,6 +26,7 @@ import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -34,7 +36,23 @@ import java.util.Set;
 public final class SwarmSpecFlags {
   private static final int PEM_BYTES_MAX = 1024 * 1024;
 
+  public static final Flag DATA_PATH_ENCRYPTION =
+      Flag.value(
+              "data-path-encryption",
+              "string",
+              "Encrypt all overlay networks (\"on\", \"off\", or \"private-only\" to refuse public"
+                  + " nodes instead) (default \"on\" for a public data path address)")
+          .withChoices("on", "off", "private-only");
+
   private SwarmSpecFlags() {}
+
+  public static Optional<DataPathEncryption> dataPathEncryption(ParsedFlags flags) {
+    return flags.value(
+        DATA_PATH_ENCRYPTION.name(),
+        text ->
+            DataPathEncryption.parse(text)
+                .orElseThrow(() -> new InvalidValueException("on, off or private-only", text)));
+  }
 
   static List<Flag> cluster() {
     return List.of(
@@ -43,6 +61,7 @@ public final class SwarmSpecFlags {
             "cert-expiry",
             "duration",
             "Validity period of node certificates (default 2160h, 90 days)"),
+        DATA_PATH_ENCRYPTION,
         Flag.value(
             "dispatcher-heartbeat",
             "duration",
@@ -95,6 +114,10 @@ public final class SwarmSpecFlags {
     flags
         .value("autolock", Boolean::valueOf)
         .ifPresent(spec.getEncryptionConfigBuilder()::setAutoLockManagers);
+    dataPathEncryption(flags)
+        .ifPresent(
+            value ->
+                spec.getAnnotationsBuilder().putLabels(DataPathEncryption.LABEL, value.text()));
     applyCa(flags, spec.getCaConfigBuilder(), caCert);
   }
 

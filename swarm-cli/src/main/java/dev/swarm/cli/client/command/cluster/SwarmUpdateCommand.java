@@ -185,6 +185,9 @@ public final class SwarmUpdateCommand {
         && !parsedFlags.text("reschedule-after").equals("default")) {
       commandContext.require(ClusterFeature.DEFAULT_RESCHEDULE_DELAY);
     }
+    if (SwarmSpecFlags.dataPathEncryption(parsedFlags).isPresent()) {
+      commandContext.require(ClusterFeature.DATA_PATH_ENCRYPTION);
+    }
     Map<Setting, String> pruning = imagePruning(parsedFlags);
     if (!pruning.values().stream().allMatch("off"::equals)) {
       commandContext.require(ClusterFeature.IMAGE_PRUNING);

@@ -97,6 +97,7 @@ public final class NodeAddCommand {
         archives.distributions(),
         flags.on(SetupCommand.INSTALL_DOCKER.name()),
         List.of(),
+        Optional.empty(),
         Optional.empty());
   }
 

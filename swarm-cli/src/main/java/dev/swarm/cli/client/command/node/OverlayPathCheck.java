@@ -8,6 +8,7 @@ import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.core.text.Printable;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.Collectors;
 
 /**
@@ -21,7 +22,9 @@ final class OverlayPathCheck {
   /** With {@code health}, the nodes answer immediately instead of measuring their tasks. */
   private static final RequestTarget STATS = RequestTarget.of("swarm", "stats").with("health", "1");
 
-  private static final String PROBLEM_KIND = "OverlayPathFailed";
+  private static final String PATH_FAILED = "OverlayPathFailed";
+  private static final String ISOLATED = "NodeIsolated";
+  private static final String UNENCRYPTED = "OverlayUnencrypted";
 
   private final DaemonPoller poller;
   private JsonNode nodes = MissingNode.getInstance();
@@ -42,6 +45,11 @@ final class OverlayPathCheck {
       return;
     }
     manager.line("Checking overlay traffic between the nodes …");
+    String isolated = check.problems(ISOLATED);
+    if (!isolated.isEmpty()) {
+      throw new IOException(isolated);
+    }
+    check.problems(UNENCRYPTED).lines().forEach(problem -> manager.warn("WARNING: " + problem));
     if (!check.poller.deadline(TIMEOUT).await(check::refresh)) {
       throw new IOException(check.explainFailure());
     }
@@ -68,18 +76,22 @@ final class OverlayPathCheck {
         .collect(Collectors.joining(", "));
   }
 
+  /** Returns the health problems of these kinds with their remedies, one on each line. */
+  private String problems(String... kinds) throws IOException {
+    return poller
+        .get(RequestTarget.of("swarm", "health"))
+        .path("ProblemDetails")
+        .valueStream()
+        .filter(problem -> List.of(kinds).contains(problem.path("Kind").asText()))
+        .map(
+            problem ->
+                Printable.of(
+                    problem.path("Summary").asText() + ": " + problem.path("Remedy").asText()))
+        .collect(Collectors.joining("\n"));
+  }
+
   private String explainFailure() throws IOException {
-    String problems =
-        poller
-            .get(RequestTarget.of("swarm", "health"))
-            .path("ProblemDetails")
-            .valueStream()
-            .filter(problem -> problem.path("Kind").asText().equals(PROBLEM_KIND))
-            .map(
-                problem ->
-                    Printable.of(
-                        problem.path("Summary").asText() + ": " + problem.path("Remedy").asText()))
-            .collect(Collectors.joining("\n"));
+    String problems = problems(PATH_FAILED, ISOLATED);
     return problems.isEmpty()
         ? "%s did not confirm within %d s that overlay traffic reaches the other nodes: for the cause, run 'swarm health', and 'swarm info' on these nodes"
             .formatted(namesOf("unconfirmed"), TIMEOUT.toSeconds())

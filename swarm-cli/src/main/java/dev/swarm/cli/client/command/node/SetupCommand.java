@@ -1,5 +1,6 @@
 package dev.swarm.cli.client.command.node;
 
+import dev.swarm.cli.client.command.cluster.SwarmSpecFlags;
 import dev.swarm.cli.client.command.context.ContextCommands;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
@@ -18,6 +19,7 @@ import dev.swarm.core.setup.HostFacts;
 import dev.swarm.core.setup.SetupPlan;
 import dev.swarm.core.setup.SetupPlanner;
 import dev.swarm.core.setup.SetupRequest;
+import dev.swarm.core.spec.DataPathEncryption;
 import dev.swarm.core.text.InvalidValueException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -46,6 +48,7 @@ public final class SetupCommand {
         "Install Swarm on hosts over SSH, form a swarm, and store its context",
         List.of(
             Archives.FLAG,
+            SwarmSpecFlags.DATA_PATH_ENCRYPTION,
             Flag.value(
                 "default-addr-pool",
                 "cidr",
@@ -71,6 +74,7 @@ public final class SetupCommand {
     List<SshLogin> logins =
         logins(managers, flags, contexts.names().contains(name) ? contexts.logins(name) : Map.of());
     Optional<Subnet> pool = flags.value("default-addr-pool", SetupCommand::pool);
+    Optional<DataPathEncryption> encryption = SwarmSpecFlags.dataPathEncryption(flags);
     Archives archives = Archives.read(flags);
 
     try (HostSessions hosts = new HostSessions();
@@ -84,7 +88,8 @@ public final class SetupCommand {
               archives.distributions(),
               flags.on(INSTALL_DOCKER.name()),
               flags.all("interface"),
-              pool);
+              pool,
+              encryption);
       SetupPlan plan = SetupPlanner.setup(request, runner.findSwarm(facts));
       accept(context, plan);
       if (runner.replacesContext()) {

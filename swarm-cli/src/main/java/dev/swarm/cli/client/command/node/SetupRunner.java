@@ -1,5 +1,7 @@
 package dev.swarm.cli.client.command.node;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.cli.client.command.cluster.SwarmUpdateCommand;
 import dev.swarm.cli.client.command.framework.ApiObjects;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.DaemonPoller;
@@ -14,6 +16,7 @@ import dev.swarm.core.setup.SetupPlan;
 import dev.swarm.core.setup.SetupPlan.Action;
 import dev.swarm.core.setup.SetupPlan.Step;
 import dev.swarm.core.setup.SwarmFacts;
+import dev.swarm.core.spec.DataPathEncryption;
 import docker.swarmkit.v1.Node;
 import docker.swarmkit.v1.NodeRole;
 import java.io.Closeable;
@@ -26,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /** Finds the swarm of {@code swarm setup}, executes the plan, and records each node's login. */
 final class SetupRunner implements Closeable {
@@ -194,6 +198,7 @@ final class SetupRunner implements Closeable {
     String nodeId = first.init(step.address(), plan.pool().orElseThrow());
     connect(ClientContext.EMPTY.withNode(nodeId, first.login(), true));
     remember(step, nodeId);
+    setEncryption(plan.encryption().orElseThrow());
     String settings = HostInstaller.swarmSettings(manager.orElseThrow());
     try {
       hosts.forEach(steps(plan, Action.JOIN), (host, _) -> host.checkConnection(settings));
@@ -203,6 +208,19 @@ final class SetupRunner implements Closeable {
                   + " leave --force' and 'swarm context rm --force %2$s'.")
               .formatted(Reason.of(e), name),
           e);
+    }
+  }
+
+  /** Replaces the first node's own decision. An older version has no such setting. */
+  private void setEncryption(DataPathEncryption planned) throws IOException {
+    CommandContext swarm = manager.orElseThrow();
+    JsonNode current = swarm.swarm();
+    if (SwarmFactsReader.encryption(current).filter(setting -> setting != planned).isPresent()) {
+      SwarmUpdateCommand.change(
+          swarm,
+          current,
+          spec -> spec.getAnnotationsBuilder().putLabels(DataPathEncryption.LABEL, planned.text()),
+          UnaryOperator.identity());
     }
   }
 

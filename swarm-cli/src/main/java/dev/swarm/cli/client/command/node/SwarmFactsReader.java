@@ -9,6 +9,7 @@ import dev.swarm.cli.json.VolumeJsonMappings;
 import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.setup.SwarmFacts;
+import dev.swarm.core.spec.DataPathEncryption;
 import dev.swarm.core.spec.HostData;
 import dev.swarm.core.text.Printable;
 import dev.swarm.v1.VolumeCopy;
@@ -17,6 +18,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Asks a manager for the input of {@code SetupPlanner}. */
@@ -43,7 +45,12 @@ final class SwarmFactsReader {
                   managerIp.isEmpty() ? node.getStatus().getAddr() : managerIp,
                   ready ? List.of() : volumes(manager, node.getId()))));
     }
-    return new SwarmFacts(members);
+    return new SwarmFacts(members, encryption(manager.swarm()));
+  }
+
+  static Optional<DataPathEncryption> encryption(JsonNode swarm) {
+    return DataPathEncryption.parse(
+        swarm.path("Spec").path("Labels").path(DataPathEncryption.LABEL).asText());
   }
 
   private static List<String> volumes(CommandContext manager, String nodeId) throws IOException {

@@ -85,6 +85,24 @@ final class OverlayPathCheckTest {
   }
 
   @Test
+  void isolatedNodeFailsTheCheckEvenIfTheOtherPathsWork() {
+    String problem =
+        "{'Kind':'%s','Summary':'no ESP','Remedy':'fix it'}"
+            .formatted(ProblemKind.NODE_ISOLATED.id());
+    assertEquals(
+        "no ESP: fix it",
+        assertThrows(IOException.class, () -> check(problem, CONFIRMED)).getMessage());
+  }
+
+  @Test
+  void clearTextOfAnUpgradedSwarmIsNamedInAWarning() throws IOException {
+    String problem =
+        "{'Kind':'%s','Summary':'clear','Remedy':'decide'}"
+            .formatted(ProblemKind.OVERLAY_UNENCRYPTED.id());
+    assertEquals(CHECKING + "WARNING: clear: decide\n", check(problem, CONFIRMED));
+  }
+
+  @Test
   void nodeThatNeverConfirmsFailsTheCheckWithoutAHealthProblem() {
     IOException failure = assertThrows(IOException.class, () -> check("", UNCONFIRMED));
     assertTrue(Reason.of(failure).startsWith("b did not confirm within 60 s"), failure::toString);
