@@ -114,6 +114,14 @@ groups:
         annotations:
           summary: Overlay traffic fails between Ready nodes
           description: "'swarm health' names the nodes and gives the remedy."
+      - alert: SwarmNodeIsolated
+        expr: max(swarm_health_problem{job="swarm", kind="NodeIsolated"}) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $value }} nodes get no overlay traffic"
+          description: "They cannot encrypt, or have a public address. 'swarm health' names the nodes and gives the remedy."
       - alert: SwarmCommitsSlow
         expr: histogram_quantile(0.99, sum by (le) (rate(swarm_raft_transaction_latency_seconds_bucket{job="swarm"}[5m]))) > 0.5
         for: 10m

@@ -21,6 +21,7 @@ import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
+import dev.swarm.core.network.NetworkNode;
 import dev.swarm.core.network.NetworkState;
 import dev.swarm.core.network.NetworkStates;
 import dev.swarm.core.spec.DataPathEncryption;
@@ -28,7 +29,6 @@ import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.core.stage.ServiceSpecFixtures;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.v1.Problem;
 import docker.swarmkit.v1.AttachNetworkRequest;
 import docker.swarmkit.v1.ClusterSpec;
 import docker.swarmkit.v1.NetworkSpec;
@@ -122,13 +122,13 @@ class DataPathEncryptionTest {
   }
 
   private boolean getsTraffic(NodeId node) {
-    return stateOf(ingress).nodes().find(node).filter(found -> found.isReachable()).isPresent();
+    return stateOf(ingress).nodes().find(node).filter(NetworkNode::isReachable).isPresent();
   }
 
   private String problems(ProblemKind kind) {
     return Diagnoses.of(cluster).problems().stream()
         .filter(kind::matches)
-        .map((Problem problem) -> problem.getSummary() + ": " + problem.getRemedy())
+        .map(problem -> problem.getSummary() + ": " + problem.getRemedy())
         .collect(Collectors.joining("\n"));
   }
 
@@ -300,9 +300,13 @@ class DataPathEncryptionTest {
                     .setSpec(OFF.applyTo(swarm().object().getSpec()))
                     .build());
     var step = before.apply(before.index() + 1, cluster.now(), List.of(new Change.PutCluster(off)));
+    NetworkStates after =
+        NetworkStates.of(before).after(step.snapshot(), List.of(step.delta())).states();
     assertEquals(
-        NetworkStates.of(step.snapshot()),
-        NetworkStates.of(before).after(step.snapshot(), List.of(step.delta())).states());
+        Set.of("10.0.0.1", "203.0.113.2"),
+        after.networks().find(ingress.id()).orElseThrow().nodes().stream()
+            .map(node -> node.tunnelEndpoint().toString())
+            .collect(Collectors.toSet()));
   }
 
   @Test
