@@ -14,6 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.node.daemon.InProcessNodes.TestNode;
 import dev.swarm.core.backup.BackupCatalog;
+import dev.swarm.core.spec.DataPathEncryption;
 import dev.swarm.worker.api.LocalNodeStatus;
 import docker.swarmkit.v1.Cluster;
 import docker.swarmkit.v1.NodeRole;
@@ -205,7 +206,9 @@ class SwarmApiOnManagerTest {
     assertEquals(7, spec.getDispatcher().getHeartbeatPeriod().getSeconds());
     assertEquals(7200, spec.getCaConfig().getNodeCertExpiry().getSeconds());
     assertEquals("none", spec.getTaskDefaults().getLogDriver().getName());
-    assertEquals(Map.of("forced", "yes"), spec.getAnnotations().getLabelsMap());
+    assertEquals(
+        Map.of("forced", "yes", DataPathEncryption.LABEL, "private-only"),
+        spec.getAnnotations().getLabelsMap());
     assertTrue(spec.getEncryptionConfig().getAutoLockManagers());
     assertFalse(testNode.node().unlockKey().isEmpty());
     assertEquals("10.77.0.0/16", cluster.getDefaultAddressPool(0));
