@@ -354,7 +354,8 @@ final class EncryptedOverlayIT {
         capture(
             () ->
                 assertEquals(
-                    "300000", guest.run("wget -T 20 -qO- 10.74.0.1:8080/file | wc -c").line())));
+                    "300000",
+                    guest.run("timeout 30 wget -qO- 10.74.0.1:8080/file | wc -c").line())));
     alpha.apply(view());
     beta.apply(view());
   }
