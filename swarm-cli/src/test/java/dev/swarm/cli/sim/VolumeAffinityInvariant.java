@@ -270,10 +270,14 @@ final class VolumeAffinityInvariant implements InvariantChecker.Invariant {
             .toList();
     boolean released = false;
     boolean timedOut = false;
-    for (Service service : versions) {
-      for (Snapshot state : List.of(before, after)) {
-        Node node = state.nodes().get(from);
-        released |= node == null || isGivenUp(state, node, service);
+    for (Snapshot state : List.of(before, after)) {
+      Node node = state.nodes().get(from);
+      // No version exists if one entry creates the service and rolls it back.
+      released |= node == null || Mounts.isLeft(state, node);
+      for (Service service : versions) {
+        released |=
+            node != null
+                && !PlacementInvariant.meets(node, service.spec().getTask().getPlacement());
         timedOut |= node != null && hasWaited(state, service, task, node, after.at());
       }
     }
@@ -289,11 +293,6 @@ final class VolumeAffinityInvariant implements InvariantChecker.Invariant {
         && !reason(after, task).contains("stayed behind")) {
       simulation.reportViolation(move + UNEXPLAINED);
     }
-  }
-
-  private static boolean isGivenUp(Snapshot state, Node node, Service service) {
-    return Mounts.isLeft(state, node)
-        || !PlacementInvariant.meets(node, service.spec().getTask().getPlacement());
   }
 
   private static boolean hasWaited(
