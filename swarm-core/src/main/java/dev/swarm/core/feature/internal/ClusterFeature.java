@@ -105,7 +105,9 @@ public enum ClusterFeature {
   /** A removed route with access rules stays closed, and rollbacks take a choice about access. */
   PROTECTED_ROUTES(12, "keep a protected page protected"),
   /** By default, a task starts neither without its data nor beside a second writer. */
-  DATA_SAFETY(12, "keep every task with its data");
+  DATA_SAFETY(12, "keep every task with its data"),
+  /** Also daemons that change a network's encryption, or isolate it if they cannot encrypt. */
+  DATA_PATH_ENCRYPTION(12, "set --data-path-encryption");
 
   private final int level;
   private final String operation;
