@@ -242,14 +242,15 @@ class RouteDeployTest {
 
   @Test
   void deployProtectsAndOpensTwoServicesOfASiteTogether() throws IOException {
-    String file =
-        """
-        services:
-          web: {image: web, depends_on: [api], labels: {dev.swarm.domain: a.example.com, %1$s}}
-          api: {image: api, labels: {dev.swarm.domain: a.example.com/api, %1$s}}
-        """;
     for (String rule : List.of("", "dev.swarm.domain.allow: 10.0.0.0/8", "")) {
-      ComposeFile project = ComposeFixture.project(file.formatted(rule)).file();
+      String file =
+          """
+          services:
+            web: {image: web, depends_on: [api], labels: {dev.swarm.domain: a.example.com, %1$s}}
+            api: {image: api, labels: {dev.swarm.domain: a.example.com/api, %1$s}}
+          """
+              .formatted(rule);
+      ComposeFile project = ComposeFixture.project(file).file();
       stack.deploy(stack.request().setSpec(project.toSpec(DeployFixture.STACK, false)));
       assertEquals(!rule.isEmpty(), RouteOption.anyIn(web().spec()));
     }
