@@ -6,6 +6,8 @@ import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Task;
+import dev.swarm.core.network.DataPathRule;
+import dev.swarm.core.network.EncryptionSupport;
 import dev.swarm.core.plan.Controller;
 import dev.swarm.core.plan.Key;
 import dev.swarm.core.plan.Plan;

@@ -5,6 +5,7 @@ import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.NodeHosts;
 import dev.swarm.core.net.Subnet;
+import dev.swarm.core.network.DataPathRule;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.Driver;
 import docker.swarmkit.v1.IPAMConfig;

@@ -7,6 +7,8 @@ import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskTemplate;
+import dev.swarm.core.network.DataPathRule;
+import dev.swarm.core.network.EncryptionSupport;
 import dev.swarm.core.spec.ProxyDrain;
 import dev.swarm.core.store.Addresses;
 import dev.swarm.core.store.Snapshot;

@@ -1,9 +1,9 @@
 package dev.swarm.core.health;
 
-import dev.swarm.core.allocator.DataPathRule;
 import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.net.AddressScope;
+import dev.swarm.core.network.DataPathRule;
 import dev.swarm.core.store.Snapshot;
 import java.util.Comparator;
 import java.util.List;

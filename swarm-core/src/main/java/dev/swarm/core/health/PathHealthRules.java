@@ -1,10 +1,10 @@
 package dev.swarm.core.health;
 
-import dev.swarm.core.allocator.DataPathRule;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeCondition;
 import dev.swarm.core.model.NodeHosts;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.network.DataPathRule;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.FailedPath;
 import dev.swarm.v1.HostReport;

@@ -1,6 +1,5 @@
 package dev.swarm.core.network;
 
-import dev.swarm.core.allocator.DataPathRule;
 import dev.swarm.core.model.Attachment;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Node;

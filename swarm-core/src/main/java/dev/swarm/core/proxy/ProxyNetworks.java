@@ -1,13 +1,13 @@
 package dev.swarm.core.proxy;
 
 import dev.swarm.core.allocator.AddressBook;
-import dev.swarm.core.allocator.EncryptionSupport;
 import dev.swarm.core.allocator.TaskNetworks;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskReason;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.network.EncryptionSupport;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoppingTasks;
 import docker.swarmkit.v1.NetworkAttachmentConfig;

@@ -1,13 +1,13 @@
 package dev.swarm.core.scheduler;
 
-import dev.swarm.core.allocator.DataPathRule;
-import dev.swarm.core.allocator.EncryptionSupport;
 import dev.swarm.core.csi.internal.ClusterVolumeController;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
+import dev.swarm.core.network.DataPathRule;
+import dev.swarm.core.network.EncryptionSupport;
 import dev.swarm.core.placement.Filters;
 import dev.swarm.core.placement.PlacementRuleChanges;
 import dev.swarm.core.route.internal.RouteChanges;

@@ -1,8 +1,8 @@
 package dev.swarm.core.setup;
 
-import dev.swarm.core.allocator.DataPathRule;
 import dev.swarm.core.net.AddressScope;
 import dev.swarm.core.net.Subnet;
+import dev.swarm.core.network.DataPathRule;
 import dev.swarm.core.setup.SetupPlan.Action;
 import dev.swarm.core.setup.SetupPlan.Step;
 import dev.swarm.core.setup.SwarmFacts.Member;

@@ -1,7 +1,6 @@
 package dev.swarm.manager.ca;
 
 import com.google.protobuf.ByteString;
-import dev.swarm.core.allocator.DataPathRule;
 import dev.swarm.core.control.cluster.ExternalAuthorities;
 import dev.swarm.core.control.cluster.FeatureLevels;
 import dev.swarm.core.control.cluster.RootRotations;
@@ -13,6 +12,7 @@ import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.Invitation;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.network.DataPathRule;
 import dev.swarm.core.pki.CertificateAuthority;
 import dev.swarm.core.pki.CertificateRequest;
 import dev.swarm.core.pki.CredentialException;

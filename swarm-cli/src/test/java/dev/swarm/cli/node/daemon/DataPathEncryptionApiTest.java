@@ -44,8 +44,9 @@ class DataPathEncryptionApiTest {
           """
           POST /swarm/init {"ListenAddr":"%1$s", "AdvertiseAddr":"%1$s", "DataPathAddr":"%2$s",
             "Spec":{"Labels":null}}
-          """;
-      assertEquals("", api.errorOf(init.formatted(api.one.address(), dataPath)));
+          """
+              .formatted(api.one.address(), dataPath);
+      assertEquals("", api.errorOf(init));
       assertEquals("", api.updateCluster("", "{\"Labels\":{\"team\":\"a\"}}"));
 
       SwarmClient client = api.one.node().client();

@@ -1,11 +1,11 @@
 package dev.swarm.core.control.cluster;
 
-import dev.swarm.core.allocator.DataPathRule;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Node;
+import dev.swarm.core.network.DataPathRule;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.spec.DataPathEncryption;
 import dev.swarm.core.store.Change;

@@ -1,8 +1,6 @@
 package dev.swarm.core.control.network;
 
 import dev.swarm.core.allocator.AddressBook;
-import dev.swarm.core.allocator.DataPathRule;
-import dev.swarm.core.allocator.EncryptionSupport;
 import dev.swarm.core.allocator.NodeAttachments;
 import dev.swarm.core.allocator.TaskNetworks;
 import dev.swarm.core.control.Checks;
@@ -15,6 +13,8 @@ import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
+import dev.swarm.core.network.DataPathRule;
+import dev.swarm.core.network.EncryptionSupport;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.core.allocator.DataPathRule;
 import dev.swarm.core.allocator.NetworkPlan;
 import dev.swarm.core.control.network.AttachmentControl;
 import dev.swarm.core.feature.internal.ClusterFeature;
@@ -21,6 +20,7 @@ import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
+import dev.swarm.core.network.DataPathRule;
 import dev.swarm.core.network.NetworkNode;
 import dev.swarm.core.network.NetworkState;
 import dev.swarm.core.network.NetworkStates;

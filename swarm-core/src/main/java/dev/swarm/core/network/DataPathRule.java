@@ -1,4 +1,4 @@
-package dev.swarm.core.allocator;
+package dev.swarm.core.network;
 
 import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Cluster;
@@ -63,7 +63,7 @@ public final class DataPathRule {
   }
 
   /** Whether the node may have overlay networks. Only a current daemon can keep them to itself. */
-  boolean mayAttach(Node node) {
+  public boolean mayAttach(Node node) {
     return ClusterFeature.DATA_PATH_ENCRYPTION.isIn(node.description().getFeatureLevel())
         || !isIsolated(node);
   }

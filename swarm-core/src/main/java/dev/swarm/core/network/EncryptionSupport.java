@@ -1,4 +1,4 @@
-package dev.swarm.core.allocator;
+package dev.swarm.core.network;
 
 import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Cluster;
