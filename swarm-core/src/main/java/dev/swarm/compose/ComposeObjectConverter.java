@@ -144,7 +144,7 @@ record ComposeObjectConverter(ComposeProject project, StackNamespace stack) {
   private String variable(Scalar name) {
     String value = project.loader().variablesAt(name.position()).get(name.text());
     if (value == null) {
-      throw name.position().error("the environment has no variable " + name.text());
+      throw name.position().error("the environment has no variable \"%s\"".formatted(name.text()));
     }
     return value;
   }

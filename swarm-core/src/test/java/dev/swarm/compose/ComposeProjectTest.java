@@ -202,7 +202,7 @@ class ComposeProjectTest {
           {"file: /nowhere", "open /nowhere: no such file or directory"},
           {"file: /", "secrets.s.file: cannot read /: "},
           {"file: \"a\\0\"", "secrets.s.file: cannot use the path"},
-          {"environment: NOPE", "the environment has no variable NOPE"},
+          {"environment: NOPE", "the environment has no variable \"NOPE\""},
           {"file: a, content: b", "needs exactly one of"},
           {"labels: {}", "needs exactly one of"},
           {"content: " + "x".repeat(500 * 1024), "a secret must be smaller than 500 KiB"},

@@ -225,7 +225,7 @@ final class ReplicaSlotHealth {
     }
     for (Task task : tasks.reversed()) {
       if (!task.status().err().isEmpty()) {
-        return task.status().err();
+        return task.maskedError();
       }
       if (hasCrashed(task)) {
         return TaskPhrase.TASK_EXITED.text(task.status().run().exitCode());

@@ -1,6 +1,7 @@
 package dev.swarm.core.model;
 
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.spec.QuotedValues;
 import java.time.Instant;
 import java.util.List;
 
@@ -73,6 +74,17 @@ public record Task(
   /** Whether the task should run, now or soon, as opposed to being marked for shutdown. */
   public boolean isRunnable() {
     return desired.isRunnable();
+  }
+
+  /**
+   * Returns the task's error for a report. Once the task is on its node, the error can quote
+   * values.
+   */
+  @PublicApi.Excluded
+  public String maskedError() {
+    return state().isBefore(TaskState.PREPARING)
+        ? status.err()
+        : QuotedValues.mask(status.err(), template.spec());
   }
 
   /** Whether the task is marked for shutdown and has either ended or never reached an agent. */

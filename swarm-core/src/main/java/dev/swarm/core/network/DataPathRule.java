@@ -3,6 +3,7 @@ package dev.swarm.core.network;
 import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
 import dev.swarm.core.net.AddressScope;
 import dev.swarm.core.spec.DataPathEncryption;
 import dev.swarm.core.store.Delta;
@@ -10,6 +11,7 @@ import dev.swarm.core.store.Snapshot;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Decides which nodes may exchange overlay traffic under the swarm's {@link DataPathEncryption}.
@@ -123,19 +125,46 @@ public final class DataPathRule {
    * @param address the node's data path address; empty if it has no overlay networks
    */
   public Optional<String> joinRefusal(String address) {
-    if (setting != DataPathEncryption.PRIVATE_ONLY || address.isEmpty()) {
+    if (address.isEmpty()) {
       return Optional.empty();
     }
-    if (AddressScope.isPublic(address)) {
+    if (setting == DataPathEncryption.PRIVATE_ONLY && AddressScope.isPublic(address)) {
       return Optional.of(
           "cannot join with the public data path address %s, because this swarm does not encrypt overlay traffic: join with a private --data-path-addr, or %s"
               .formatted(address, DECISION));
     }
     // The join would end that node's exemption, and so stop its services.
-    return soleIsolatedNode()
-        .map(
-            node ->
-                "cannot join, because this swarm does not encrypt overlay traffic, and %s: %s"
-                    .formatted(cause(node), DECISION));
+    return soleIsolatedNode().map(this::lostExemption);
+  }
+
+  private String lostExemption(Node node) {
+    return encrypts()
+        ? "cannot join, because %s, and would be isolated: for the reason, run 'swarm doctor' on that node, or set the swarm's --data-path-encryption to off"
+            .formatted(cause(node))
+        : "cannot join, because this swarm does not encrypt overlay traffic, and %s: %s"
+            .formatted(cause(node), DECISION);
+  }
+
+  /** Returns the nodes for which the change may have reversed {@link #admits}. */
+  List<NodeId> readmittedOrExcluded(Delta delta) {
+    if (isChangedBy(delta)) {
+      return state.nodes().stream().map(Node::id).toList();
+    }
+    if (setting == DataPathEncryption.OFF || delta.nodes().isEmpty()) {
+      return List.of();
+    }
+    Stream<Node> changed =
+        delta.nodes().stream()
+            .filter(
+                node ->
+                    !node.before().map(this::isIsolated).equals(node.after().map(this::isIsolated)))
+            .map(Delta.Changed::latest);
+    // With more peers than these, no node was alone before the change, or is alone now.
+    Stream<Node> alone =
+        state.nodes().stream()
+            .filter(DataPathRule::isPeer)
+            .limit(delta.nodes().size() + 1L)
+            .filter(this::isIsolated);
+    return Stream.concat(changed, alone).map(Node::id).toList();
   }
 }

@@ -149,7 +149,9 @@ final class NetworkStateExtractor {
         names(task, node),
         aliases(snapshot, network, task),
         !task.isRunnable(),
-        (isHealthy(task) || servesEarly(snapshot, task)) && getsConnections(node));
+        (isHealthy(task) || servesEarly(snapshot, task))
+            && getsConnections(node)
+            && DataPathRule.of(snapshot).admits(node));
   }
 
   /** An agent reports RUNNING only after the container's health check, if any, has passed. */

@@ -94,6 +94,9 @@ public record NetworkStates(long index, Table<String, NetworkState> networks) {
     if (DataPathRule.isChangedBy(delta)) {
       snapshot.nodes().values().forEach(node -> dirtyObjects.node(snapshot, node));
     }
+    for (NodeId node : DataPathRule.of(snapshot).readmittedOrExcluded(delta)) {
+      touchTasksOn(snapshot, node, dirtyObjects);
+    }
     for (Delta.Changed<Service> changed : delta.services()) {
       changed.before().ifPresent(service -> dirtyObjects.service(snapshot, service));
       changed.after().ifPresent(service -> dirtyObjects.service(snapshot, service));
@@ -109,11 +112,7 @@ public record NetworkStates(long index, Table<String, NetworkState> networks) {
       }
       // A node's tasks lose and regain their endpoints with the node, and their hostnames may
       // depend on it.
-      snapshot
-          .tasksOn(changed.latest().id())
-          .tasks()
-          .keys()
-          .forEach(id -> snapshot.tasks().find(id).ifPresent(dirtyObjects::task));
+      touchTasksOn(snapshot, changed.latest().id(), dirtyObjects);
     }
     for (Delta.Changed<Task> changed : delta.tasks()) {
       if (changed.before().isEmpty()
@@ -134,6 +133,14 @@ public record NetworkStates(long index, Table<String, NetworkState> networks) {
         dirtyObjects.all(snapshot, changed.latest());
       }
     }
+  }
+
+  private static void touchTasksOn(Snapshot snapshot, NodeId node, DirtyObjects dirtyObjects) {
+    snapshot
+        .tasksOn(node)
+        .tasks()
+        .keys()
+        .forEach(id -> snapshot.tasks().find(id).ifPresent(dirtyObjects::task));
   }
 
   /** A task that is older than its service's label still affects the newer ones. */

@@ -159,7 +159,7 @@ record ReplicaHistory(
         .setError(
             explanation.status().err().isEmpty() && seen.isStranded(task)
                 ? seen.whyStranded(task)
-                : explanation.status().err())
+                : explanation.maskedError())
         .setFailures(explanation == task ? 0 : failures)
         .build();
   }

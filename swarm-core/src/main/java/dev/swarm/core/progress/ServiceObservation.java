@@ -129,7 +129,7 @@ record ServiceObservation(
 
   private String condition(Task task) {
     if (!task.status().err().isEmpty()) {
-      return task.status().err();
+      return task.maskedError();
     }
     String state = task.state().name().toLowerCase(Locale.ROOT);
     if (hasExited(task) && task.status().run() != TaskStatus.Run.NONE) {

@@ -39,7 +39,7 @@ record Backend(
     Targets targets) {
   /**
    * Returns each domain's backends, the longest path first. If services claim the same, as during a
-   * deploy or after a rollback, the oldest wins.
+   * deploy or after a rollback, the oldest wins, and the access rules of all apply.
    */
   static SortedMap<String, List<Backend>> byDomain(Snapshot state) {
     Set<String> declared = domains(state);
@@ -80,7 +80,28 @@ record Backend(
     if (others.stream().allMatch(this::canShareDomainWith)) {
       others.add(this);
       others.sort(Comparator.comparing((Backend one) -> one.route.path()).reversed());
+    } else {
+      others.replaceAll(other -> isHiddenBy(other) ? other.alsoRequiring(access) : other);
     }
+  }
+
+  private boolean isHiddenBy(Backend other) {
+    return DomainAdmission.haveOneOwner(other.service.spec(), service.spec())
+        && other.route.path().equals(route.path())
+        && other.redirect.isEmpty();
+  }
+
+  private Backend alsoRequiring(AccessRules rules) {
+    return new Backend(
+        route,
+        service,
+        network,
+        address,
+        options,
+        optionError,
+        redirect,
+        access.and(rules),
+        targets);
   }
 
   private boolean canShareDomainWith(Backend other) {

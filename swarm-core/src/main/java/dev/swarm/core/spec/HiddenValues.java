@@ -18,6 +18,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -31,6 +33,9 @@ public final class HiddenValues {
 
   /** Stands for a new value that differs from the old one. */
   public static final String CHANGED = "(hidden, changed)";
+
+  /** The start of {@code NAME: value} in a list, where all of it counts as the variable's name. */
+  private static final Pattern YAML_PAIR = Pattern.compile("[^=\\s]*\\s");
 
   /** The values of the spec before the change, by their paths. */
   private final Map<String, Object> old = new HashMap<>();
@@ -119,6 +124,10 @@ public final class HiddenValues {
   }
 
   private String variable(String path, String entry) {
+    Matcher yaml = YAML_PAIR.matcher(entry);
+    if (yaml.lookingAt()) {
+      return yaml.group() + placeholder(path + "[" + yaml.group() + "]", entry);
+    }
     TextSplitter.Pair pair = TextSplitter.pair(entry);
     return pair.hasValue()
         ? pair.key() + "=" + placeholder(path + "[" + pair.key() + "]", pair.value())

@@ -76,6 +76,7 @@ class Oauth2ProxyTest {
         "web",
         "www.a.test:8001,b.test:8001,b.test/staff:8001",
         CHECK,
+        "open=www.a.test",
         "forward-auth@b.test/staff=login:4180/oauth2/auth?allowed_groups=staff");
     caddy.start(shop, REPLAY, APP);
 

@@ -12,6 +12,7 @@ import dev.swarm.core.stage.ServiceSpecFixtures;
 import dev.swarm.v1.ClosedRoute;
 import dev.swarm.v1.Problem;
 import docker.swarmkit.v1.ServiceSpec;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -121,6 +122,38 @@ class OpenWaysTest {
     assertTrue(refusal(() -> shop.serve("api", "a.test/admin/api")).endsWith(remedy));
     assertTrue(refusal(() -> shop.serve("copy", "a.test/admin")).endsWith("open=a.test/admin"));
     assertEquals("", shop.serve("api", "a.test/admin/api", "allow=192.0.2.1"));
+  }
+
+  @Test
+  void secondServiceOfTheSameApplicationMustNameItsWaysToAProtectedPath() {
+    ServiceSpec.Builder admin = shop.site("admin", "a.test/admin", "basic-auth=users").toBuilder();
+    admin.getTaskBuilder().getContainerBuilder().setArgs(0, "web");
+    shop.serve(admin.build());
+    assertEquals("", shop.serve("web", "a.test"));
+
+    assertTrue(refusal(() -> shop.serve("web", "a.test,b.test")).endsWith("open=b.test"));
+    assertTrue(
+        refusal(() -> shop.serve(publish(shop.site("web", "a.test"), "", 8080, 80)))
+            .endsWith("open=8080"));
+    assertEquals("", shop.serve("blog", "a.test/blog,c.test"));
+  }
+
+  @Test
+  void authServicesOwnRouteNeedsNoLabel() {
+    shop.serve("login", "a.test/oauth2");
+    assertEquals("", shop.serve("web", "a.test", "forward-auth=login/oauth2/auth"));
+  }
+
+  @Test
+  void renamedServicesRulesApplyWhileTheOldServiceKeepsTheRoute() {
+    shop.serve("old", "a.test", "allow=10.0.0.0/8");
+    shop.cluster.advanceTime(Duration.ofSeconds(1));
+    shop.serve("new", "a.test", "allow=10.1.0.0/16");
+
+    Backend backend = Backend.byDomain(shop.cluster.snapshot()).firstEntry().getValue().getFirst();
+    assertEquals("shop_old", backend.service().name());
+    assertEquals(
+        List.of(List.of("10.0.0.0/8"), List.of("10.1.0.0/16")), backend.access().allowed());
   }
 
   @ParameterizedTest

@@ -129,7 +129,7 @@ class ProtectedPageProperties {
         backend.service().name(),
         path.substring(backend.options().strippedPrefix().length()),
         backend.route().address(),
-        backend.access().needsCredentials());
+        backend.options().needsCredentials());
   }
 
   /** A route that the owner wrote for the address itself decides for that address. */

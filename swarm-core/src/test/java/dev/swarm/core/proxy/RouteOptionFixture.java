@@ -87,6 +87,7 @@ final class RouteOptionFixture {
             .orElseThrow();
     spec.getTaskBuilder()
         .getContainerBuilder()
+        .addArgs(name)
         .addSecretsBuilder()
         .setSecretId(users.id())
         .setSecretName(users.name())

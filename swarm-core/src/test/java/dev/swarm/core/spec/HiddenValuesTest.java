@@ -44,6 +44,7 @@ class HiddenValuesTest {
   @ValueSource(
       strings = {
         "environment: {SMTP_PW: VALUE}",
+        "environment: ['SMTP_PW: VALUE']",
         "command: serve -p VALUE",
         "entrypoint: [serve, VALUE]",
         "healthcheck: {test: ping VALUE}",

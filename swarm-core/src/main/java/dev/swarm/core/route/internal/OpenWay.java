@@ -5,6 +5,7 @@ import dev.swarm.core.spec.DomainRoute;
 import dev.swarm.core.spec.HostAddresses;
 import dev.swarm.core.spec.OpenedWays;
 import dev.swarm.core.spec.RouteOptions;
+import dev.swarm.core.spec.StackLabel;
 import docker.swarmkit.v1.PortConfig;
 import docker.swarmkit.v1.ServiceSpec;
 import java.net.InetAddress;
@@ -29,13 +30,28 @@ public record OpenWay(String service, String entrance, String page) {
     DeclaredRoutes declared = new DeclaredRoutes(sites);
     List<OpenWay> ways = new ArrayList<>();
     for (Site site : sites) {
-      ways.addAll(throughPorts(site.spec(), site.routes()));
+      SiteRoutes application = withTwins(declared, site);
+      ways.addAll(throughPorts(site.spec(), application));
       for (DomainRoute route : site.routes().all().filter(site.routes()::forwards).toList()) {
-        Stream.concat(ownPages(site.routes(), route), othersPages(declared, site, route))
+        Stream.concat(ownPages(application, route), othersPages(declared, site, route))
             .forEach(page -> ways.add(new OpenWay(site.name(), route.address(), page.address())));
       }
     }
     return ways;
+  }
+
+  /** A site may run its application twice, and protect a path only on the second service. */
+  private static SiteRoutes withTwins(DeclaredRoutes declared, Site site) {
+    return site.routes()
+        .all()
+        .map(DomainRoute::domain)
+        .distinct()
+        .flatMap(declared::on)
+        .map(DeclaredRoutes.Entry::site)
+        .filter(other -> !other.name().equals(site.name()) && other.runsLike(site))
+        .map(Site::routes)
+        .distinct()
+        .reduce(site.routes(), SiteRoutes::and);
   }
 
   /** Like {@link #among}, without the ways that their service's label lists. */
@@ -121,11 +137,21 @@ public record OpenWay(String service, String entrance, String page) {
         .max(Comparator.comparing(above -> above.route().path()))
         .filter(above -> !above.site().name().equals(site.name()))
         .filter(above -> above.forwards() && above.options().restrictsAccess())
+        .filter(above -> !isAuthService(site, above.options()))
         .map(DeclaredRoutes.Entry::route)
         .stream();
   }
 
-  public boolean isPort() {
+  /** Visitors must reach the sign-in page of the service that a forward-auth label names. */
+  private static boolean isAuthService(Site site, RouteOptions of) {
+    String prefix = StackLabel.of(site.spec().getAnnotations()) + "_";
+    return of.forwardAuth()
+        .map(RouteOptions.ForwardAuth::service)
+        .filter(name -> site.name().equals(name) || site.name().equals(prefix + name))
+        .isPresent();
+  }
+
+  private boolean isPort() {
     return !entrance.contains(".");
   }
 

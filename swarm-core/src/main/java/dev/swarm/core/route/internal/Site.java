@@ -1,11 +1,15 @@
 package dev.swarm.core.route.internal;
 
+import dev.swarm.core.docker.ImageReference;
 import dev.swarm.core.model.Service;
+import dev.swarm.core.model.VersionNames;
 import dev.swarm.core.spec.DomainRoute;
 import dev.swarm.core.store.Snapshot;
+import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /** A service's spec with its routes. */
@@ -29,6 +33,25 @@ public record Site(ServiceSpec spec, SiteRoutes routes) {
                 .thenComparing(Service::name))
         .map(service -> of(state, service.spec()))
         .toList();
+  }
+
+  /** Whether both services run one application, and so have the same pages. */
+  boolean runsLike(Site other) {
+    return program().equals(other.program());
+  }
+
+  /** Leaves out the image's version, which a deploy changes for one service after the other. */
+  private List<Object> program() {
+    ContainerSpec container = spec.getTask().getContainer();
+    return List.of(
+        ImageReference.parse(container.getImage()).familiar().name(),
+        container.getCommandList(),
+        container.getArgsList(),
+        Set.copyOf(container.getEnvList()),
+        Set.copyOf(container.getMountsList()),
+        container.getConfigsList().stream()
+            .map(config -> VersionNames.original(config.getConfigName()))
+            .toList());
   }
 
   public String name() {

@@ -9,8 +9,11 @@ import dev.swarm.core.spec.RouteOptions;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The routes of one version of a service, with their options. */
@@ -29,6 +32,17 @@ public final class SiteRoutes {
     } catch (RouteOptionException e) {
       return new SiteRoutes(Map.of());
     }
+  }
+
+  /** Returns these routes, and those of {@code others} that have other addresses. */
+  SiteRoutes and(SiteRoutes others) {
+    Map<DomainRoute, RouteOptions> all = new LinkedHashMap<>(routes);
+    Set<String> own = all().map(DomainRoute::address).collect(Collectors.toSet());
+    others
+        .all()
+        .filter(route -> !own.contains(route.address()))
+        .forEach(route -> all.put(route, others.options(route)));
+    return new SiteRoutes(all);
   }
 
   /** Returns the routes that pass requests to the service only after a check. */

@@ -21,6 +21,7 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.network.DataPathRule;
+import dev.swarm.core.network.NetworkEndpoint;
 import dev.swarm.core.network.NetworkNode;
 import dev.swarm.core.network.NetworkState;
 import dev.swarm.core.network.NetworkStates;
@@ -284,6 +285,55 @@ class DataPathEncryptionTest {
     set(OFF);
     assertTrue(getsTraffic(moved));
     assertEquals("", problems(ProblemKind.NODE_ISOLATED));
+  }
+
+  @Test
+  void isolatedNodesTasksGetConnectionsOnlyWhileItIsAlone() {
+    set(PRIVATE_ONLY);
+    NodeId staying = node("a", "10.0.0.1");
+    NodeId moved = node("b", "10.0.0.2");
+    assertEquals(Set.of(staying, moved), nodesOf(service("web")));
+    cluster.run();
+    NetworkStates states = NetworkStates.of(cluster.snapshot());
+
+    Node exposed = cluster.node(moved);
+    exposed =
+        exposed.withDescription(
+            exposed.description().toBuilder().setDataPathAddr("203.0.113.2").build());
+    Snapshot before = cluster.snapshot();
+    var step =
+        before.apply(before.index() + 1, cluster.now(), List.of(new Change.PutNode(exposed)));
+    states = states.after(step.snapshot(), List.of(step.delta())).states();
+    assertEquals(Set.of(staying), servingNodes(states));
+
+    cluster.state(staying, Node.State.DOWN);
+    step =
+        step.snapshot()
+            .apply(
+                before.index() + 2,
+                cluster.now(),
+                List.of(new Change.PutNode(cluster.node(staying))));
+    assertEquals(
+        Set.of(moved), servingNodes(states.after(step.snapshot(), List.of(step.delta())).states()));
+  }
+
+  private Set<NodeId> servingNodes(NetworkStates states) {
+    return states.networks().find(ingress.id()).orElseThrow().endpoints().stream()
+        .filter(NetworkEndpoint::healthy)
+        .map(NetworkEndpoint::node)
+        .collect(Collectors.toSet());
+  }
+
+  @Test
+  void joinThatWouldIsolateTheOnlyNodeIsRefused() {
+    set(ON);
+    NodeId only = withoutEsp("a", "203.0.113.1");
+    assertContains(
+        "node a cannot encrypt",
+        DataPathRule.of(cluster.snapshot()).joinRefusal("203.0.113.2").orElseThrow());
+
+    cluster.withNetworkPlugin(only, Node.OVERLAY_ENCRYPTION);
+    assertEquals(Optional.empty(), DataPathRule.of(cluster.snapshot()).joinRefusal("203.0.113.2"));
   }
 
   @Test

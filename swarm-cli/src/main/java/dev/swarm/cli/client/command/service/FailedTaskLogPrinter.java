@@ -5,6 +5,7 @@ import dev.swarm.cli.client.render.TextWidthCalculator;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.json.TaskJsonMappings;
 import dev.swarm.core.docker.LogFrame;
+import dev.swarm.core.spec.QuotedValues;
 import dev.swarm.core.text.Printable;
 import docker.swarmkit.v1.Task;
 import java.io.IOException;
@@ -74,7 +75,7 @@ final class FailedTaskLogPrinter {
         }
       }
     }
-    List<String> lines = text.toString().lines().toList();
+    List<String> lines = QuotedValues.mask(text.toString(), task.getSpec()).lines().toList();
     return lines.subList(Math.max(0, lines.size() - LINES_MAX), lines.size());
   }
 }
