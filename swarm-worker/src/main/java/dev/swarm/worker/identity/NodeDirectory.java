@@ -247,7 +247,10 @@ public final class NodeDirectory {
     JsonFile.write(root.resolveSibling(CONFIGURED), json);
   }
 
-  public void store(State state) throws IOException {
+  /**
+   * A change of the address can meet an update of the managers, and both use one temporary file.
+   */
+  public synchronized void store(State state) throws IOException {
     JsonObject json = new JsonObject();
     json.addProperty("listen", state.listen());
     json.addProperty("advertise", state.advertise());

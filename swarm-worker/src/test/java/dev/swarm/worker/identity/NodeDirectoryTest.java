@@ -9,8 +9,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,5 +49,24 @@ class NodeDirectoryTest {
 
     assertTrue(error.toString().contains("join.json"), error::toString);
     assertFalse((error + " " + error.getCause()).contains("SWMTKN"));
+  }
+
+  @Test
+  void concurrentWritesOfTheStateAllSucceed(@TempDir Path data) throws Exception {
+    NodeDirectory directory = new NodeDirectory(data, new SecureRandom());
+    directory.create();
+    var state = new NodeDirectory.State("0.0.0.0:2377", "10.0.0.1:2377", "10.0.0.1", List.of());
+    Callable<Boolean> write =
+        () -> {
+          directory.store(state);
+          return true;
+        };
+
+    try (ExecutorService threads = Executors.newFixedThreadPool(4)) {
+      for (Future<Boolean> result : threads.invokeAll(Collections.nCopies(40, write))) {
+        assertTrue(result.get());
+      }
+    }
+    assertEquals(Optional.of(state), directory.state());
   }
 }
