@@ -227,8 +227,8 @@ public final class SetupPlanner {
     DataPathEncryption setting = encryption().orElse(DataPathEncryption.OFF);
     if (request.encryption().filter(asked -> asked != setting).isPresent()) {
       refusals.add(
-          "--data-path-encryption applies only to a new swarm: run 'swarm update --data-path-encryption %s'"
-              .formatted(request.encryption().get().text()));
+          "--data-path-encryption applies only to a new swarm: to change the setting, run 'swarm"
+              + " update' with that flag");
     }
     if (setting == DataPathEncryption.ON && !swarm.exists()) {
       HostRefusals.initialVersion(request).stream()

@@ -52,7 +52,7 @@ class NodeDirectoryTest {
   }
 
   @Test
-  void concurrentWritesOfTheStateAllSucceed(@TempDir Path data) throws Exception {
+  void concurrentWritesOfTheStateAllSucceed() throws Exception {
     NodeDirectory directory = new NodeDirectory(data, new SecureRandom());
     directory.create();
     var state = new NodeDirectory.State("0.0.0.0:2377", "10.0.0.1:2377", "10.0.0.1", List.of());
