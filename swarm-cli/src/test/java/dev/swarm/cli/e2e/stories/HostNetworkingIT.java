@@ -81,8 +81,6 @@ final class HostNetworkingIT {
   void overlaysWorkBehindNatAndSurviveFirewallFailures() throws IOException {
     translateAddressesAtTheGateway();
     formSwarm(host -> publicAddress(host) + ":2377");
-    // The test's kernel may lack ESP. EncryptedOverlayIT covers encryption behind NAT.
-    manager.swarm("update", "--data-path-encryption", "off").ok();
     cli("network", "create", "-d", "overlay", "-o", "com.docker.network.driver.mtu=1400", "back");
     createWeb();
     assertFullSizePacketsPass(1350);
@@ -277,6 +275,8 @@ final class HostNetworkingIT {
     }
     String endpoint = advertised.apply(manager);
     cli("swarm", "init", "--advertise-addr", endpoint);
+    // The test's kernel may lack ESP. EncryptedOverlayIT covers encryption on public addresses.
+    manager.swarm("update", "--data-path-encryption", "off").ok();
     String token = swarm.workerToken();
     worker
         .daemon()
