@@ -52,6 +52,12 @@ public enum TaskPhrase {
 
   // Written by nodes.
   NON_ZERO_EXIT("task: non-zero exit ({number})"),
+  JOB_EXITED_UNOBSERVED(
+      TaskReason.OUTCOME_UNKNOWN_PREFIX
+          + "it exited with code 0, either by itself or because Docker Engine or its host stopped"),
+  JOB_CONTAINER_REMOVED(
+      TaskReason.OUTCOME_UNKNOWN_PREFIX
+          + "its container was removed before its exit code was read"),
   OOM_KILLED("OOM-killed"),
   PROCESS_OOM_KILLED("a process was OOM-killed"),
   MEMORY_LIMIT("(memory limit {number} {word})"),

@@ -35,6 +35,9 @@ public sealed interface TaskReason {
   /** The error for {@link Plain#AWAITS_PROXY}. */
   String AWAITS_PROXY_ERROR = "waiting for service swarm-proxy to apply the new routes";
 
+  /** The start of the error for {@link Plain#OUTCOME_UNKNOWN}. */
+  String OUTCOME_UNKNOWN_PREFIX = "the task may have finished, so it does not run again: ";
+
   /** The reasons without details. */
   enum Plain implements TaskReason {
     /** The task has no error. */
@@ -56,6 +59,8 @@ public sealed interface TaskReason {
     STOP_FAILED,
     /** The task's host or engine shut down. */
     NODE_STOPPED,
+    /** A job's task has ended, and nothing shows whether it finished its work. */
+    OUTCOME_UNKNOWN,
     /** The in-process task ended with its node or engine. */
     HANDED_OVER,
     /** The task waits until it can have its cluster volume. */
@@ -122,6 +127,9 @@ public sealed interface TaskReason {
     }
     if (error.equals(HANDED_OVER_ERROR)) {
       return Plain.HANDED_OVER;
+    }
+    if (error.startsWith(OUTCOME_UNKNOWN_PREFIX)) {
+      return Plain.OUTCOME_UNKNOWN;
     }
     if (error.startsWith(Interruption.HOST_SHUTDOWN.error())
         || error.startsWith(Interruption.ENGINE_SHUTDOWN.error())) {

@@ -5,6 +5,7 @@ import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskReason;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.plan.Command;
 import dev.swarm.core.plan.Plan;
@@ -59,7 +60,7 @@ final class Failover {
   private void resolve(Task original, Task next) {
     TaskReplacementVerdict verdict = verdict(original);
     boolean standIn = SlotAttempts.isStandIn(next);
-    if (standIn && isCompletedJob(original)) {
+    if (standIn && mayHaveFinished(original)) {
       stop(next, Cause.Plain.NODE_RETURNED);
     } else if (standIn && hasTakenOver(next)) {
       if (!awaitsResult(original, next)) {
@@ -122,6 +123,10 @@ final class Failover {
 
   private static boolean isCompletedJob(Task task) {
     return task.desired() == TaskState.COMPLETE && task.state() == TaskState.COMPLETE;
+  }
+
+  private static boolean mayHaveFinished(Task task) {
+    return isCompletedJob(task) || TaskReason.of(task) == TaskReason.Plain.OUTCOME_UNKNOWN;
   }
 
   private boolean isReachable(Task task) {

@@ -10,6 +10,7 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskReason;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.placement.Filters;
 import dev.swarm.core.placement.Neighbors;
@@ -277,6 +278,9 @@ public final class SlotReconciler {
 
   /** Whether the restart policy allows another task after {@code ended}. */
   static boolean shouldRestart(Snapshot snapshot, Service service, Task ended) {
+    if (TaskReason.of(ended) == TaskReason.Plain.OUTCOME_UNKNOWN) {
+      return false;
+    }
     List<Instant> restarts =
         snapshot.slot(service.id(), ended.slot()).restartsOf(service.template().specVersion());
     return service

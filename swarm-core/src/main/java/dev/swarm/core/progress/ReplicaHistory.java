@@ -5,6 +5,7 @@ import dev.swarm.core.model.HealthCheckError;
 import dev.swarm.core.model.RestartDelay;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskReason;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.spec.RestartPolicy;
 import dev.swarm.core.store.SlotAttempts;
@@ -116,6 +117,7 @@ record ReplicaHistory(
         || (ServiceObservation.hasExited(last)
             && !last.isRunnable()
             && (policy.maxAttempts() > 0
+                || TaskReason.of(last) == TaskReason.Plain.OUTCOME_UNKNOWN
                 || !policy.shouldRestart(completed, List.of(), last.endedAt())));
   }
 

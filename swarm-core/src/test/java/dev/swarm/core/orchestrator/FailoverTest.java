@@ -27,7 +27,9 @@ import dev.swarm.core.model.RestartDelay;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
+import dev.swarm.core.model.TaskPhrase;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.model.TaskStatus;
 import dev.swarm.core.spec.OnDisconnect;
 import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.spec.ServiceMode;
@@ -303,6 +305,22 @@ class FailoverTest {
     state(READY);
     cluster.advanceTime(Failover.RESULT_WITHIN);
     assertRunnable(standIn);
+  }
+
+  @Test
+  void standInOfAJobStopsIfTheOriginalMayHaveFinished() {
+    start(JOB);
+    outage(WAIT);
+    cluster.state(a, READY);
+    cluster.apply(
+        Change.AdvanceTask.report(
+            original,
+            TaskStatus.of(TaskState.FAILED, cluster.now(), "failed")
+                .withErr(TaskPhrase.JOB_EXITED_UNOBSERVED.text())));
+    cluster.settle();
+    cluster.advanceTime(Duration.ofHours(1));
+    cluster.settle();
+    assertRunnable();
   }
 
   @Test

@@ -7,10 +7,13 @@ import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskPhrase;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.model.TaskStatus;
 import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.core.stage.ServiceSpecFixtures;
+import dev.swarm.core.store.Change;
 import docker.swarmkit.v1.NodeSpec.Availability;
 import docker.swarmkit.v1.RestartPolicy.RestartCondition;
 import docker.swarmkit.v1.ServiceSpec;
@@ -20,6 +23,8 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ReplicatedAndGlobalJobTest {
   private final ClusterFixture clusterFixture = new ClusterFixture();
@@ -84,6 +89,33 @@ class ReplicatedAndGlobalJobTest {
     end(clusterFixture.only(in(job, TaskState.RUNNING)), TaskState.COMPLETE);
     assertEquals(1, in(job, TaskState.COMPLETE).size());
     assertEquals(2, clusterFixture.tasks().size(), "the failure stays as history");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void taskThatMayHaveFinishedRunsAgainOnlyOnRequest(boolean global) {
+    clusterFixture.node("n");
+    ServiceSpec spec =
+        ServiceSpecFixtures.restart(
+            global ? ServiceSpecFixtures.globalJob("pay") : ServiceSpecFixtures.job("pay", 1, 1),
+            RestartCondition.ANY,
+            Duration.ZERO);
+    ServiceId job = clusterFixture.job(spec);
+    clusterFixture.run();
+    clusterFixture.apply(
+        Change.AdvanceTask.report(
+            clusterFixture.only(clusterFixture.liveTasks(job)).id(),
+            TaskStatus.of(TaskState.FAILED, clusterFixture.now(), "failed")
+                .withErr(TaskPhrase.JOB_EXITED_UNOBSERVED.text())));
+    clusterFixture.run();
+    clusterFixture.failOver();
+    clusterFixture.advanceTime(Duration.ofHours(1));
+    clusterFixture.run();
+    assertEquals(TaskState.FAILED, clusterFixture.only(clusterFixture.tasks(job)).state());
+
+    clusterFixture.runAgain(job, spec);
+    clusterFixture.run();
+    assertEquals(1, in(job, TaskState.RUNNING).size());
   }
 
   @Test

@@ -71,6 +71,7 @@ class VisibleErrorsTest {
           case UNHEALTHY -> HealthCheckError.of(-1, "");
           case STOP_FAILED -> "cannot stop container";
           case NODE_STOPPED -> Interruption.ENGINE_SHUTDOWN.error();
+          case OUTCOME_UNKNOWN -> TaskPhrase.JOB_EXITED_UNOBSERVED.text();
           case HANDED_OVER -> TaskReason.HANDED_OVER_ERROR;
           case OTHER -> Interruption.SIGNAL.error();
         };

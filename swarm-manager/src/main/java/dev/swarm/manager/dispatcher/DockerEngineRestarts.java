@@ -5,6 +5,7 @@ import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
+import dev.swarm.core.model.TaskPhrase;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
 import dev.swarm.core.port.EventLoop;
@@ -58,7 +59,9 @@ final class DockerEngineRestarts {
             TaskState.FAILED,
             status.at(),
             status.message(),
-            Interruption.ENGINE_SHUTDOWN.error(),
+            task.template().jobIteration().isPresent()
+                ? TaskPhrase.JOB_EXITED_UNOBSERVED.text()
+                : Interruption.ENGINE_SHUTDOWN.error(),
             status.run())
         : status;
   }

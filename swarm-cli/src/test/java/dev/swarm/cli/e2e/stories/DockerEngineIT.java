@@ -12,6 +12,7 @@ import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.SharedFixture;
 import dev.swarm.cli.e2e.lab.TestEnvironment;
+import dev.swarm.core.model.TaskPhrase;
 import dev.swarm.host.SystemClock;
 import dev.swarm.worker.assignment.AssignmentSet;
 import dev.swarm.worker.engine.EngineOffer;
@@ -33,6 +34,7 @@ import docker.swarmkit.v1.SecretReference;
 import docker.swarmkit.v1.SecretSpec;
 import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.TaskSpec;
+import docker.swarmkit.v1.Version;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
@@ -185,6 +187,30 @@ final class DockerEngineIT {
       assertEquals(0, exit.unit().container().getExitCode());
       assertEquals("the task did not finish: Docker Engine stopped", exit.failure());
     }
+  }
+
+  @Test
+  void jobThatEndedWhileTheDaemonWasStoppedIsNotReportedAsUnfinished() throws Exception {
+    List<Task> jobs = new ArrayList<>();
+    for (String id : List.of("t18", "t19")) {
+      jobs.add(server(id).toBuilder().setJobIteration(Version.newBuilder().setIndex(1)).build());
+    }
+    List<String> containers = jobs.stream().map(this::containerOf).toList();
+    engine.close();
+    for (String container : containers) {
+      host.engine().docker("kill", "--signal", "USR1", container).ok();
+      host.engine().docker("wait", container).ok();
+    }
+    host.engine().docker("rm", containers.getLast()).ok();
+    host.engine().stop();
+    host.engine().startAgain();
+    engine = open();
+
+    assertEquals(
+        TaskPhrase.JOB_EXITED_UNOBSERVED.text(), get(engine.await(jobs.getFirst())).failure());
+    Exception removed = assertThrows(Exception.class, () -> get(engine.await(jobs.getLast())));
+    assertTrue(
+        removed.toString().contains(TaskPhrase.JOB_CONTAINER_REMOVED.text()), removed::toString);
   }
 
   @Test

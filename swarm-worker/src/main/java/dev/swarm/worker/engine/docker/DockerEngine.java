@@ -2,6 +2,7 @@ package dev.swarm.worker.engine.docker;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.model.TaskPhrase;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.Disk;
 import dev.swarm.core.route.internal.DirectNetworks;
@@ -561,7 +562,7 @@ public final class DockerEngine implements Engine {
   public CompletionStage<Exit> await(Task task) {
     networks.noteRunning(DirectNetworks.forEngine(task));
     CompletableFuture<InspectedContainer> over =
-        async(() -> need(task))
+        async(() -> needStarted(task))
             .thenCompose(
                 id ->
                     watch.until(
@@ -570,6 +571,15 @@ public final class DockerEngine implements Engine {
                         () -> directNetworks.restore(task)))
             .whenComplete((container, failure) -> networks.noteEnd(task.getId()));
     return engineCallRunner.then(over, inspectedContainer -> ended(task, inspectedContainer));
+  }
+
+  /** A prune while the daemon is stopped removes the container of a job that has finished. */
+  private String needStarted(Task task) {
+    if (!task.hasJobIteration()) {
+      return need(task);
+    }
+    return find(task.getId())
+        .orElseThrow(() -> new EngineException(TaskPhrase.JOB_CONTAINER_REMOVED.text()));
   }
 
   private static boolean keepsUnhealthy(Task task) {

@@ -156,6 +156,11 @@ record InspectedContainer(JsonNode inspected, Optional<Interruption> interruptio
 
   Exit exit(Task task) {
     String error = redact(task, state().path("Error").asText());
+    // Only a signal is on record. The other causes are inferred from the absence of events.
+    if (task.hasJobIteration()
+        && interruption.filter(cause -> cause != Interruption.SIGNAL).isPresent()) {
+      return new Exit(unit(task), TaskPhrase.JOB_EXITED_UNOBSERVED.text());
+    }
     return interruption
         .map(cause -> new Exit(unit(task), cause.error()))
         .orElseGet(() -> Exit.of(unit(task), exitedWithZero() ? error : withOomKill(error)));
