@@ -502,7 +502,8 @@ public final class SwarmNode implements AutoCloseable {
   /**
    * Like {@link #restoreFrom(String, Instant, String, String, String)}, for practice while the
    * original swarm runs. The restored swarm has no alert receivers, starts no scheduled runs,
-   * orders no certificates and takes no backups. Its services still have their real secrets.
+   * orders no certificates and takes no backups. Its tasks cannot connect to other machines, unless
+   * the request that continues the restore allows that.
    */
   public String restoreDrill(
       String recoveryFile,

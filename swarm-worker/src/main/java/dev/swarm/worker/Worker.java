@@ -37,6 +37,7 @@ import dev.swarm.worker.network.GossipedNetworks;
 import dev.swarm.worker.network.Hearsay;
 import dev.swarm.worker.network.NetworkFollower;
 import dev.swarm.worker.network.NetworkedEngine;
+import dev.swarm.worker.network.OutboundBlockEngine;
 import dev.swarm.worker.network.OverlayGuardEngine;
 import dev.swarm.worker.report.StatusReporter;
 import dev.swarm.worker.session.Agent;
@@ -201,7 +202,12 @@ public final class Worker implements AutoCloseable {
             .<Engine>map(
                 follower ->
                     new OverlayGuardEngine(
-                        new NetworkedEngine(plain, follower, loop, this::managersAreDockerEngines),
+                        new NetworkedEngine(
+                            new OutboundBlockEngine(
+                                plain, Objects.requireNonNull(b.dataPlane), loop),
+                            follower,
+                            loop,
+                            this::managersAreDockerEngines),
                         Objects.requireNonNull(b.dataPlane),
                         loop))
             .orElse(plain);

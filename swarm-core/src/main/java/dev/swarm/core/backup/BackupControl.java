@@ -164,11 +164,20 @@ public record BackupControl(String requestId) {
     Decision<BackupOperation> again =
         start(
             Kind.RESTORE_SWARM,
-            (draft, context, operation, plan) -> SwarmRecovery.plan(draft, request, operation));
-    return (draft, context) ->
-        SwarmRecovery.finished(draft)
-            .map(done -> Verdict.accept(List.of(), after -> BackupReport.shown(done)))
-            .orElseGet(() -> again.decide(draft, context));
+            (draft, context, operation, plan) -> {
+              DrillRestore.chooseOutbound(plan, request);
+              SwarmRecovery.plan(draft, request, operation);
+            });
+    return (draft, context) -> {
+      Optional<BackupOperation> done = SwarmRecovery.finished(draft);
+      if (done.isEmpty()) {
+        return again.decide(draft, context);
+      }
+      Optional<Rejection> refusal = DrillRestore.refuseChangedOutbound(draft, request);
+      return refusal.isPresent()
+          ? Verdict.reject(refusal.get())
+          : Verdict.accept(List.of(), after -> BackupReport.shown(done.get()));
+    };
   }
 
   /** Returns when the next backup starts by itself. */

@@ -1,14 +1,18 @@
 package dev.swarm.core.backup;
 
+import dev.swarm.core.control.Refuse;
 import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.Service;
+import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.schedule.JobRuns;
 import dev.swarm.core.schedule.RunEditor;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Drill;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
+import dev.swarm.v1.BackupPlan;
+import dev.swarm.v1.ContinueRestoreRequest;
 import dev.swarm.v1.JobRun;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,20 +21,19 @@ import java.util.stream.Stream;
 
 /** Turns a saved state into a {@link Drill}, before any manager runs with it. */
 public final class DrillRestore {
-  static final String NOTE =
-      "This is a drill: the swarm has no alert receivers, starts no scheduled runs and orders no"
-          + " certificates. Its services still have their real secrets, so they can reach and"
-          + " change external systems.";
+  private static final ClusterFeature NEEDED = ClusterFeature.DATA_SAFETY;
 
   private DrillRestore() {}
 
   /** Also raises the feature level, because an older manager would not know the drill. */
   public static Snapshot prepare(Snapshot saved) {
     List<Change> changes = new ArrayList<>();
-    changes.add(BackupCatalog.put(BackupCatalog.plan(saved).toBuilder().setDrill(true)));
+    changes.add(
+        BackupCatalog.put(
+            BackupCatalog.plan(saved).toBuilder().setDrill(true).setDrillBlocksOutbound(true)));
     saved
         .cluster()
-        .filter(cluster -> cluster.featureLevel() < ClusterFeature.DRILLS.level())
+        .filter(cluster -> cluster.featureLevel() < NEEDED.level())
         .ifPresent(cluster -> changes.add(raiseFeatureLevel(cluster)));
     saved.table(StoredKinds.ALERT_RECEIVERS).stream()
         .forEach(one -> changes.add(new Change.Remove(StoredKinds.ALERT_RECEIVERS, one.id())));
@@ -44,7 +47,7 @@ public final class DrillRestore {
     return new Change.PutCluster(
         cluster.withObject(
             cluster.object().toBuilder()
-                .setFeatureLevel(ClusterFeature.DRILLS.level())
+                .setFeatureLevel(NEEDED.level())
                 .clearFeatureLevelMax()
                 .build()));
   }
@@ -59,6 +62,30 @@ public final class DrillRestore {
                 .filter(task -> task.serviceId().equals(job.id()) && task.isRunnable())
                 .<Change>map(task -> new Change.RemoveTask(task.id())))
         .toList();
+  }
+
+  /** Applies the request's choice about outbound traffic, which every attempt must repeat. */
+  static void chooseOutbound(BackupPlan.Builder plan, ContinueRestoreRequest request) {
+    plan.setDrillBlocksOutbound(plan.getDrill() && !request.getAllowOutbound());
+  }
+
+  /** Refuses to report success for a choice that the running tasks do not follow. */
+  static Optional<Rejection> refuseChangedOutbound(Snapshot state, ContinueRestoreRequest request) {
+    if (!Drill.isOn(state) || Drill.blocksOutbound(state) != request.getAllowOutbound()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        Refuse.precondition(
+            "cannot change --allow-outbound, because the drill's tasks have started: end the drill,"
+                + " and restore again"));
+  }
+
+  static String note(BackupPlan plan) {
+    return "This is a drill: the swarm has no alert receivers, starts no scheduled runs and orders"
+        + " no certificates. Its services have their real secrets, "
+        + (plan.getDrillBlocksOutbound()
+            ? "so the containers on its machines cannot connect to other machines."
+            : "and can reach and change external systems.");
   }
 
   /** Returns why a request cannot continue the restore that {@code running} comes from. */

@@ -126,9 +126,6 @@ public final class SwarmRecovery {
   }
 
   private static void describeBackup(Snapshot draft, BackupOperation.Builder operation) {
-    if (BackupCatalog.plan(draft).getDrill()) {
-      BackupSteps.note(operation, DrillRestore.NOTE);
-    }
     if (draft.cluster().stream()
         .anyMatch(one -> one.object().getSpec().getEncryptionConfig().getAutoLockManagers())) {
       BackupSteps.note(operation, UNLOCK_KEY_NOTE);
@@ -311,8 +308,12 @@ public final class SwarmRecovery {
           "Warning: %s; %s."
               .formatted(PathConflicts.describe(draft, path), PathConflicts.remedy(draft, path)));
     }
+    BackupPlan plan = BackupCatalog.plan(draft);
+    if (plan.getDrill()) {
+      BackupSteps.note(operation, DrillRestore.note(plan));
+    }
     String message =
-        BackupCatalog.plan(draft).getDrill()
+        plan.getDrill()
             ? "The swarm is restored as a drill, and its tasks are starting."
             : "The swarm is restored, and its tasks are starting. It takes no backups until you "
                 + BackupCatalog.READ_ONLY_REMEDY

@@ -32,6 +32,7 @@ public final class Filters {
           new PluginFilter(),
           new ConstraintFilter(),
           new PlatformFilter(),
+          new OutboundBlockFilter(),
           new HostPathFilter(),
           new HostAddressFilter(),
           new NetworkReachabilityFilter(),

@@ -8,6 +8,7 @@ import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.volume.HostPathLimits;
 import dev.swarm.core.volume.HostPathRule;
 import docker.swarmkit.v1.TaskSpec;
+import java.util.Optional;
 
 /** The placement requirements of a service's tasks that have the same spec. */
 public record Needs(
@@ -16,15 +17,16 @@ public record Needs(
     TaskNetworks networks,
     Neighbors neighbors,
     boolean system,
-    HostPathLimits hostPaths) {
-  /** Creates requirements that ignore host paths. */
+    HostPathLimits hostPaths,
+    Optional<OutboundBlock> outboundBlock) {
+  /** Creates requirements that ignore host paths and drills. */
   public Needs(
       ServiceId service,
       TaskPolicy policy,
       TaskNetworks networks,
       Neighbors neighbors,
       boolean system) {
-    this(service, policy, networks, neighbors, system, HostPathLimits.NONE);
+    this(service, policy, networks, neighbors, system, HostPathLimits.NONE, Optional.empty());
   }
 
   /** Creates requirements that ignore the rules between services. */
@@ -46,6 +48,7 @@ public record Needs(
         networks,
         Neighbors.of(snapshot, service),
         service.isSystem(),
-        new HostPathRule(snapshot, service).limits(task));
+        new HostPathRule(snapshot, service).limits(task),
+        OutboundBlock.of(snapshot, task));
   }
 }

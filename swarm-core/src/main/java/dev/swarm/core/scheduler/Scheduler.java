@@ -17,6 +17,7 @@ import dev.swarm.core.model.TaskTemplate;
 import dev.swarm.core.placement.Filters;
 import dev.swarm.core.placement.Needs;
 import dev.swarm.core.placement.Neighbors;
+import dev.swarm.core.placement.OutboundBlock;
 import dev.swarm.core.placement.Room;
 import dev.swarm.core.plan.Command;
 import dev.swarm.core.plan.Plan;
@@ -232,7 +233,8 @@ public final class Scheduler {
               networks,
               neighbors,
               service.isSystem(),
-              new HostPathRule(snapshot, service.at(task.slot())).limits(task.template().spec()));
+              new HostPathRule(snapshot, service.at(task.slot())).limits(task.template().spec()),
+              OutboundBlock.of(snapshot, task.template().spec()));
       VolumeAffinity volumes = new VolumeAffinity(snapshot, service, needs, now);
       if (volumes.access(task, node) == VolumeAffinity.Access.FORBIDDEN) {
         explain(

@@ -630,7 +630,8 @@ final class VolumeAffinity {
             needs.networks(),
             needs.neighbors(),
             node.isDrained() || needs.system(),
-            needs.hostPaths()),
+            needs.hostPaths(),
+            needs.outboundBlock()),
         unused -> wait);
   }
 

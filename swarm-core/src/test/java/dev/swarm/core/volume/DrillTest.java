@@ -10,18 +10,22 @@ import dev.swarm.core.backup.DrillRestore;
 import dev.swarm.core.backup.SwarmRecovery;
 import dev.swarm.core.control.node.Restoration;
 import dev.swarm.core.control.service.JobControl;
+import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.spec.Schedule;
 import dev.swarm.core.stage.ServiceSpecFixtures;
 import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Drill;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.BackupOperation.Phase;
 import dev.swarm.v1.ContinueRestoreRequest;
 import dev.swarm.v1.ReceiverSpec;
 import dev.swarm.v1.RunJobRequest;
+import docker.swarmkit.v1.NetworkSpec;
 import docker.swarmkit.v1.ServiceSpec;
 import java.time.Duration;
 import java.util.List;
@@ -32,14 +36,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares a drill with a real restore. */
 class DrillTest extends BackupScenario {
-  private void backUpAndRestore(boolean drill) throws RejectedException {
+  private final ContinueRestoreRequest.Builder restore =
+      ContinueRestoreRequest.newBuilder().setNodes(1);
+
+  private NodeId backUpAndRestore(boolean drill) throws RejectedException {
     enable();
     Snapshot saved =
         SwarmRecovery.opened(savedState, stateSnapshot, BackupTargets.parse(recoveryFile));
     cluster.restore(drill ? DrillRestore.prepare(saved) : saved, new NodeId("manager"));
-    accept(CONTROL.continueRestore(ContinueRestoreRequest.newBuilder().setNodes(1).build()));
+    accept(CONTROL.continueRestore(restore.build()));
     accept(steps().advance(Phase.AWAITING_NODES));
-    NodeId x = node("x");
+    NodeId x = cluster.withNetworkPlugin(node("x"), Node.OVERLAY_AS_TOLD);
     accept(SwarmRecovery.mapNodes(steps()));
     while (operation().getPhase() == Phase.REPLACING_NODES) {
       accept(SwarmRecovery.replaceNode(steps()));
@@ -48,6 +55,7 @@ class DrillTest extends BackupScenario {
     accept(steps().advance(Phase.RESUMING));
     accept(SwarmRecovery.finishing(Restoration.finish(List.of())));
     assertRunOn(x, "db");
+    return x;
   }
 
   private boolean says(String text) {
@@ -89,11 +97,61 @@ class DrillTest extends BackupScenario {
     assertTrue(DrillRestore.mismatch(cluster.snapshot(), !drill).isPresent());
   }
 
+  @ParameterizedTest
+  @CsvSource({"true, false, true", "true, true, false", "false, false, false"})
+  void drillRunsOnlyTasksWhoseOutboundTrafficItCanBlock(
+      boolean drill, boolean allowed, boolean blocks) throws RejectedException {
+    restore.setAllowOutbound(allowed);
+    NodeId x = cluster.withNetworkPlugin(backUpAndRestore(drill), "macvlan");
+    assertEquals(blocks, Drill.blocksOutbound(cluster.snapshot()));
+    assertEquals(blocks, says("cannot connect to other machines"));
+
+    NetworkSpec.Builder lan = NetworkSpec.newBuilder();
+    lan.getAnnotationsBuilder().setName("lan");
+    lan.getDriverConfigBuilder().setName("macvlan");
+    String network = cluster.network(lan.build()).orElseThrow().id();
+    cluster.submit(ServiceSpecFixtures.network(ServiceSpecFixtures.replicated("mail", 1), network));
+    cluster.submit(
+        lastMount(
+            ServiceSpecFixtures.volume(ServiceSpecFixtures.replicated("files", 1), "uploads"),
+            mount ->
+                mount
+                    .getVolumeOptionsBuilder()
+                    .getDriverConfigBuilder()
+                    .putOptions("type", "nfs")));
+    if (blocks) {
+      assertWaits("mail", "cannot block outbound traffic on 1 node: the task uses network lan");
+      assertWaits("files", "the task writes the shared volume uploads");
+    } else {
+      assertRunOn(x, "mail", "files");
+    }
+  }
+
+  @Test
+  void drillRunsNoTaskOnANodeThatWouldIgnoreTheBlock() throws RejectedException {
+    featureLevel(backUpAndRestore(true), ClusterFeature.DATA_SAFETY.level() - 1);
+    cluster.submit(ServiceSpecFixtures.replicated("mail", 1));
+    cluster.submit(ServiceSpecFixtures.global("agent"));
+    assertWaits("mail", "version 0.5 or later");
+    assertContains("version 0.5 or later", task("agent").status().err());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void finishedDrillKeepsItsChoiceAboutOutboundTraffic(boolean allowed) throws RejectedException {
+    restore.setAllowOutbound(allowed);
+    backUpAndRestore(true);
+    accept(CONTROL.continueRestore(restore.build()));
+    assertContains(
+        "--allow-outbound",
+        refusal(CONTROL.continueRestore(restore.setAllowOutbound(!allowed).build())));
+  }
+
   @Test
   void drillAdmitsNoOlderManagerAndTakesNoBackups() throws RejectedException {
     cluster.cluster(FeatureLevel.BACKUPS, 5);
     backUpAndRestore(true);
-    assertEquals(FeatureLevel.PROJECT_STATE, cluster.snapshot().featureLevel());
+    assertEquals(ClusterFeature.DATA_SAFETY.level(), cluster.snapshot().featureLevel());
     assertContains("drill", operation().getMessage());
     accept(BackupControl.disable());
     assertContains(

@@ -11,6 +11,7 @@ import dev.swarm.core.spec.ImagePrunePolicy;
 import dev.swarm.core.spec.KeptMounts;
 import dev.swarm.core.spec.TaskFiles;
 import dev.swarm.core.store.Delta;
+import dev.swarm.core.store.Drill;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.volume.AnonymousVolumeRule;
@@ -219,6 +220,7 @@ final class SentAssignmentsTracker {
               ToWire.taskBuilder(task, snapshot.networks()::find, ToWire::network)
                   .setSpec(task.template().spec())
                   .setKeepsAnonymousVolumes(keeps.watched())
+                  .setBlocksOutbound(Drill.blocksOutbound(snapshot))
                   .build());
       keeping.compute(task.id(), (id, old) -> keeps.equals(SentKeeping.NONE) ? null : keeps);
       wire = ContainerOptionFallback.forNode(wire, snapshot.nodes().get(task.node()));

@@ -2,8 +2,10 @@ package dev.swarm.worker.network;
 
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.network.NetworkView;
+import dev.swarm.worker.engine.EngineException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -54,6 +56,18 @@ public interface DataPlane {
   default String encryptionUnsupported() {
     return "this node's network implementation does not support encrypted overlay networks";
   }
+
+  /**
+   * Blocks the connections of this node's containers to other machines, until {@link
+   * #allowOutbound} or until the node leaves its swarm. The stage fails if that is not possible.
+   */
+  default CompletionStage<Void> blockOutbound() {
+    return CompletableFuture.failedFuture(
+        new EngineException("this node's network implementation cannot block outbound traffic"));
+  }
+
+  /** Ends {@link #blockOutbound}, also that of an earlier run, without waiting. */
+  default void allowOutbound() {}
 
   /** Returns why the requested overlay networks are not fully configured, or an empty string. */
   default String problem() {

@@ -52,6 +52,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
   private final SystemKernel kernel;
   private final NetworkKeeper keeper;
   private final OverlayEncryption encryption;
+  private final OutboundFirewall outbound;
   private final NetworkStateFile file;
   private final KernelFeatures features;
   private final AttachedContainers attachedContainers = new AttachedContainers();
@@ -105,6 +106,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
     features = kernel.features();
     settings = features.sysctls();
     encryption = kernel.encryption();
+    outbound = kernel.newOutboundFirewall();
     // Probes the kernel now, so that the node's registration does not wait for the result.
     loop.execute(() -> encryption.checkSupport(features));
     keeper = new NetworkKeeper(loop, kernel);
@@ -137,6 +139,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
   private void checkHost() {
     loop.schedule(NetworkKeeper.AUDIT_EVERY, this::checkHost);
     encryption.checkSupport(features);
+    outbound.audit();
     followHost();
   }
 
@@ -218,6 +221,16 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
   }
 
   @Override
+  public CompletionStage<Void> blockOutbound() {
+    return outbound.block();
+  }
+
+  @Override
+  public void allowOutbound() {
+    var unused = outbound.allow();
+  }
+
+  @Override
   public String encryptionUnsupported() {
     return encryption.unsupported();
   }
@@ -232,7 +245,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
     locals.clear();
     encryption.keys(List.of());
     engineMode = EngineSwarmMode.INACTIVE;
-    return follow().thenRun(file::delete);
+    return follow().thenCompose(unused -> outbound.allow()).thenRun(file::delete);
   }
 
   @Override

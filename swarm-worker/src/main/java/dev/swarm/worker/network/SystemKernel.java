@@ -67,6 +67,10 @@ public final class SystemKernel implements NetworkKeeper.Kernel {
     return features;
   }
 
+  OutboundFirewall newOutboundFirewall() {
+    return new OutboundFirewall(programs);
+  }
+
   public OverlayEncryption encryption() {
     return encryption;
   }

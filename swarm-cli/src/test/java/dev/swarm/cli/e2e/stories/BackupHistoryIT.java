@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AutoClose;
@@ -96,6 +97,7 @@ final class BackupHistoryIT {
     awaitData(spare, "two");
     assertFalse(run(spare, "alert", "ls").contains("pulse"));
     restore("--drill=false").assertRejected("with --drill");
+    assertOnlyOutboundTrafficIsBlocked();
     Poller.await(
         "the job's run is skipped",
         Duration.ofMinutes(3),
@@ -109,10 +111,43 @@ final class BackupHistoryIT {
     spare.docker("volume", "rm", "shop_data", "shop_uploads").ok();
     restore("--drill=false").ok();
     assertTrue(run(spare, "alert", "ls").contains("pulse"));
+    assertFalse(spare.run("nft", "list", "tables").ok().contains("drill"));
     run(spare, "backup", "enable", REPOSITORY + "second", "--recovery-file=" + recoveryFile + "2");
     assertTrue(run(spare, "backup", "ls").contains("(in " + REPOSITORY + "first)"));
     run(spare, "volume", "restore", "shop_data", "shop_uploads", at);
     awaitData(spare, "one");
+  }
+
+  /** Tries the default bridge, an overlay network, and the ingress network as the default route. */
+  private void assertOnlyOutboundTrafficIsBlocked() {
+    String server = " busybox httpd -f -p 80 -h /etc";
+    run(
+        spare,
+        ("service create -d --name=plain -p mode=host,published=81,target=80" + server).split(" "));
+    run(
+        spare,
+        ("service create -d --name=site --network=shop_default -p 82:80" + server).split(" "));
+    String page = "http://%s:%d/hostname";
+    for (int port : List.of(81, 82)) {
+      Poller.await(
+          "another machine reaches port " + port,
+          SwarmDriver.LIMIT,
+          () -> worker.run("curl", "-fsm5", page.formatted(spare.address(), port)).code() == 0);
+    }
+    run(spare, "exec", "shop_web", "wget", "-qO-", page.formatted("site", 80));
+    run(manager, "exec", "shop_web", "ping", "-c1", spare.address());
+    List<String> clients = List.of("plain", "site", "shop_web");
+    Predicate<String> connects =
+        client -> spare.swarm("exec", client, "ping", "-c1", "-W2", manager.address()).code() == 0;
+    assertEquals(List.of(), clients.stream().filter(connects).toList());
+
+    spare.daemon().stop();
+    spare.daemon().start();
+    spare.run("nft", "delete", "table", "inet", "swarm_drill").ok();
+    Poller.await(
+        "the rules return",
+        SwarmDriver.LIMIT,
+        () -> spare.run("nft", "list", "tables").ok().contains("swarm_drill"));
   }
 
   private void deployShop() throws IOException {

@@ -72,7 +72,6 @@ public enum ClusterFeature {
   READ_BACK_TIMES(10, "record when each part of a repository was read"),
   /** Nodes also mark unfinished installs, and move leftover volumes aside. */
   GROUP_RESTORES(10, "restore several volumes"),
-  DRILLS(10, "restore as a drill"),
   /** Also an exec that waits for a service's newest version, or attaches to a job. */
   EXEC_OPTIONS(10, "exec with these options"),
   ROUTE_OPTIONS(10, "set route options"),

@@ -21,6 +21,7 @@ final class RepositoryRestore {
 
   static int run(CommandContext context, ParsedFlags flags) throws IOException {
     ContinueRestoreRequest.Builder nodes = ContinueRestoreRequest.newBuilder();
+    nodes.setAllowOutbound(flags.on("allow-outbound"));
     flags.value("nodes", BackupEnableCommand::count).ifPresent(nodes::setNodes);
     flags
         .values("map", RepositoryRestore::pair)

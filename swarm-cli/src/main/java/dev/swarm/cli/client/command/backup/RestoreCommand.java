@@ -47,12 +47,13 @@ public final class RestoreCommand {
                 "advertise-addr",
                 "string",
                 "Address to advertise to other nodes (<ip|interface>[:port])"),
+            Flag.toggle("allow-outbound", "With --drill: let the tasks connect to other machines"),
             RepositoryBackupCommands.AT,
             Flag.value(
                 "data-path-addr", "string", "Address or interface for overlay network traffic"),
             Flag.toggle(
                 "drill",
-                "With --from: practice, without scheduled jobs, alerts or certificate orders"),
+                "With --from: practice, without outbound traffic, scheduled jobs or alerts"),
             Flag.toggle(
                 "finish",
                 "Resume orchestration after a restore and reschedule the tasks of missing nodes"),
@@ -83,6 +84,9 @@ public final class RestoreCommand {
   private static int run(
       CommandContext commandContext, ParsedFlags parsedFlags, List<String> operands)
       throws IOException {
+    if (parsedFlags.on("allow-outbound") && !parsedFlags.on("drill")) {
+      throw UsageError.conflict("--allow-outbound requires --drill");
+    }
     if (parsedFlags.has("from")) {
       if (!operands.isEmpty() || parsedFlags.hasAny("finish", "force", "key-file")) {
         throw UsageError.conflict("--from takes no backup file, --key-file, --finish or --force");
