@@ -24,7 +24,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AutoClose;
@@ -135,14 +134,22 @@ final class BackupHistoryIT {
           () -> worker.run("curl", "-fsm5", page.formatted(spare.address(), port)).code() == 0);
     }
     run(spare, "exec", "shop_web", "wget", "-qO-", page.formatted("site", 80));
-    run(manager, "exec", "shop_web", "ping", "-c1", spare.address());
-    List<String> clients = List.of("plain", "site", "shop_web");
-    Predicate<String> connects =
-        client -> spare.swarm("exec", client, "ping", "-c1", "-W2", manager.address()).code() == 0;
-    assertEquals(List.of(), clients.stream().filter(connects).toList());
+    List<String> httpd = List.of("busybox", "httpd", "-f", "-p", "83", "-h", "/etc");
+    var _ = worker.start(httpd, Map.of(), worker.log("httpd"));
+    String outside = "http://%s:83/passwd".formatted(worker.address());
+    Poller.await(
+        "the original's task reaches the other machine",
+        SwarmDriver.LIMIT,
+        () -> manager.swarm("exec", "shop_web", "wget", "-qO-", outside).code() == 0);
+    for (String client : List.of("plain", "site", "shop_web")) {
+      CommandResult refused = spare.swarm("exec", client, "wget", "-qO-", outside);
+      assertTrue(refused.err().contains("can't connect"), refused::toString);
+    }
 
+    String key = spare.swarm("unlock-key", "-q").line();
     spare.daemon().stop();
     spare.daemon().start();
+    spare.daemon().swarmWithInput(key, "unlock").ok();
     spare.run("nft", "delete", "table", "inet", "swarm_drill").ok();
     Poller.await(
         "the rules return",
