@@ -162,7 +162,7 @@ groups:
           summary: "A manager has {{ $value | humanize1024 }}B left for its Raft log"
           description: A manager that cannot write stops.
       - alert: SwarmBackupOrJobFailed
-        expr: max by (kind) (swarm_health_problem{job="swarm", kind=~"BackupOld|BackupFailed|BackupDamaged|VolumeBackupFailed|RunFailed|RunMissed"}) > 0
+        expr: max by (kind) (swarm_health_problem{job="swarm", kind=~"BackupOld|BackupFailed|BackupDamaged|BackupIncomplete|VolumeBackupFailed|RunFailed|RunMissed"}) > 0
         labels:
           severity: warning
         annotations:

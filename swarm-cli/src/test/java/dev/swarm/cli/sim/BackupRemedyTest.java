@@ -1,8 +1,12 @@
 package dev.swarm.cli.sim;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import dev.swarm.cli.remedy.Follows;
 import dev.swarm.cli.remedy.Remedy;
 import dev.swarm.cli.remedy.Repairs;
+import dev.swarm.cli.sim.outcome.Operation;
+import dev.swarm.cli.sim.outcome.WrittenData;
 import dev.swarm.core.backup.BackupCatalog;
 import dev.swarm.core.health.ProblemKind;
 import dev.swarm.core.model.BackupObject;
@@ -75,6 +79,31 @@ class BackupRemedyTest extends SimRemedyScenario {
                 run("idle");
                 remedy.run();
               });
+        });
+  }
+
+  @Test
+  @Repairs(ProblemKind.BACKUP_INCOMPLETE)
+  @Follows("Gap: to save it, run")
+  void labelIncludesALargePath() {
+    labelEndsTheProblem("type=bind,source=" + WrittenData.LARGE_PATH);
+  }
+
+  @Test
+  @Repairs(ProblemKind.BACKUP_INCOMPLETE)
+  @Follows("Gap: if you save it in another way")
+  void labelExcludesANetworkVolume() {
+    labelEndsTheProblem("source=nfs,volume-driver=local,volume-opt=type=nfs");
+  }
+
+  private void labelEndsTheProblem(String source) {
+    simulate(
+        "",
+        () -> {
+          run(DATABASE.formatted("--mount=target=/media," + source) + ENABLE_BACKUPS);
+          assertEquals(Operation.Result.FAILED, attempt("swarm backup run").result());
+          repair(Remedy::run);
+          assertEquals(Operation.Result.SUCCEEDED, attempt("swarm backup run").result());
         });
   }
 

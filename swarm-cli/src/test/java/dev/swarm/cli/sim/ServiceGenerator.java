@@ -317,7 +317,14 @@ final class ServiceGenerator {
             "type=bind,source=/srv/data",
             "type=bind,source=/srv/" + service,
             "type=bind,source=" + WrittenData.SHARED_MOUNT + "/" + service,
-            "source=nfs,volume-driver=local,volume-opt=type=nfs");
+            "source=nfs,volume-driver=local,volume-opt=type=nfs" + backupDecision(flag));
     return source.isEmpty() ? "" : " --stop-grace-period=90s --" + flag + "=target=/data," + source;
+  }
+
+  /** Only a new service gets the label, so that an update leaves some data undecided. */
+  private String backupDecision(String mountFlag) {
+    return choose.has(Feature.BACKUPS) && mountFlag.equals("mount")
+        ? " --label=dev.swarm.backup.paths=target:/data=off"
+        : "";
   }
 }

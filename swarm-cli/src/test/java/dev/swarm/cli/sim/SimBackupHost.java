@@ -3,6 +3,7 @@ package dev.swarm.cli.sim;
 import dev.swarm.cli.sim.outcome.BackupFailure;
 import dev.swarm.cli.sim.outcome.Container;
 import dev.swarm.cli.sim.outcome.RunHistory;
+import dev.swarm.cli.sim.outcome.WrittenData;
 import dev.swarm.core.backup.BackupCatalog;
 import dev.swarm.core.backup.BackupReport;
 import dev.swarm.core.backup.BackupSteps;
@@ -21,6 +22,7 @@ import dev.swarm.v1.BackupJobStatus;
 import dev.swarm.v1.BackupJobStatus.State;
 import dev.swarm.v1.BackupOperation;
 import dev.swarm.v1.FinishRestoreRequest;
+import dev.swarm.v1.PathCheck;
 import dev.swarm.v1.RecoveryGrpc;
 import dev.swarm.v1.RecoveryKeys;
 import dev.swarm.v1.ResticSnapshot;
@@ -41,6 +43,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Runs the real BackupRunner's jobs on the simulated engines, with a repository in memory. Any job
@@ -177,7 +180,11 @@ record SimBackupHost(Simulation simulation, Requests control, Repository reposit
 
   private void noteFailure(BackupJob job) {
     if (job.getKind() != BackupJob.Kind.RESTORE_VOLUMES) {
-      List<String> volumes = job.getVolumesList().stream().map(VolumeBackup::getName).toList();
+      List<String> volumes =
+          Stream.concat(
+                  job.getVolumesList().stream().map(VolumeBackup::getName),
+                  job.getPathChecksList().stream().map(PathCheck::getPath))
+              .toList();
       simulation.history().backupFailed(new BackupFailure(volumes, simulation.elapsed()));
     }
   }
@@ -207,6 +214,16 @@ record SimBackupHost(Simulation simulation, Requests control, Repository reposit
                       .setTakenAt(Durations.toWire(simulation.time().now())));
         }
       }
+      case CHECK_PATHS ->
+          job.getPathChecksList()
+              .forEach(
+                  check ->
+                      done.addPathChecks(
+                          check.toBuilder()
+                              .setResult(
+                                  check.getPath().equals(WrittenData.LARGE_PATH)
+                                      ? PathCheck.Result.TOO_LARGE
+                                      : PathCheck.Result.FITS)));
       case SAVE_DIRECTORY -> {
         done.setSnapshot(repository.save(job.getTag(), Set.of()));
         repository.states.put(

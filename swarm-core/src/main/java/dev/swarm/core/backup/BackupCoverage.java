@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -134,19 +135,36 @@ public final class BackupCoverage {
 
   /** Returns the groups of volumes to save. A volume that cannot be saved has its error. */
   public static List<List<VolumeBackup>> groups(Snapshot state) {
-    Map<String, VolumeBackup> left = new LinkedHashMap<>();
-    wanted(state)
-        .forEach(one -> left.put(NodeVolume.id(one.getName(), new NodeId(one.getNodeId())), one));
-    if (left.size() > VOLUMES_MAX) {
+    List<VolumeBackup> wanted = wanted(state);
+    if (wanted.stream().filter(one -> !one.getByDefault()).count() > VOLUMES_MAX) {
       throw new IllegalStateException(
           "the swarm has more than %d volumes to back up: give some the label %s=off"
               .formatted(VOLUMES_MAX, VolumeBackupLabel.KEY));
     }
+    return groups(
+        state,
+        wanted,
+        copy -> copy.isRequired() || obstacle(state, copy.describe(state)).isEmpty());
+  }
+
+  /** Returns the groups that a group's members form without its paths that have no label. */
+  public static List<List<VolumeBackup>> requiredParts(Snapshot state, List<VolumeBackup> group) {
+    return groups(
+        state, group.stream().filter(one -> !one.getByDefault()).toList(), PathCopy::isRequired);
+  }
+
+  /** Only a path that {@code joins} shares a group, and its failure, with other data. */
+  private static List<List<VolumeBackup>> groups(
+      Snapshot state, List<VolumeBackup> members, Predicate<PathCopy> joins) {
+    Map<String, VolumeBackup> left = new LinkedHashMap<>();
+    members.forEach(
+        one -> left.put(NodeVolume.id(one.getName(), new NodeId(one.getNodeId())), one));
     List<List<VolumeBackup>> groups = new ArrayList<>();
     // An older daemon saves no paths, which must not cost its volumes their backup.
     List<PathCopy> paths =
         PathCoverage.covered(state).stream()
             .filter(copy -> PathCoverage.nodeObstacle(state, copy.node()).isEmpty())
+            .filter(joins)
             .toList();
     Map<NodeId, Function<List<String>, VolumeGroup>> finders = new HashMap<>();
     while (!left.isEmpty()) {
@@ -161,19 +179,19 @@ public final class BackupCoverage {
               .flatMap(name -> Stream.ofNullable(left.remove(NodeVolume.id(name, node))))
               .toList();
       String error =
-          group.stream()
-              .flatMap(one -> obstacle(state, one.getName(), node).stream())
-              .findFirst()
-              .orElse("");
+          group.stream().flatMap(one -> obstacle(state, one).stream()).findFirst().orElse("");
       groups.add(group.stream().map(one -> one.toBuilder().setError(error).build()).toList());
     }
     return groups;
   }
 
-  private static Optional<String> obstacle(Snapshot state, String name, NodeId node) {
-    return switch (TaskData.named(name)) {
+  private static Optional<String> obstacle(Snapshot state, VolumeBackup wanted) {
+    NodeId node = new NodeId(wanted.getNodeId());
+    return switch (TaskData.named(wanted.getName())) {
       case TaskData.HostPath(String path) ->
-          PathCoverage.nodeObstacle(state, node).or(() -> HeldPaths.obstacle(state, path, node));
+          PathCoverage.nodeObstacle(state, node)
+              .or(() -> HeldPaths.obstacle(state, path, node))
+              .or(() -> PathChecks.obstacle(state, wanted));
       case TaskData.Volume(String volume) ->
           MoveObstacles.ofNode(state, node).or(() -> CopyUse.BACK_UP.obstacle(state, volume, node));
     };

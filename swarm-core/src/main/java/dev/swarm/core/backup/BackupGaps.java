@@ -7,16 +7,12 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.plan.Decision;
-import dev.swarm.core.spec.AnonymousVolumePolicy;
 import dev.swarm.core.spec.BackupPathsLabel;
 import dev.swarm.core.spec.HostData;
 import dev.swarm.core.spec.HostPathMount;
-import dev.swarm.core.spec.KeptMounts;
-import dev.swarm.core.spec.Storage;
 import dev.swarm.core.spec.VolumeBackupLabel;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
-import dev.swarm.core.volume.AnonymousVolumeRule;
 import dev.swarm.core.volume.VolumeConflict;
 import dev.swarm.core.volume.Volumes;
 import dev.swarm.core.wire.Excerpt;
@@ -42,12 +38,14 @@ public final class BackupGaps {
   private static final int NOTES_MAX = 40;
 
   private final Snapshot state;
+  private final UnsavedMounts mounts;
 
   /** What the nodes did not find or could not read during the last backup. */
   private final Set<String> skipped;
 
   private BackupGaps(Snapshot state) {
     this.state = state;
+    mounts = new UnsavedMounts(state);
     skipped =
         BackupCatalog.latest(state).stream()
             .flatMap(latest -> latest.getVolumesList().stream())
@@ -58,41 +56,51 @@ public final class BackupGaps {
 
   static List<String> of(Snapshot state) {
     BackupGaps gaps = new BackupGaps(state);
-    List<Service> services =
-        state.services().stream().sorted(Comparator.comparing(Service::name)).toList();
     return Stream.of(
-            gaps.volumes(),
+            gaps.ofData().map(Gap::describe),
             gaps.conflicts(),
-            gaps.paths(),
-            services.stream().flatMap(gaps::mounts),
-            gaps.reported(),
             gaps.directories(),
-            services.stream().flatMap(BackupGaps::image))
+            gaps.services().flatMap(BackupGaps::image))
         .flatMap(each -> each)
         .distinct()
         .toList();
   }
 
+  /** Returns the gaps that keep a backup from being complete. */
+  public static List<Gap> undecided(Snapshot state) {
+    return state.has(ClusterFeature.DATA_SAFETY) ? open(state).toList() : List.of();
+  }
+
+  /** Names the first few gaps. */
+  public static String summary(List<Gap> gaps) {
+    return BackupSteps.summary(gaps.stream().map(Gap::what).toList());
+  }
+
   /** Returns the services that write data which is left out without the owner's decision. */
   public static Set<String> unsavedServices(Snapshot state) {
-    BackupGaps gaps = new BackupGaps(state);
-    return Stream.of(
-            PathCoverage.all(state).stream()
-                .filter(copy -> copy.mode().isEmpty())
-                .flatMap(copy -> copy.services().stream())
-                .map(Service::name),
-            state.services().stream()
-                .filter(service -> gaps.mounts(service).findAny().isPresent())
-                .map(Service::name),
-            BackupCatalog.plan(state).getUnsavedList().stream()
-                .filter(data -> isUndeclared(state, data))
-                .map(UnsavedData::getService))
+    return open(state).flatMap(gap -> gap.services().stream()).collect(Collectors.toSet());
+  }
+
+  private static Stream<Gap> open(Snapshot state) {
+    return new BackupGaps(state).ofData().filter(gap -> gap.remedy().isPresent()).distinct();
+  }
+
+  /** The gaps that need a decision come first, because a list may be cut short. */
+  private Stream<Gap> ofData() {
+    return Stream.of(volumes(), paths(), services().flatMap(mounts::of), reported())
         .flatMap(each -> each)
-        .collect(Collectors.toSet());
+        .sorted(Comparator.comparing(gap -> gap.remedy().isEmpty()));
+  }
+
+  private Stream<Service> services() {
+    return state.services().stream().sorted(Comparator.comparing(Service::name));
   }
 
   static void note(Snapshot state, BackupOperation.Builder operation) {
-    List<String> gaps = of(state);
+    note(of(state), operation);
+  }
+
+  static void note(List<String> gaps, BackupOperation.Builder operation) {
     gaps.stream()
         .limit(NOTES_MAX)
         .forEach(gap -> BackupSteps.note(operation, "Not backed up: " + gap));
@@ -107,18 +115,36 @@ public final class BackupGaps {
     return "%s on node %s: %s".formatted(HostData.describe(name), state.nodeName(node), why);
   }
 
-  private Stream<String> volumes() {
-    return BackupCoverage.withData(state).stream()
-        .flatMap(copy -> whyNotSaved(copy).map(why -> gap(copy.name(), copy.node(), why)).stream());
+  private Stream<Gap> volumes() {
+    return BackupCoverage.withData(state).stream().flatMap(copy -> ofVolume(copy).stream());
   }
 
-  private Optional<String> whyNotSaved(NodeVolume copy) {
+  private Optional<Gap> ofVolume(NodeVolume copy) {
     Optional<String> known = BackupCoverage.whyLeftOut(state, copy);
-    if (known.isPresent() || !skipped.contains(copy.id())) {
-      return known;
+    if (known.isEmpty() && !skipped.contains(copy.id())) {
+      return Optional.empty();
     }
-    return Optional.of(
-        "it has driver options or the label " + VolumeBackupLabel.KEY + "=off, or does not exist");
+    String why =
+        known.orElse(
+            "it has driver options or the label "
+                + VolumeBackupLabel.KEY
+                + "=off, or does not exist");
+    String what = gap(copy.name(), copy.node(), why);
+    boolean hasWantedData =
+        BackupCoverage.mode(state, copy) != Mode.OFF && (known.isPresent() || hasOptions(copy));
+    return Optional.of(hasWantedData ? mounts.ofVolume(copy, what) : Gap.accepted(what));
+  }
+
+  /**
+   * A volume that a task uses exists, and a plain one would have a mark. A node lists the volumes
+   * that are not on its disks, such as a tmpfs.
+   */
+  private boolean hasOptions(NodeVolume copy) {
+    return copy.mark().getDataId() == 0
+        && !Volumes.tasksUsing(state, copy.name(), copy.node()).isEmpty()
+        && state.nodes().find(copy.node()).stream()
+            .flatMap(node -> node.description().getEngine().getVolumesList().stream())
+            .noneMatch(volume -> volume.getName().equals(copy.name()));
   }
 
   private Stream<String> conflicts() {
@@ -127,88 +153,77 @@ public final class BackupGaps {
         .map(conflict -> gap(conflict.volume(), conflict.found().node(), why));
   }
 
-  private Stream<String> paths() {
+  private Stream<Gap> paths() {
     return PathCoverage.all(state).stream()
         .filter(copy -> state.nodes().contains(copy.node()))
-        .flatMap(copy -> whyLeftOut(copy).map(why -> gap(copy.path(), copy.node(), why)).stream());
+        .flatMap(copy -> ofPath(copy).stream());
   }
 
-  private Optional<String> whyLeftOut(PathCopy copy) {
-    if (copy.isSaved()) {
-      return skipped.contains(NodeVolume.id(copy.path(), copy.node()))
-          ? Optional.of("it does not exist, or is neither a directory nor a regular file")
-          : Optional.empty();
+  private Optional<Gap> ofPath(PathCopy copy) {
+    if (copy.omission().isPresent()) {
+      return Optional.of(ofOmitted(copy, copy.omission().get()));
     }
-    if (copy.mode().isPresent()) {
-      return Optional.of("its label says off");
+    if (copy.isSaved() && !skipped.contains(NodeVolume.id(copy.path(), copy.node()))) {
+      return Optional.empty();
     }
-    if (copy.services().isEmpty()) {
-      return Optional.of("no service mounts it");
-    }
-    return Optional.of(
-        PathCoverage.isInProjectDirectory(state, copy)
-            ? "to include it, run 'swarm backup update --project-paths'"
-            : "to include it, list it in the label %s of service %s"
-                .formatted(BackupPathsLabel.KEY, copy.services().getFirst().name()));
+    String why =
+        copy.isSaved()
+            ? "it does not exist, or is neither a directory nor a regular file"
+            : "its label says off";
+    return Optional.of(Gap.accepted(gap(copy.path(), copy.node(), why)));
   }
 
-  private Stream<String> mounts(Service service) {
-    return service.template().spec().getContainer().getMountsList().stream()
-        .filter(mount -> !mount.getReadonly())
-        .flatMap(
-            mount ->
-                whatElse(service, mount)
-                    .map(what -> writes(service.name(), what, mount.getTarget()))
-                    .stream());
+  private Gap ofOmitted(PathCopy copy, PathOmission omission) {
+    String what = gap(copy.path(), copy.node(), omission.why());
+    List<Service> owners = copy.writers().isEmpty() ? copy.services() : copy.writers();
+    if (owners.isEmpty()) {
+      return Gap.accepted(what);
+    }
+    return switch (omission.choice()) {
+      case NONE -> Gap.accepted(what);
+      case OPTIONAL ->
+          Gap.accepted(
+              "%s; to include it, list it in the label %s of service %s"
+                  .formatted(what, BackupPathsLabel.KEY, owners.getFirst().name()));
+      case MODE_OR_OFF -> Gap.undecidedPath(what, owners, copy.path());
+      case OFF -> Gap.unsavable(what, owners, copy.path());
+    };
   }
 
-  private static String writes(String service, String what, String target) {
-    return "service %s writes %s at %s".formatted(service, what, target);
-  }
-
-  private Optional<String> whatElse(Service service, Mount mount) {
-    if (mount.getType() == Mount.Type.BIND) {
-      HostPathMount path =
-          new HostPathMount(HostPathMount.normalize(mount.getSource()), true, false);
-      boolean untracked =
-          HostData.isData(path)
-              ? path.isSharedBy(service.spec()) || !state.has(ClusterFeature.PATH_BACKUPS)
-              : path.path().contains("{{");
-      return untracked ? Optional.of("host path " + mount.getSource()) : Optional.empty();
-    }
-    if (mount.getType() == Mount.Type.CLUSTER) {
-      return Optional.of("cluster volume " + mount.getSource());
-    }
-    if (mount.getType() == Mount.Type.VOLUME && mount.getSource().isEmpty()) {
-      return isKeptOnceWritten(state, service, mount.getTarget())
-          ? Optional.empty()
-          : Optional.of("an anonymous volume");
-    }
-    boolean shared =
-        Storage.of(mount) == Storage.SHARED
-            || Volumes.named(state, mount.getSource()).stream()
-                .anyMatch(copy -> Volumes.isShared(state, copy.name(), copy.node()));
-    return shared ? Optional.of("a plugin or network volume") : Optional.empty();
-  }
-
-  private Stream<String> reported() {
+  private Stream<Gap> reported() {
     return BackupCatalog.plan(state).getUnsavedList().stream()
         .filter(data -> isUndeclared(state, data))
-        .map(BackupGaps::describe);
+        .map(this::ofReported);
   }
 
-  private static String describe(UnsavedData data) {
+  /** A bound volume needs its decision as a volume with driver options. */
+  private Gap ofReported(UnsavedData data) {
+    Service service = state.serviceNamed(data.getService()).orElseThrow();
     return switch (data.getKind()) {
       case ANONYMOUS_VOLUME, UNRECOGNIZED ->
-          writes(data.getService(), "its image's VOLUME", data.getName())
-              + ": to include it, mount a named volume there";
+          UnsavedMounts.ofAnonymous(
+              service,
+              data.getName(),
+              UnsavedMounts.writes(service.name(), "its image's VOLUME", data.getName()));
       case BOUND_VOLUME ->
-          "service %s has a volume in host path %s: to include it, give the service's mount the volume's driver options"
-              .formatted(data.getService(), data.getName());
-      case REPLACED_PATH ->
-          "service %s still writes the files that host path %s had before it was replaced: copy out what you need with 'swarm exec', and restart the service"
-              .formatted(data.getService(), data.getName());
+          Gap.accepted(
+              "service %s has a volume in host path %s: to include it, give the service's mount the volume's driver options"
+                  .formatted(service.name(), data.getName()));
+      case REPLACED_PATH -> ofReplaced(service, data.getName());
     };
+  }
+
+  private Gap ofReplaced(Service service, String path) {
+    HostPathMount mount = new HostPathMount(HostPathMount.normalize(path), true, false);
+    Gap gap =
+        Gap.open(
+            "service %s still writes the files that host path %s had before it was replaced"
+                .formatted(service.name(), path),
+            List.of(service),
+            "copy out what you need with 'swarm exec', restart the service, and take a backup");
+    boolean isSaved =
+        PathCoverage.covered(state).stream().anyMatch(copy -> mount.isInside(copy.path()));
+    return isSaved ? gap : Gap.accepted(gap.describe());
   }
 
   private static boolean isUndeclared(Snapshot state, UnsavedData data) {
@@ -221,14 +236,8 @@ public final class BackupGaps {
         .filter(
             service ->
                 data.getKind() != UnsavedData.Kind.ANONYMOUS_VOLUME
-                    || !isKeptOnceWritten(state, service, data.getName()))
+                    || !UnsavedMounts.isKeptOnceWritten(state, service, data.getName()))
         .isPresent();
-  }
-
-  private static boolean isKeptOnceWritten(Snapshot state, Service service, String target) {
-    return AnonymousVolumeRule.covers(state, service)
-        && KeptMounts.isAnonymousAt(service.spec().getTask(), target)
-        && !AnonymousVolumePolicy.isTemporary(target);
   }
 
   private static boolean declares(Mount mount, UnsavedData data) {
@@ -289,9 +298,13 @@ public final class BackupGaps {
               .limit(REPORTED_MAX)
               .map(BackupGaps::sanitize)
               .forEach(plan::addUnsaved);
-          plan.getUnsavedList().stream()
-              .filter(data -> data.getKind() == UnsavedData.Kind.REPLACED_PATH)
-              .forEach(data -> BackupSteps.note(operation, "Not backed up: " + describe(data)));
+          BackupGaps gaps = new BackupGaps(draft);
+          note(
+              plan.getUnsavedList().stream()
+                  .filter(data -> data.getKind() == UnsavedData.Kind.REPLACED_PATH)
+                  .map(data -> gaps.ofReported(data).describe())
+                  .toList(),
+              operation);
           return List.of(BackupCatalog.put(plan));
         });
   }

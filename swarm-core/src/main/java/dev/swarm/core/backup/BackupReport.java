@@ -28,7 +28,7 @@ public final class BackupReport {
 
   public static BackupOperation shown(BackupOperation operation) {
     return operation.toBuilder()
-        .setIncomplete(!operation.getWork().getGaps().isEmpty())
+        .setIncomplete(!BackupSteps.incompleteness(operation.getWork()).isEmpty())
         .clearWork()
         .build();
   }

@@ -262,9 +262,11 @@ public record BackupSteps(String id, Phase phase) {
         (draft, context, operation) -> {
           String failure = noteLostImages(operation, lostImages);
           List<Change> changes = recorded(draft, operation, at, saved, failure);
+          Snapshot after = BackupCatalog.after(draft, changes);
+          noteUndecided(after, operation);
           if (operation.getKind() == Kind.ENABLE) {
-            BackupGaps.note(BackupCatalog.after(draft, changes), operation);
-            String outcome = outcomeOfEnabling(operation.getWork().getGaps());
+            BackupGaps.note(after, operation);
+            String outcome = outcomeOfEnabling(incompleteness(operation.getWork()));
             return concat(changes, end(draft, operation, Phase.DONE, outcome, context.now()));
           }
           BackupWork.Builder work =
@@ -274,6 +276,23 @@ public record BackupSteps(String id, Phase phase) {
           }
           return changes;
         });
+  }
+
+  private static void noteUndecided(Snapshot state, BackupOperation.Builder operation) {
+    List<Gap> gaps = BackupGaps.undecided(state);
+    BackupGaps.note(gaps.stream().map(Gap::describe).toList(), operation);
+    operation
+        .getWorkBuilder()
+        .setUndecided(Excerpt.of(BackupGaps.summary(gaps), MESSAGE_BYTES_MAX));
+  }
+
+  /** Returns why the backup is incomplete, or an empty string. */
+  static String incompleteness(BackupWork work) {
+    if (work.getUndecided().isEmpty()) {
+      return work.getGaps();
+    }
+    String undecided = "some data needs your decision: " + work.getUndecided();
+    return work.getGaps().isEmpty() ? undecided : work.getGaps() + "; " + undecided;
   }
 
   /** Returns the failure for the plan, which is empty if no image is lost. */
@@ -391,9 +410,10 @@ public record BackupSteps(String id, Phase phase) {
           "Another restic process has locked the repository, so the next backup verifies it and"
               + " removes old backups.");
     }
-    String problem = problem(plan.getDamage(), operation.getWork().getGaps());
-    plan.setAttemptedAt(Durations.toWire(now))
-        .setFailures(problem.isEmpty() ? 0 : plan.getFailures() + 1);
+    String problem = problem(plan.getDamage(), incompleteness(operation.getWork()));
+    // A retry would not save the data that needs a decision.
+    boolean hasFailed = !plan.getDamage().isEmpty() || !operation.getWork().getGaps().isEmpty();
+    plan.setAttemptedAt(Durations.toWire(now)).setFailures(hasFailed ? plan.getFailures() + 1 : 0);
     return concat(
         List.of(BackupCatalog.put(plan)),
         problem.isEmpty()

@@ -88,11 +88,13 @@ public final class BackupTargets {
     BackupSettings given = request.getSettings();
     BackupTarget.Builder target = fresh.toBuilder().setSettings(DEFAULTS);
     BackupPlan plan = BackupCatalog.plan(state);
-    // An upgrade must not start to upload a media disk, so earlier settings keep their choice.
+    // Below level 12, nothing would keep earlier settings from starting to upload a media disk.
     if (state.has(ClusterFeature.PATH_BACKUPS)) {
+      BackupSettings earlier = plan.getTarget().getSettings();
+      boolean isUndecided = state.has(ClusterFeature.DATA_SAFETY) && !earlier.hasProjectPaths();
       target
           .getSettingsBuilder()
-          .setProjectPaths(!plan.getEnabled() || plan.getTarget().getSettings().getProjectPaths());
+          .setProjectPaths(!plan.getEnabled() || isUndecided || earlier.getProjectPaths());
     } else {
       Refuse.ifPresent(
           Checks.refuseIf(given.hasProjectPaths(), ClusterFeature.PATH_BACKUPS.refusal()));

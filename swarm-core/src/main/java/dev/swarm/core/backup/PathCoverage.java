@@ -20,15 +20,14 @@ import dev.swarm.core.store.Table;
 import dev.swarm.core.volume.HostPathRule;
 import dev.swarm.core.volume.MoveObstacles;
 import dev.swarm.core.volume.Volumes;
-import dev.swarm.v1.BackupOperation;
 import dev.swarm.v1.HostPathState;
 import dev.swarm.v1.ProjectState;
 import dev.swarm.v1.StoredBackup;
 import dev.swarm.v1.VolumeBackup;
 import dev.swarm.v1.VolumeBackup.Mode;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,6 +44,14 @@ final class PathCoverage {
     if (!state.has(ClusterFeature.PATH_BACKUPS)) {
       return List.of();
     }
+    return mergeNested(defaults(state).decided());
+  }
+
+  static List<PathCopy> toCheck(Snapshot state) {
+    return defaults(state).toCheck();
+  }
+
+  private static DefaultPaths defaults(Snapshot state) {
     Map<String, PathCopy> exact = new TreeMap<>();
     Consumer<PathCopy> add =
         copy -> exact.merge(copy.path() + "\0" + copy.node().value(), copy, PathCopy::with);
@@ -56,14 +63,15 @@ final class PathCoverage {
     inIdleDirectories(state).forEach(add);
     List<String> known = exact.values().stream().map(PathCopy::path).toList();
     onlyInBackup(state, known).forEach(add);
-    return mergeNested(state, exact.values());
+    return new DefaultPaths(state, exact.values(), stillSaved(state).toList());
   }
 
   /** Merges each path into an earlier one that includes it. */
-  private static List<PathCopy> mergeNested(Snapshot state, Collection<PathCopy> sorted) {
-    List<PathCopy> copies = new ArrayList<>();
-    for (PathCopy labelled : sorted) {
-      PathCopy copy = labelled.orElse(defaultMode(state, labelled));
+  private static List<PathCopy> mergeNested(List<PathCopy> sorted) {
+    // Health reads this often, and a global service has a copy on each node.
+    Map<NodeId, List<PathCopy>> byNode = new HashMap<>();
+    for (PathCopy copy : sorted) {
+      List<PathCopy> copies = byNode.computeIfAbsent(copy.node(), node -> new ArrayList<>());
       Optional<PathCopy> outer = copies.stream().filter(one -> one.includes(copy)).findFirst();
       if (outer.isPresent()) {
         copies.set(copies.indexOf(outer.get()), outer.get().with(copy));
@@ -71,7 +79,10 @@ final class PathCoverage {
         copies.add(copy);
       }
     }
-    return copies;
+    return byNode.values().stream()
+        .flatMap(List::stream)
+        .sorted(Comparator.comparing(PathCopy::path).thenComparing(PathCopy::node))
+        .toList();
   }
 
   static List<PathCopy> on(Snapshot state, NodeId node) {
@@ -195,7 +206,8 @@ final class PathCoverage {
         .filter(
             saved ->
                 TaskData.named(saved.getName()) instanceof TaskData.HostPath
-                    && saved.getMode() != Mode.OFF)
+                    && saved.getMode() != Mode.OFF
+                    && (saved.hasSnapshot() || !saved.getByDefault()))
         .filter(
             saved ->
                 BackupCatalog.plan(state).getForgottenVolumesOrDefault(saved.getName(), 0)
@@ -222,22 +234,6 @@ final class PathCoverage {
               .findFirst()
               .orElse(volume);
     };
-  }
-
-  /** The labels of a path leave with its services, so it is then saved as it was last. */
-  private static Optional<Mode> defaultMode(Snapshot state, PathCopy copy) {
-    if (copy.services().isEmpty()) {
-      return stillSaved(state)
-          .filter(saved -> saved.getName().equals(copy.path()))
-          .map(VolumeBackup::getMode)
-          .findFirst();
-    }
-    BackupOperation running =
-        BackupCatalog.running(state).orElse(BackupOperation.getDefaultInstance());
-    return BackupSteps.target(state, running).getSettings().getProjectPaths()
-            && isInProjectDirectory(state, copy)
-        ? Optional.of(Mode.PAUSE)
-        : Optional.empty();
   }
 
   static boolean isInProjectDirectory(Snapshot state, PathCopy copy) {

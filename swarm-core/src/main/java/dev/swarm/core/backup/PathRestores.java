@@ -75,19 +75,21 @@ final class PathRestores {
   static Optional<NodeId> refuge(Snapshot state, List<PathCopy> paths) {
     Comparator<Node> bestFirst =
         Comparator.comparing((Node node) -> !suitsServices(node, paths))
+            .thenComparing(node -> !canTake(state, node, paths, PathCopy::isSaved))
             .thenComparingLong(
                 node -> state.tasksOnInOrder(node.id()).filter(Task::occupiesNode).count())
             .thenComparing(Node::id);
     return state.nodes().stream()
         .filter(node -> node.isReady() && node.isActive() && VolumeGroup.canRestore(node))
-        .filter(node -> canTake(state, node, paths))
+        .filter(node -> canTake(state, node, paths, PathCopy::isRequired))
         .min(bestFirst)
         .map(Node::id);
   }
 
-  private static boolean canTake(Snapshot state, Node node, List<PathCopy> paths) {
+  private static boolean canTake(
+      Snapshot state, Node node, List<PathCopy> paths, Predicate<PathCopy> which) {
     return paths.stream()
-        .filter(PathCopy::isSaved)
+        .filter(which)
         .allMatch(copy -> obstacle(state, copy.path(), copy.node(), node.id()).isEmpty());
   }
 
@@ -255,9 +257,15 @@ final class PathRestores {
   }
 
   static String describeUnsaved(Snapshot state, VolumeRestore restore, Node node) {
+    String older =
+        BackupCatalog.lastGood(state, restore.getName()).isPresent()
+            ? " Earlier backups have that path; see 'swarm backup ls %s'."
+                .formatted(restore.getName())
+            : "";
     return isAwaited(state, restore)
         ? "Host path %1$s has no backup, so its tasks wait. Put its files on node %2$s, or leave it empty, and run 'swarm volume resolve %1$s'."
-            .formatted(restore.getName(), node.name())
+                .formatted(restore.getName(), node.name())
+            + older
         : "Host path %s is not backed up, so its tasks use what node %s has there."
             .formatted(restore.getName(), node.name());
   }

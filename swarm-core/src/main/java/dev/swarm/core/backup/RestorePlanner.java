@@ -208,10 +208,10 @@ final class RestorePlanner {
         other.isSaved()
             ? chooser.savedWith(cause.backup(), NodeVolume.of(other.path(), other.node()))
             : Optional.empty();
-    // An unsaved path may be on a shared file system, so it never prevents a restore.
+    // A path without a label may be a log directory on every node, so it never prevents a restore.
     boolean leaves =
         !other.node().equals(node.id())
-            && (other.isSaved()
+            && (other.isRequired()
                 || PathRestores.obstacle(state, other.path(), other.node(), node.id()).isEmpty());
     if (leaves
         || (saved.isPresent() && HeldPaths.obstacle(state, other.path(), node.id()).isPresent())) {

@@ -1,8 +1,10 @@
 package dev.swarm.core.health;
 
 import dev.swarm.core.backup.BackupCatalog;
+import dev.swarm.core.backup.BackupGaps;
 import dev.swarm.core.backup.BackupReport;
 import dev.swarm.core.backup.EmptiedPaths;
+import dev.swarm.core.backup.Gap;
 import dev.swarm.core.backup.PathConflicts;
 import dev.swarm.core.spec.HostData;
 import dev.swarm.core.store.Drill;
@@ -16,7 +18,9 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Reports the backups in a repository that failed, and damage to the repository. */
+/**
+ * Reports the backups in a repository that failed or are incomplete, and damage to the repository.
+ */
 final class BackupHealthRules {
   private static final String RETRY = "fix the cause, and run 'swarm backup run'";
 
@@ -70,6 +74,22 @@ final class BackupHealthRules {
               + " run'");
     }
     checkVolumes(state, problems);
+    checkUndecided(state, problems);
+  }
+
+  private static void checkUndecided(Snapshot state, ProblemList problems) {
+    List<Gap> gaps = BackupGaps.undecided(state);
+    if (gaps.isEmpty()) {
+      return;
+    }
+    String others = "; that settles the first, and 'swarm backup ls' has the commands for the rest";
+    problems.add(
+        ProblemKind.BACKUP_INCOMPLETE,
+        "",
+        "backups are incomplete, because some data needs your decision: "
+            + BackupGaps.summary(gaps),
+        "; ",
+        gaps.getFirst().remedy().orElseThrow() + (gaps.size() > 1 ? others : ""));
   }
 
   /** Reports one problem for each name, because alerts identify a problem by its kind and name. */

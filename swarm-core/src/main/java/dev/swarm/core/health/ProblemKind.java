@@ -55,6 +55,7 @@ public enum ProblemKind {
   SERVER_CERTIFICATE_EXPIRING("ServerCertificateExpiring", "node", Severity.WARNING, 300),
   BACKUP_FAILED("BackupFailed", "swarm", Severity.WARNING, 0),
   BACKUP_DAMAGED("BackupDamaged", "swarm", Severity.CRITICAL, 0),
+  BACKUP_INCOMPLETE("BackupIncomplete", "swarm", Severity.WARNING, 300),
   VOLUME_BACKUP_FAILED("VolumeBackupFailed", "volume", Severity.WARNING, 0),
   DOMAIN_FAILED("DomainFailed", "domain", Severity.WARNING, 300),
   DOMAIN_CERTIFICATE_EXPIRING("DomainCertificateExpiring", "domain", Severity.WARNING, 300),

@@ -9,10 +9,13 @@ import java.util.Optional;
 
 /**
  * The label of a service or its containers that selects how host paths are backed up, such as
- * {@code /srv/pg,./uploads=live}.
+ * {@code /srv/pg,./uploads=live}. The item {@code target:/data=off} accepts that the mount at that
+ * path in the container cannot be saved.
  */
 public final class BackupPathsLabel {
   public static final String KEY = "dev.swarm.backup.paths";
+
+  private static final String TARGET = "target:";
 
   private BackupPathsLabel() {}
 
@@ -28,13 +31,21 @@ public final class BackupPathsLabel {
     }
 
     public boolean isValid() {
-      return mode.isPresent() && (path.startsWith("/") || path.startsWith("./"));
+      return isTarget()
+          ? mode.equals(Optional.of(Mode.OFF))
+          : mode.isPresent() && (path.startsWith("/") || path.startsWith("./"));
+    }
+
+    /** Whether the item has a path in the container, instead of a host path. */
+    public boolean isTarget() {
+      return path.startsWith(TARGET + "/");
     }
 
     /** An absolute path names all mounts in it, and a relative one the mounts that end with it. */
     public boolean names(HostPathMount mount) {
       String normal = HostPathMount.normalize(path);
       return isValid()
+          && !isTarget()
           && (path.startsWith("/") ? mount.isInside(normal) : mount.path().endsWith(normal));
     }
 
@@ -45,6 +56,23 @@ public final class BackupPathsLabel {
 
   public static List<Entry> entries(ServiceSpec service) {
     return HostPathMount.labelItems(service, KEY).stream().map(Entry::parse).toList();
+  }
+
+  /** Returns the name by which an item refers to a path in the container. */
+  public static String target(String path) {
+    return TARGET + HostPathMount.normalize(path);
+  }
+
+  public static boolean excludesTarget(ServiceSpec service, String path) {
+    return entries(service).stream()
+        .filter(entry -> entry.isTarget() && entry.isValid())
+        .anyMatch(entry -> target(entry.path.substring(TARGET.length())).equals(target(path)));
+  }
+
+  /** Returns the value of the service's own label with one more item. */
+  public static String valueWith(ServiceSpec service, String item) {
+    String present = service.getAnnotations().getLabelsOrDefault(KEY, "").strip();
+    return present.isEmpty() ? item : present + "," + item;
   }
 
   /** Returns the mode in the most precise entry, or else in the label of a bound volume. */

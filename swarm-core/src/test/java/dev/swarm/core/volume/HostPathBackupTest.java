@@ -50,6 +50,7 @@ import dev.swarm.v1.VolumeBackup;
 import dev.swarm.v1.VolumeBackup.Mode;
 import dev.swarm.v1.VolumeMark;
 import dev.swarm.v1.VolumeRestore;
+import docker.swarmkit.v1.NodeDescription;
 import docker.swarmkit.v1.NodeSpec.Availability;
 import docker.swarmkit.v1.ServiceSpec;
 import java.time.Duration;
@@ -111,6 +112,7 @@ class HostPathBackupTest extends BackupScenario {
   @EnumSource
   void unsavedPathIsNamedAndItsTasksWaitForTheOperator(Way way) throws RejectedException {
     start(way.spec());
+    shareFileSystem(a, "/srv");
     enable();
     assertContains("Not backed up: host path " + PATH + " on node a", allNotes());
     NodeId z = loseAllForThreeNodes();
@@ -307,7 +309,7 @@ class HostPathBackupTest extends BackupScenario {
 
   @Test
   void projectDirectoryIsSavedByDefaultAlsoWhileTheProjectIsDown() throws RejectedException {
-    adopt(mounting(Way.PROJECT.spec(), "/mnt/media"));
+    adopt(mounting(Way.PROJECT.spec(), "/var/log/shop"));
     enable();
     cluster.apply(new Change.RemoveService(service("pg").id()));
     assertEquals(List.of(List.of("data"), List.of(PATH)), groups());
@@ -333,6 +335,7 @@ class HostPathBackupTest extends BackupScenario {
 
   @Test
   void settingsOfAnEarlierVersionSaveNoPathUntilTheOwnerOptsIn() {
+    cluster.cluster(FeatureLevel.PROJECT_STATE, 5);
     enable();
     BackupData.Builder old =
         BackupData.newBuilder().setPlan(BackupCatalog.plan(cluster.snapshot()));
@@ -348,6 +351,14 @@ class HostPathBackupTest extends BackupScenario {
                 .setSettings(BackupSettings.newBuilder().setProjectPaths(true))
                 .build(),
             FRESH));
+    assertEquals(List.of(List.of("data"), List.of(PATH)), groups());
+  }
+
+  @Test
+  void projectOnANetworkFileSystemStaysInTheBackupsThatHaveIt() {
+    adopt(Way.PROJECT.spec());
+    enable();
+    shareFileSystem(a, "/srv");
     assertEquals(List.of(List.of("data"), List.of(PATH)), groups());
   }
 
@@ -554,6 +565,13 @@ class HostPathBackupTest extends BackupScenario {
     survey(HostPathContent.PATH_MISSING);
     assertRunOn(a, "pg");
     List.of(b, c).forEach(node -> cluster.availability(node, Availability.ACTIVE));
+  }
+
+  private void shareFileSystem(NodeId id, String mountPoint) {
+    Node node = cluster.node(id);
+    NodeDescription.Builder description = node.description().toBuilder();
+    description.getEngineBuilder().putSharedMounts(mountPoint, true);
+    cluster.apply(new Change.PutNode(node.withDescription(description.build())));
   }
 
   private void survey(HostPathContent content) {

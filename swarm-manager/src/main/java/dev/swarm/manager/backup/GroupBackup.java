@@ -51,7 +51,7 @@ final class GroupBackup {
     stop = new BackupStop(BackupSteps.of(operation), group);
   }
 
-  String nodeId() {
+  private String nodeId() {
     return group.getFirst().getNodeId();
   }
 

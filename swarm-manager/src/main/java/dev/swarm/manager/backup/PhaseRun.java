@@ -5,6 +5,7 @@ import dev.swarm.core.backup.BackupCoverage;
 import dev.swarm.core.backup.BackupGaps;
 import dev.swarm.core.backup.BackupSteps;
 import dev.swarm.core.backup.LeftoverVolumes;
+import dev.swarm.core.backup.PathChecks;
 import dev.swarm.core.backup.RepositoryIdentity;
 import dev.swarm.core.backup.RepositoryMove;
 import dev.swarm.core.backup.SwarmRecovery;
@@ -25,9 +26,11 @@ import dev.swarm.v1.BackupJob.Kind;
 import dev.swarm.v1.BackupJobStatus;
 import dev.swarm.v1.BackupOperation;
 import dev.swarm.v1.BackupOperation.Phase;
+import dev.swarm.v1.PathCheck;
 import dev.swarm.v1.ResticSnapshot;
 import dev.swarm.v1.StoredBackup;
 import dev.swarm.v1.UnsavedData;
+import dev.swarm.v1.VolumeBackup;
 import dev.swarm.v1.VolumeRestore;
 import java.io.IOException;
 import java.time.Instant;
@@ -37,6 +40,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 
 /**
  * Does the work of one phase of a backup operation, and records its step. A new leader repeats the
@@ -106,7 +110,7 @@ final class PhaseRun {
     }
     return switch (steps.phase()) {
       case OPENING -> open();
-      case SAVING_VOLUMES -> saveVolumes();
+      case SAVING_VOLUMES -> checkPaths().thenCompose(this::saveVolumes);
       case SAVING_STATE -> saveState();
       case VERIFYING ->
           here(job(Kind.VERIFY).setPart(BackupSteps.partToVerify(start, operation)))
@@ -207,16 +211,50 @@ final class PhaseRun {
         : here(job(Kind.VERIFY));
   }
 
+  /** Returns the state with the results of the checks. */
+  private CompletionStage<Snapshot> checkPaths() {
+    if (!PathChecks.areDue(start)) {
+      return CompletableFuture.completedStage(start);
+    }
+    return jobs.each(
+            List.copyOf(PathChecks.requests(start).entrySet()),
+            request -> request.getKey().value(),
+            request -> checkPathsOn(request.getKey(), request.getValue()))
+        .thenApply(
+            answers ->
+                answers.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)))
+        .thenCompose(answers -> record(PathChecks.record(steps, answers)));
+  }
+
+  /** This job needs no credentials, and its failure costs only these paths their backup. */
+  private CompletionStage<Map.Entry<NodeId, List<PathCheck>>> checkPathsOn(
+      NodeId node, List<PathCheck> checks) {
+    BackupJob.Builder job = job(Kind.CHECK_PATHS).setName("paths").clearRepository();
+    return jobs.run(node, job.addAllPathChecks(checks).build())
+        .thenApply(BackupJobStatus::getPathChecksList)
+        .exceptionally(failure -> List.of())
+        .thenApply(answers -> Map.entry(node, answers));
+  }
+
   /** Starts with the groups whose tasks an earlier leader has stopped. */
-  private CompletionStage<?> saveVolumes() {
-    List<GroupBackup> groups =
-        BackupCoverage.groups(start).stream()
-            .map(group -> new GroupBackup(operation, group, requests, jobs, clock))
-            .sorted(Comparator.comparing(group -> !group.holdsTasks(start)))
+  private CompletionStage<?> saveVolumes(Snapshot state) {
+    List<List<VolumeBackup>> groups =
+        BackupCoverage.groups(state).stream()
+            .sorted(Comparator.comparing(group -> !backupOf(group).holdsTasks(state)))
             .toList();
-    return jobs.each(groups, GroupBackup::nodeId, GroupBackup::run)
+    return jobs.each(groups, group -> group.getFirst().getNodeId(), group -> save(state, group))
         .thenCompose(results -> findUnsaved().thenApply(done -> results))
         .thenCompose(results -> record(steps.volumesSaved(flatten(results))));
+  }
+
+  private CompletionStage<List<VolumeBackup>> save(Snapshot state, List<VolumeBackup> group) {
+    return new GroupAttempts(
+            group, () -> BackupCoverage.requiredParts(state, group), part -> backupOf(part).run())
+        .run();
+  }
+
+  private GroupBackup backupOf(List<VolumeBackup> group) {
+    return new GroupBackup(operation, group, requests, jobs, clock);
   }
 
   private CompletionStage<Snapshot> findUnsaved() {

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -80,6 +81,11 @@ public interface BackupTools {
   /** Returns the names of the running containers that use a host path. */
   default List<String> usersOf(String hostPath) {
     return List.of();
+  }
+
+  /** Returns the engine's data directory, if this process sees the engine's host paths. */
+  default Optional<Path> engineRoot() {
+    return Optional.empty();
   }
 
   /** Returns what the tasks mount, although their services may not declare it. */

@@ -193,6 +193,10 @@ final class BackupJobs {
           restic.restore(request.getSnapshots(0), directory);
         }
         case FIND_UNSAVED -> result.addAllUnsaved(tools.findUnsaved());
+        case CHECK_PATHS -> {
+          PathChecker checker = PathChecker.ofHost(tools.engineRoot());
+          request.getPathChecksList().forEach(path -> result.addPathChecks(checker.check(path)));
+        }
         case LIST ->
             result.putAllListed(restic.list(request.getTag(), request.getEarlierTagsList()));
         case IDENTIFY -> result.setRepositoryId(restic.id());

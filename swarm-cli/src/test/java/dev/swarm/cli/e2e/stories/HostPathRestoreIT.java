@@ -19,7 +19,6 @@ import dev.swarm.cli.e2e.lab.TestEnvironment;
 import dev.swarm.testing.ComposeFixture;
 import dev.swarm.worker.engine.docker.DockerEngine;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -52,7 +51,8 @@ final class HostPathRestoreIT {
           init: true
           command: sleep 9999
           labels: {dev.swarm.backup.paths: $SRV/disk}
-          volumes: [./app.db:/app.db, bound:/bound, named:/named, $SRV/disk:/disk]
+          volumes: [./app.db:/app.db, bound:/bound, named:/named, $SRV/disk:/disk,
+                    $SRV/notes:/notes, $SRV/logs:/logs]
         player:
           image: busybox
           init: true
@@ -65,12 +65,12 @@ final class HostPathRestoreIT {
       secret
       == app.db
       """;
-  private static final String FILES = "/app.db /bound/file /named/file /disk/file";
+  private static final String FILES = "/app.db /bound/file /named/file /disk/file /notes/file";
 
   @AutoClose private final TestEnvironment lab = TestEnvironment.open("host-path-restore");
 
-  /** Each host has its own file system here. */
-  private final Path srv = lab.directory().resolve("srv");
+  /** Each host has its own file system here. The checkout may be in a system path, such as /tmp. */
+  private final Path srv = Path.of("/srv");
 
   @ParameterizedTest
   @CsvSource({"STOCK,NEWER", "NEWER,STOCK"})
@@ -84,8 +84,8 @@ final class HostPathRestoreIT {
         old,
         "cp -r "
             + checkout
-            + " .; mkdir media; cd shop; mkdir bound; install -d -o999 -m700 data; docker-compose"
-            + " up --wait");
+            + " .; mkdir media notes logs; cd shop; mkdir bound; install -d -o999 -m700 data;"
+            + " docker-compose up --wait");
     shell(old, "cd shop; swarm compose up --adopt --yes");
     shell(
         old,
@@ -94,8 +94,11 @@ final class HostPathRestoreIT {
     sql(old, "create table rows as select generate_series(1, 50000)");
     write(old, "good");
 
-    shell(old, "mv media media.old; mkdir media");
-    String enabled = store.enableS3(old).ok();
+    shell(old, "mv media media.old; mkdir media; truncate -s 11G media/film");
+    CommandResult enabling = store.enableS3(old);
+    assertContains(
+        enabling.err(), "incomplete", srv + "/media on node old: it would add more than");
+    String enabled = enabling.out();
     assertContains(
         enabled,
         srv + "/media",
@@ -104,7 +107,11 @@ final class HostPathRestoreIT {
         "/media had before it was replaced");
     assertFalse(enabled.contains("/data had before"), enabled);
     assertContains(old.swarm("backup", "ls", srv + "/shop/data").ok(), "writers paused");
-    assertContains(old.swarm("health").out(), srv + "/media");
+    assertContains(old.swarm("health").out(), "BackupIncomplete", srv + "/media");
+
+    lab.journal().step("a path without a label fails alone");
+    shell(old, "rmdir logs; swarm exec shop_web touch /named/new /notes/new");
+    assertContains(BackupStore.swarm(old, "backup", "run").err(), srv + "/logs is gone");
 
     lab.journal().step("restore on a machine that has other files in one path");
     old.powerOff();
@@ -119,6 +126,7 @@ final class HostPathRestoreIT {
             .ok();
     assertContains(restored, "swarm volume resolve " + srv + "/media", "/anonymous");
     assertRestored(fresh);
+    shell(fresh, "swarm exec shop_web ls /named/new /notes/new");
     assertEquals("foreign", shell(fresh, "cat disk/disk-replaced-*/file"));
     assertContains(shell(fresh, "swarm service ps --no-trunc shop_player"), "was not restored");
     shell(fresh, "mkdir media; swarm volume resolve $SRV/media");
@@ -137,7 +145,7 @@ final class HostPathRestoreIT {
 
   private Host machine(String name, EngineKind engine) throws IOException {
     Host host = lab.host(name);
-    host.run("mount", "-t", "tmpfs", "tmpfs", Files.createDirectories(srv).toString()).ok();
+    host.run("mount", "-t", "tmpfs", "tmpfs", srv.toString()).ok();
     shell(host, "mkdir disk; mount -t tmpfs tmpfs disk");
     host.engine().of(engine).start();
     host.daemon().with(DockerEngine.PREFER_OFFLINE_IMAGE, "1").start();
@@ -150,7 +158,7 @@ final class HostPathRestoreIT {
     SwarmDriver.of(host).awaitReplicas("shop_db", 1);
     SwarmDriver.of(host).awaitReplicas("shop_web", 1);
     assertEquals("50000", sql(host, "select count(*) from rows"));
-    assertEquals("good\n".repeat(4).strip(), shell(host, "swarm exec shop_web cat " + FILES));
+    assertEquals("good\n".repeat(5).strip(), shell(host, "swarm exec shop_web cat " + FILES));
   }
 
   private void write(Host host, String text) {

@@ -54,6 +54,8 @@ record AlertCheck(RunHistory history, Operation add) {
               .anyMatch(
                   one -> one.mentions(name(alert)) && one.line().toString().endsWith("flaky"));
       case "BackupDamaged" -> follows(alert, "swarm restore", "swarm init");
+      case "BackupIncomplete" ->
+          follows(alert, "swarm backup enable") && mountedUnsavableData(alert);
       case "BackupFailed" -> hadBackupFailure(alert);
       case "VolumeBackupFailed" -> hadBackupFailure(alert) || mayBeUnfitForBackup(alert);
       case "ServiceCrashLooping" -> hadFault(alert) || hadTaskFailure(alert, name(alert)::equals);
@@ -93,6 +95,20 @@ record AlertCheck(RunHistory history, Operation add) {
         || history.lackedSession(since, alert.at())
         || recentFaults(alert).anyMatch(one -> !one.is("fault election"))
         || follows(alert, "swarm restore", "swarm init");
+  }
+
+  /** Only a named local volume on a host with the daemon never needs a decision. */
+  private boolean mountedUnsavableData(Notification alert) {
+    return before(alert)
+            .flatMap(
+                one ->
+                    Stream.of("mount", "mount-add")
+                        .flatMap(flag -> one.line().values(flag).stream()))
+            .anyMatch(
+                mount -> mount.matches(".*type=(bind|cluster|nfs).*") || !mount.contains("source="))
+        || history
+            .containers()
+            .anyMatch(one -> !one.volumes().isEmpty() && !history.hadDaemon(one));
   }
 
   /** These causes fail every later backup of a volume. */

@@ -14,6 +14,9 @@ public record WrittenData(Mount mount, String name) {
   /** The network file system that every simulated host mounts. */
   public static final String SHARED_MOUNT = "/mnt/nfs";
 
+  /** On every host, this path is too large for a backup without a label. */
+  public static final String LARGE_PATH = "/srv/data";
+
   static Stream<WrittenData> of(Container container) {
     return mounts(container.task().getSpec())
         // A replica's choice within a group of cluster volumes is not in its spec.

@@ -42,8 +42,11 @@ final class HostPathAdmission {
       if (!entry.isValid()) {
         return Optional.of(
             Refuse.invalid(
-                "the label %s must list host paths, separated by commas; each may end with =pause, =stop, =live or =off"
+                "the label %s must list host paths, separated by commas; each may end with =pause, =stop, =live or =off, and a path in the container has the form target:/PATH=off"
                     .formatted(BackupPathsLabel.KEY)));
+      }
+      if (entry.isTarget()) {
+        continue;
       }
       warnIfNested(change, entry);
       if (HostData.mounts(change.spec().getTask()).noneMatch(entry::names)) {

@@ -246,6 +246,14 @@ public final class DockerBackupTools implements BackupTools {
   }
 
   @Override
+  public Optional<Path> engineRoot() {
+    JsonNode info = api.settings().info();
+    return DockerVolumeStore.sharesHostPaths(api, info)
+        ? Optional.of(Path.of(info.path("DockerRootDir").asText()))
+        : Optional.empty();
+  }
+
+  @Override
   public List<UnsavedData> findUnsaved() {
     return new ContainerData(api).unsaved();
   }
