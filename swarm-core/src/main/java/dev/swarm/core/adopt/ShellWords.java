@@ -3,14 +3,11 @@ package dev.swarm.core.adopt;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.text.Printable;
-import java.nio.charset.StandardCharsets;
-import java.util.HexFormat;
+import dev.swarm.core.text.ShellQuoting;
 import java.util.regex.Pattern;
 
 /** Turns names and other users' text into arguments of commands that an operator copies. */
 public final class ShellWords {
-  private static final Pattern PLAIN = Pattern.compile("[\\w./:@%+,-][\\w./:@%+,=-]*");
 
   /** A name that a command cannot mistake for a flag. */
   private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9][\\w.-]*");
@@ -19,21 +16,7 @@ public final class ShellWords {
 
   /** Returns one shell word with the value {@code text}. It contains no control characters. */
   public static String quote(String text) {
-    if (PLAIN.matcher(text).matches()) {
-      return text;
-    }
-    if (Printable.of(text).equals(text)) {
-      return "'" + text.replace("'", "'\\''") + "'";
-    }
-    StringBuilder escaped = new StringBuilder("$'");
-    for (byte next : text.getBytes(StandardCharsets.UTF_8)) {
-      if (next >= ' ' && next <= '~' && next != '\'' && next != '\\') {
-        escaped.append((char) next);
-      } else {
-        escaped.append("\\x").append(HexFormat.of().toHexDigits(next));
-      }
-    }
-    return escaped.append('\'').toString();
+    return ShellQuoting.quote(text);
   }
 
   /** Returns the node's host name if it is ordinary and unique, and otherwise the node ID. */

@@ -414,11 +414,10 @@ public record BackupSteps(String id, Phase phase) {
     // A retry would not save the data that needs a decision.
     boolean hasFailed = !plan.getDamage().isEmpty() || !operation.getWork().getGaps().isEmpty();
     plan.setAttemptedAt(Durations.toWire(now)).setFailures(hasFailed ? plan.getFailures() + 1 : 0);
+    String message = problem.isEmpty() ? "The backup is complete." : problem;
     return concat(
         List.of(BackupCatalog.put(plan)),
-        problem.isEmpty()
-            ? end(draft, operation, Phase.DONE, "The backup is complete.", now)
-            : end(draft, operation, Phase.FAILED, problem, now));
+        end(draft, operation, hasFailed ? Phase.FAILED : Phase.DONE, message, now));
   }
 
   private static String problem(String damage, String gaps) {

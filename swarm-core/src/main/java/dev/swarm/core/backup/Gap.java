@@ -1,8 +1,8 @@
 package dev.swarm.core.backup;
 
-import dev.swarm.core.adopt.ShellWords;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.spec.BackupPathsLabel;
+import dev.swarm.core.text.ShellQuoting;
 import java.util.List;
 import java.util.Optional;
 
@@ -48,7 +48,7 @@ public record Gap(String what, Optional<String> remedy, List<String> services) {
   }
 
   private static String label(Service service, String item) {
-    return ShellWords.quote(
+    return ShellQuoting.quote(
         BackupPathsLabel.KEY + "=" + BackupPathsLabel.valueWith(service.spec(), item));
   }
 

@@ -99,6 +99,7 @@ class BackupCompletenessTest extends BackupScenario {
 
     assertContains("incomplete: some data needs your decision", backUpFinding(found).getMessage());
     assertTrue(status().getOperation().getIncomplete());
+    assertEquals(Phase.DONE, operation().getPhase());
     assertEquals("[[data], [wal]]", groups());
     assertEquals(1, Diagnoses.of(cluster).problems().size(), problems());
     assertContains(BackupPathsLabel.KEY + "=/srv/media=", incompleteProblems().getFirst());
