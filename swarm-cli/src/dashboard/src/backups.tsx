@@ -74,18 +74,22 @@ function backUp(): void {
   });
 }
 
-async function restore(volume: VolumeBackup): Promise<void> {
-  // If the list fails, the dialog offers the last backup, and its preview shows the error.
-  const { Volumes: all = [volume] } = await get<BackupStatus>("swarm/backups", {
+const RECOMMENDED = "recommended";
+
+/** `hasNamesakes` says whether other nodes have a volume of the same name. */
+async function restore(volume: VolumeBackup, hasNamesakes: boolean): Promise<void> {
+  // If the list fails, the dialog offers only the leader's choice, and its preview shows the error.
+  const { Volumes: all = [] } = await get<BackupStatus>("swarm/backups", {
     volume: volume.Name,
   }).catch((): BackupStatus => ({}));
   const choices = all.map(
-    ({ TakenAt = "", NodeName, Snapshot }, at): Choice => [
+    ({ TakenAt = "", NodeName, Snapshot, LacksEarlierData }, at): Choice => [
       String(at),
-      [date(TakenAt), NodeName, bytes(Snapshot?.SizeBytes ?? 0)].filter(Boolean).join(" · "),
+      [date(TakenAt), NodeName, bytes(Snapshot?.SizeBytes ?? 0), LacksEarlierData && "without its earlier data"]
+        .filter(Boolean)
+        .join(" · "),
     ],
   );
-  const own = all.findIndex(({ Snapshot, TakenAt }) => Snapshot && TakenAt === volume.TakenAt);
   ask({
     title: `Restore ${volume.Name}?`,
     body: (
@@ -94,12 +98,14 @@ async function restore(volume: VolumeBackup): Promise<void> {
         replaced data. If a database has several volumes, use "Restore data" on its project's page instead.
       </p>
     ),
-    field: { label: "Backup", value: String(Math.max(0, own)), choices },
+    field: { label: "Backup", value: RECOMMENDED, choices: [[RECOMMENDED, "Recommended"], ...choices] },
     button: "Restore",
     destroys: true,
     request: (at) => {
-      const { TakenAt: At, NodeID: FromNode } = all[Number(at)] ?? volume;
-      return { path: "swarm/backups/restore", body: { Names: [volume.Name], At, FromNode } };
+      // Without a time, the leader skips an emptied volume's backups, and repeats an unfinished restore.
+      const named = at === RECOMMENDED ? undefined : all[Number(at)];
+      const FromNode = named?.NodeID ?? (hasNamesakes ? volume.NodeID : undefined);
+      return { path: "swarm/backups/restore", body: { Names: [volume.Name], At: named?.TakenAt, FromNode } };
     },
   });
 }
@@ -109,7 +115,7 @@ export function restoreProject(stack: string): void {
     title: `Restore the data of ${stack}?`,
     body: (
       <p>
-        The project's volumes and host paths all return to its last backup, before any of their tasks
+        The project's volumes and host paths all return to its last good backup, before any of their tasks
         restarts. Swarm keeps the replaced data.
       </p>
     ),
@@ -204,7 +210,7 @@ function Details({ of }: { of: BackupStatus }) {
         ]}
         of={Volumes}
         id={(one) => `${one.Name} ${one.NodeID ?? ""}`}
-        row={(one) => <VolumeRow of={one} />}
+        row={(one) => <VolumeRow of={one} hasNamesakes={Volumes.some((other) => other !== one && other.Name === one.Name)} />}
       />
       <h2 class="next">History</h2>
       <Table
@@ -224,7 +230,7 @@ function Details({ of }: { of: BackupStatus }) {
   );
 }
 
-function VolumeRow({ of }: { of: VolumeBackup }) {
+function VolumeRow({ of, hasNamesakes }: { of: VolumeBackup; hasNamesakes: boolean }) {
   return (
     <div class="row backup-row">
       <b>{of.Name}</b>
@@ -235,7 +241,7 @@ function VolumeRow({ of }: { of: VolumeBackup }) {
         {of.LacksEarlierData && ", without its earlier data"}
       </State>
       <div class="buttons" role="group" aria-label={`Backups of ${of.Name}`}>
-        {of.Snapshot && mayAct("admin") && <button onClick={() => void restore(of)}>Restore</button>}
+        {of.Snapshot && mayAct("admin") && <button onClick={() => void restore(of, hasNamesakes)}>Restore</button>}
       </div>
       {of.Error !== undefined && <p class="row-error">The last attempt failed: {of.Error}</p>}
     </div>

@@ -14,7 +14,6 @@ import dev.swarm.host.FileTrees;
 import dev.swarm.host.NodeThreads;
 import dev.swarm.manager.backup.BackupFile;
 import dev.swarm.manager.backup.BackupKey;
-import dev.swarm.manager.backup.ManagerBackupHost;
 import dev.swarm.v1.BackupStatus;
 import dev.swarm.v1.RecoveryKeys;
 import dev.swarm.v1.ResticSnapshot;
@@ -73,7 +72,11 @@ record RepositoryStateReader(
       }
       Snapshot state =
           SavedStateChooser.choose(
-              restic.states(), saved -> open(restic, saved, keys), at, clock.now());
+              restic.states(),
+              saved -> open(restic, saved, keys),
+              keys.getHistory(),
+              at,
+              clock.now());
       return BackupHistory.withoutExpired(state, restic.list(""));
     } catch (ApiException | IllegalArgumentException e) {
       throw new IOException(Reason.of(e), e);
@@ -85,10 +88,10 @@ record RepositoryStateReader(
   private Snapshot open(Restic restic, ResticSnapshot saved, RecoveryKeys keys) throws IOException {
     FileTrees.delete(directory);
     DurableFiles.createDirectory(directory);
-    restic.restoreFile(saved, directory.toAbsolutePath(), ManagerBackupHost.STATE_FILE);
+    restic.restoreState(saved, directory.toAbsolutePath());
     try (InputStream in =
         Files.newInputStream(
-            directory.resolve(ManagerBackupHost.STATE_FILE), LinkOption.NOFOLLOW_LINKS)) {
+            directory.resolve(SavedStateChooser.STATE_FILE), LinkOption.NOFOLLOW_LINKS)) {
       Snapshot state = BackupFile.read(in, BackupKey.parse(keys.getStateKey()), random);
       return SwarmRecovery.opened(state, saved, keys);
     } catch (Rejection.RejectedException e) {
@@ -105,8 +108,10 @@ record RepositoryStateReader(
       return false;
     }
     try {
-      return (at.equals(Instant.MAX) && SwarmRecovery.isUnfinished(running))
-          || SwarmRecovery.isSameBackup(running, read(keys, at));
+      if (at.equals(Instant.MAX) && SwarmRecovery.isUnfinished(running)) {
+        return keys.getHistory().isEmpty() || SwarmRecovery.isInHistoryOf(running, read(keys, at));
+      }
+      return SwarmRecovery.isSameBackup(running, read(keys, at));
     } catch (IOException e) {
       throw new InvalidRequestException("cannot restore the swarm: " + Reason.of(e));
     }

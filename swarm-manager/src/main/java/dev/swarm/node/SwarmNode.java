@@ -477,9 +477,11 @@ public final class SwarmNode implements AutoCloseable {
    * call {@code client().backups().continueRestore}, and join the other nodes. A repetition changes
    * nothing.
    *
-   * @param recoveryFile the text of the recovery file
+   * @param recoveryFile the text of the recovery file. If the repository has several histories, add
+   *     the line {@code history: "ID"} with one of the IDs in the exception's message.
    * @return the node's ID
-   * @throws InvalidRequestException if the file is damaged, or the repository cannot be read
+   * @throws InvalidRequestException if the file is damaged, the repository cannot be read, or a
+   *     history must be chosen
    * @throws NodeStateException if the node is already in a swarm
    */
   public String restoreFrom(String recoveryFile, String advertiseAddr) {

@@ -328,8 +328,8 @@ record SimBackupHost(Simulation simulation, Requests control, Repository reposit
   }
 
   @Override
-  public CompletionStage<?> read(String directory, String key) {
-    return directory();
+  public CompletionStage<Snapshot> read(String directory, String key) {
+    return CompletableFuture.completedStage(Snapshot.EMPTY);
   }
 
   @Override

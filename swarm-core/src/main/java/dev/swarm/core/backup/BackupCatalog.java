@@ -97,24 +97,28 @@ public final class BackupCatalog {
         .collect(Collectors.groupingBy(VolumeBackup::getName, TreeMap::new, Collectors.toList()));
   }
 
-  /** Returns a volume's newest snapshot that has its earlier data, if there is one. */
+  /** Returns the snapshot that a restore of the volume uses, if one has its earlier data. */
   public static Optional<VolumeBackup> lastGood(Snapshot state, String name) {
     return BackupHistory.snapshots(state).getOrDefault(name, List.of()).stream()
         .filter(volume -> !lacksMissedData(state, volume))
-        .findFirst();
+        .findFirst()
+        .map(volume -> new PreferredBackups(state).forRestore(volume));
   }
 
   /**
-   * Whether a snapshot was taken after a loss that the operator has not accepted. An operator who
-   * has replaced that copy, as with an earlier backup, has rejected it.
+   * Whether a snapshot is that of emptied data, or was taken after a loss that the operator has not
+   * accepted. Only a copy that is still in use shows that acceptance. An operator who has replaced
+   * the copy, as with an earlier backup, has rejected it.
    */
   static boolean lacksMissedData(Snapshot state, VolumeBackup saved) {
     if (!saved.getLacksEarlierData()) {
       return false;
     }
-    return isReplaced(state, saved)
+    return EmptiedPaths.isEmpty(saved)
+        || Volumes.withData(state, saved.getName()).stream()
+            .noneMatch(copy -> isSameCopy(saved, BackupCoverage.describe(state, copy)))
         || Volumes.named(state, saved.getName()).stream().anyMatch(NodeVolume::isUnresolved)
-        || EmptiedPaths.isUnresolved(state, saved.getName());
+        || isReplaced(state, saved);
   }
 
   /** A restore begins a new branch, whose number follows the Raft index. */

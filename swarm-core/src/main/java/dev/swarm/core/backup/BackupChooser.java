@@ -14,6 +14,7 @@ import dev.swarm.core.text.DurationAndSizeFormatter;
 import dev.swarm.core.volume.Volumes;
 import dev.swarm.v1.ResticSnapshot;
 import dev.swarm.v1.RestoreVolumeRequest;
+import dev.swarm.v1.StartedRestore;
 import dev.swarm.v1.StoredBackup;
 import dev.swarm.v1.VolumeBackup;
 import dev.swarm.v1.VolumeBackup.Mode;
@@ -54,6 +55,10 @@ final class BackupChooser {
   private record Entry(StoredBackup backup, VolumeBackup volume) {
     VolumeBackup saved() {
       return volume.toBuilder().clearError().build();
+    }
+
+    String snapshotId() {
+      return volume.getSnapshot().getId();
     }
 
     boolean isFresh() {
@@ -142,13 +147,23 @@ final class BackupChooser {
         && StackVolumes.presentName(state, entry.volume.getName()).equals(name);
   }
 
-  /** Returns the snapshots of the named volumes, from the newest backup that has them all. */
+  /**
+   * Returns the snapshots of the named volumes, from the newest backup that has them all with their
+   * data. An unfinished restore is repeated with its own backup, unless the request names another.
+   *
+   * @param companions the other copies that get their data from that backup
+   */
   List<VolumeBackup> choose(
-      List<String> names, RestoreVolumeRequest request, Consumer<String> notes)
+      List<String> names,
+      List<NodeVolume> companions,
+      RestoreVolumeRequest request,
+      Consumer<String> notes)
       throws RejectedException {
+    List<StartedRestore> repeated = repeatedBy(names, companions, request);
     List<List<Entry>> wanted = new ArrayList<>();
     for (String name : names) {
-      wanted.add(candidates(name, request));
+      List<Entry> again = request.getStack().isEmpty() ? repeatedCopy(name, repeated) : List.of();
+      wanted.add(again.isEmpty() ? candidates(name, request) : again);
     }
     List<List<Entry>> complete =
         eligible(request).stream()
@@ -166,20 +181,142 @@ final class BackupChooser {
               "no backup has all of the volumes %s; see 'swarm backup ls VOLUME', and name fewer"
                   .formatted(String.join(", ", names))));
     }
-    // The backups of a copy that has started empty are not what its owner is looking for.
-    List<Entry> chosen =
-        complete.stream()
-            .filter(all -> request.hasAt() || all.stream().noneMatch(this::lacksMissedData))
-            .findFirst()
-            .orElse(complete.getFirst());
-    explainAge(names, wanted, chosen, request).ifPresent(notes);
+    List<Entry> chosen;
+    if (repeated.isEmpty()) {
+      chosen = newestWithData(complete, companions, request);
+      explainAge(names, wanted, companions, chosen, request).ifPresent(notes);
+    } else {
+      chosen = backupOf(repeated, complete, companions);
+      notes.accept(
+          "This repeats the unfinished restore of %s with the same backup. To use another one, add --at."
+              .formatted(HostData.describe(repeated.getFirst().getName())));
+    }
     return chosen.stream().map(Entry::saved).toList();
+  }
+
+  /** Returns the unfinished restores that a request repeats. */
+  private List<StartedRestore> repeatedBy(
+      List<String> names, List<NodeVolume> companions, RestoreVolumeRequest request) {
+    if (request.hasAt() || !request.getNewName().isEmpty()) {
+      return List.of();
+    }
+    List<String> present = names.stream().map(one -> StackVolumes.presentName(state, one)).toList();
+    Predicate<StartedRestore> comesAlong =
+        started ->
+            companions.stream()
+                .anyMatch(
+                    copy ->
+                        RepeatedRestores.concerns(
+                            state, started, copy.name(), copy.node().value()));
+    return RepeatedRestores.all(state).stream()
+        .filter(
+            started ->
+                (present.contains(started.getName()) && isRequestedCopy(started, request))
+                    || comesAlong.test(started))
+        .filter(started -> !started.getSnapshotId().isEmpty() || hasSeveralSnapshots(started))
+        .toList();
+  }
+
+  private boolean hasSeveralSnapshots(StartedRestore started) {
+    return entriesOf(started.getName()).stream().map(Entry::snapshotId).distinct().count() > 1;
+  }
+
+  private boolean isRequestedCopy(StartedRestore started, RestoreVolumeRequest request) {
+    boolean anyNode = request.getFromNode().isEmpty() && !isPerNode(started.getName());
+    String node = request.getFromNode().isEmpty() ? request.getNode() : request.getFromNode();
+    return anyNode
+        || node.isEmpty()
+        || node.equals(started.getNodeId())
+        || node.equals(state.nodeName(new NodeId(started.getNodeId())))
+        || snapshotOf(started).filter(saved -> isFrom(saved, node)).isPresent();
+  }
+
+  Optional<VolumeBackup> snapshotOf(StartedRestore started) {
+    return entriesFor(started).map(Entry::saved).findFirst();
+  }
+
+  private Stream<Entry> entriesFor(StartedRestore started) {
+    return entries.getOrDefault(StackVolumes.lineage(started.getName()), List.of()).stream()
+        .filter(one -> one.snapshotId().equals(started.getSnapshotId()));
+  }
+
+  /** A repeated restore also takes the copy that it took before, if several nodes had one. */
+  private List<Entry> repeatedCopy(String name, List<StartedRestore> repeated) {
+    List<StartedRestore> own = repeated.stream().filter(one -> one.getName().equals(name)).toList();
+    return own.size() == 1 ? entriesFor(own.getFirst()).toList() : List.of();
+  }
+
+  /** Takes the oldest match, because a later backup that failed repeats a snapshot. */
+  private List<Entry> backupOf(
+      List<StartedRestore> repeated, List<List<Entry>> complete, List<NodeVolume> companions)
+      throws RejectedException {
+    List<String> needed = repeated.stream().map(StartedRestore::getSnapshotId).toList();
+    for (List<Entry> all : complete.reversed()) {
+      Set<String> snapshots =
+          withCompanions(all, companions)
+              .map(saved -> saved.getSnapshot().getId())
+              .collect(Collectors.toSet());
+      if (snapshots.containsAll(needed)) {
+        return all;
+      }
+    }
+    String name = repeated.getFirst().getName();
+    throw RestoreRequests.cannotRestore(
+        name,
+        "its last restore is unfinished, and that restore's backup is unknown or lacks some of these volumes; see 'swarm backup ls %s', and name a backup with --at"
+            .formatted(name));
+  }
+
+  private Stream<VolumeBackup> withCompanions(List<Entry> all, List<NodeVolume> companions) {
+    return Stream.concat(
+        all.stream().map(Entry::saved),
+        companions.stream().flatMap(copy -> savedWith(all.getFirst().saved(), copy).stream()));
+  }
+
+  /** Only its own date selects a backup that lacks the data of an earlier one. */
+  private List<Entry> newestWithData(
+      List<List<Entry>> complete, List<NodeVolume> companions, RestoreVolumeRequest request)
+      throws RejectedException {
+    for (List<Entry> all : complete) {
+      boolean named =
+          request.hasAt()
+              && BackupDates.hasDate(all.getFirst().backup, request.getAt().getSeconds());
+      if (named || withoutData(all, companions).findAny().isEmpty()) {
+        return all;
+      }
+    }
+    String name = withoutData(complete.getFirst(), companions).findFirst().orElseThrow().getName();
+    throw RestoreRequests.cannotRestore(
+        name,
+        "each backup that fits the request lacks its earlier data; see 'swarm backup ls %s', and name fewer volumes, or a backup's date with --at"
+            .formatted(name));
+  }
+
+  private Stream<VolumeBackup> withoutData(List<Entry> all, List<NodeVolume> companions) {
+    return withCompanions(all, companions).filter(saved -> goodBefore(saved).isPresent());
+  }
+
+  /** If a snapshot lacks data that its owner misses, returns the last one with that data. */
+  Optional<VolumeBackup> goodBefore(VolumeBackup saved) {
+    if (!BackupCatalog.lacksMissedData(state, saved)) {
+      return Optional.empty();
+    }
+    return predecessors(saved).stream()
+        .filter(one -> !lacksMissedData(one))
+        .map(Entry::saved)
+        .findFirst();
+  }
+
+  /** Returns the index of the backup that took a snapshot. */
+  long indexOf(VolumeBackup saved) {
+    return listings(saved).mapToLong(one -> one.backup.getIndex()).findFirst().orElse(0);
   }
 
   /** Says why the snapshots are not from the newest backup that the request allows. */
   private Optional<String> explainAge(
       List<String> names,
       List<List<Entry>> wanted,
+      List<NodeVolume> companions,
       List<Entry> chosen,
       RestoreVolumeRequest request) {
     StoredBackup newest =
@@ -198,9 +335,15 @@ final class BackupChooser {
     for (int i = 0; i < names.size(); i++) {
       flaw(newest, names.get(i), wanted.get(i)).ifPresent(flaws::add);
     }
+    boolean concernsAll = flaws.size() == names.size() || flaws.isEmpty();
+    if (flaws.isEmpty()) {
+      for (NodeVolume copy : companions) {
+        flaw(newest, copy.name(), entriesOf(copy.name())).ifPresent(flaws::add);
+      }
+    }
     String why =
         "The backup of %s %s".formatted(BackupDates.of(newest), BackupSteps.summary(flaws));
-    if (flaws.size() == names.size()) {
+    if (concernsAll) {
       return Optional.of(why + ", so an older backup is used.");
     }
     return Optional.of(
@@ -253,10 +396,7 @@ final class BackupChooser {
     List<Entry> saved =
         entriesOf(name).stream()
             .filter(one -> matches(one.volume, request))
-            .filter(
-                one ->
-                    !request.getFromNode().isEmpty()
-                        || !unused.contains(one.volume.getSnapshot().getId()))
+            .filter(one -> !request.getFromNode().isEmpty() || !unused.contains(one.snapshotId()))
             .toList();
     if (saved.isEmpty()) {
       throw new RejectedException(notSavedAlone(name));
@@ -378,7 +518,7 @@ final class BackupChooser {
   /** Returns the entries that have a snapshot, oldest first. */
   private Stream<Entry> listings(VolumeBackup saved) {
     return entriesOf(saved.getName()).reversed().stream()
-        .filter(one -> one.volume.getSnapshot().getId().equals(saved.getSnapshot().getId()));
+        .filter(one -> one.snapshotId().equals(saved.getSnapshot().getId()));
   }
 
   Optional<VolumeBackup> lastOf(NodeVolume copy) {
@@ -429,7 +569,7 @@ final class BackupChooser {
 
   /** Returns what the chosen snapshot's tasks had in each earlier backup, newest first. */
   private List<Entry> predecessors(VolumeBackup chosen) {
-    long index = listings(chosen).mapToLong(one -> one.backup.getIndex()).findFirst().orElse(0);
+    long index = indexOf(chosen);
     boolean perNode = isPerNode(chosen.getName());
     Predicate<Entry> same = one -> BackupCatalog.isSameCopy(one.volume, chosen);
     Map<String, Entry> byBackup = new LinkedHashMap<>();

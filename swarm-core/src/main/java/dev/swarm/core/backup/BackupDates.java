@@ -40,7 +40,7 @@ public final class BackupDates {
     return fromNamed.isEmpty() ? newestFirst : fromNamed;
   }
 
-  private static boolean hasDate(StoredBackup backup, long seconds) {
+  static boolean hasDate(StoredBackup backup, long seconds) {
     return backup.getTakenAt().getSeconds() == seconds
         || backup.getVolumesList().stream()
             .filter(volume -> volume.hasSnapshot() && volume.getError().isEmpty())

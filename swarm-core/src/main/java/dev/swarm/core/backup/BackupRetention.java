@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 
 /**
  * Decides which backups expire. An expired backup keeps each snapshot that is its volume's last
- * good one.
+ * good one. The backup of an unfinished restore does not expire.
  *
  * @param listed the repository's snapshots of this swarm, and whether each has its present tag
  */
@@ -55,7 +55,9 @@ record BackupRetention(Snapshot state, Map<String, Boolean> listed) {
     List<StoredBackup> stored = BackupCatalog.stored(state);
     long missing = missing(BackupCatalog.backups(state));
     List<StoredBackup> present = stored.stream().map(this::withoutMissing).toList();
-    Set<String> kept = kept(present.stream().filter(StoredBackup::hasState).toList(), plan);
+    Set<String> kept =
+        new HashSet<>(kept(present.stream().filter(StoredBackup::hasState).toList(), plan));
+    kept.addAll(RepeatedRestores.backups(state));
     Map<String, List<VolumeBackup>> newer = new HashMap<>();
     Set<String> unused = new TreeSet<>(plan.getExpiredSnapshotsList());
     listed.forEach(
@@ -119,7 +121,7 @@ record BackupRetention(Snapshot state, Map<String, Boolean> listed) {
             .allMatch(other -> other.getLacksEarlierData() && !volume.getLacksEarlierData());
   }
 
-  private static Stream<String> snapshots(StoredBackup backup) {
+  static Stream<String> snapshots(StoredBackup backup) {
     return Stream.concat(
             Stream.of(backup.getState()),
             backup.getVolumesList().stream().map(VolumeBackup::getSnapshot))

@@ -342,6 +342,11 @@ public final class BackupTargets {
     return text(keys);
   }
 
+  /** Returns a recovery file that selects one of the repository's histories. */
+  public static String withHistory(String file, String history) throws RejectedException {
+    return text(parse(file).toBuilder().setHistory(history));
+  }
+
   private static RecoveryKeys.Builder read(String text) {
     RecoveryKeys.Builder keys = RecoveryKeys.newBuilder();
     try {

@@ -1,63 +1,77 @@
 package dev.swarm.core.backup;
 
+import dev.swarm.core.model.NodeVolume;
+import dev.swarm.core.spec.HostData;
 import dev.swarm.core.spec.internal.TaskData;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.volume.Volumes;
 import dev.swarm.v1.VolumeBackup;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
+import java.util.Optional;
 
 /**
- * Detects host paths that have lost all their files, as when a disk is not mounted. Unlike a
- * volume, a path has no mark that would show this. Its snapshots count as lacking the earlier data
- * until it has files again, or the operator accepts the loss.
+ * Detects volumes and host paths that have lost all their files, as after a mistaken {@code rm} or
+ * when a disk is not mounted. No mark shows this. Their snapshots count as lacking the earlier data
+ * until they have files again, or the operator accepts the loss.
  */
 public final class EmptiedPaths {
-  /** Each snapshot has one file besides the path's own. */
+  /** Each snapshot has one file besides those of its volume or path. */
   private static final int FILES_IF_EMPTY = 1;
 
   private EmptiedPaths() {}
 
-  /** Whether a new snapshot is that of an emptied path. */
+  /** Whether a new snapshot is that of an emptied volume or path. */
   static boolean isEmptied(Snapshot state, VolumeBackup saved, List<String> forgotten) {
-    if (!(TaskData.named(saved.getName()) instanceof TaskData.HostPath)
-        || saved.getSnapshot().getFiles() != FILES_IF_EMPTY
-        || forgotten.contains(saved.getName())) {
+    if (!isEmpty(saved) || forgotten.contains(saved.getName())) {
       return false;
     }
     Map<String, List<VolumeBackup>> snapshots = BackupHistory.snapshots(state);
     return BackupCatalog.lastOf(saved, snapshots)
         .or(() -> BackupReport.beforeRestore(state, saved, snapshots))
+        .or(() -> beforeRecreation(state, saved, snapshots))
         .filter(
             last -> last.getLacksEarlierData() || last.getSnapshot().getFiles() > FILES_IF_EMPTY)
         .isPresent();
   }
 
-  /** Whether the path has not had files since it was emptied, and the loss is not accepted. */
-  static boolean isUnresolved(Snapshot state, String path) {
-    return emptied(state).anyMatch(saved -> saved.getName().equals(path));
+  /** A volume that was removed and created again has another data ID. */
+  private static Optional<VolumeBackup> beforeRecreation(
+      Snapshot state, VolumeBackup saved, Map<String, List<VolumeBackup>> snapshots) {
+    boolean isOnlyCopy = Volumes.withData(state, saved.getName()).size() == 1;
+    return snapshots.getOrDefault(saved.getName(), List.of()).stream()
+        .filter(earlier -> isOnlyCopy || earlier.getNodeId().equals(saved.getNodeId()))
+        .findFirst();
   }
 
+  static boolean isEmpty(VolumeBackup saved) {
+    return saved.getSnapshot().getFiles() == FILES_IF_EMPTY;
+  }
+
+  /** Omits a volume that has started without its data, which is a problem of its own. */
   public static List<VolumeBackup> inLastBackup(Snapshot state) {
-    return emptied(state).filter(saved -> saved.getError().isEmpty()).toList();
-  }
-
-  private static Stream<VolumeBackup> emptied(Snapshot state) {
     return BackupCatalog.latest(state).stream()
         .flatMap(latest -> latest.getVolumesList().stream())
         .filter(
+            saved -> saved.getLacksEarlierData() && isEmpty(saved) && saved.getError().isEmpty())
+        .filter(
             saved ->
-                TaskData.named(saved.getName()) instanceof TaskData.HostPath
-                    && saved.getLacksEarlierData());
+                Volumes.named(state, saved.getName()).stream().noneMatch(NodeVolume::isUnresolved))
+        .toList();
   }
 
-  public static String describe(String path, String nodes) {
-    return "host path %s on node %s has become empty, so its last backup has no files"
-        .formatted(path, nodes);
+  public static String describe(String name, String nodes) {
+    return "%s on node %s has become empty, so its last backup has no files"
+        .formatted(HostData.describe(name), nodes);
   }
 
-  public static String remedy(String path) {
-    return "mount its disk or restore it, and run 'swarm backup run'; if it should be empty, run 'swarm backup run --forget %s'"
-        .formatted(path);
+  public static String remedy(String name) {
+    String recovery =
+        switch (TaskData.named(name)) {
+          case TaskData.HostPath unused -> "mount its disk or restore it";
+          case TaskData.Volume unused -> "restore it";
+        };
+    return "%s, and run 'swarm backup run'; if it should be empty, run 'swarm backup run --forget %s'"
+        .formatted(recovery, name);
   }
 }

@@ -6,6 +6,7 @@ import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.plan.Decision;
+import dev.swarm.core.spec.HostData;
 import dev.swarm.core.spec.internal.TaskData;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.NodeNames;
@@ -36,6 +37,7 @@ final class NodeDataPlanner {
   private final Snapshot state;
   private final BackupOperation.Builder operation;
   private final BackupChooser chooser;
+  private final PreferredBackups preferred;
   private final RestoreFactory factory;
   private final RestoreNotes notes;
 
@@ -43,6 +45,7 @@ final class NodeDataPlanner {
     this.state = state;
     this.operation = operation;
     chooser = new BackupChooser(state);
+    preferred = new PreferredBackups(state);
     factory = new RestoreFactory(state, context);
     notes = new RestoreNotes(state, chooser, operation);
   }
@@ -172,7 +175,10 @@ final class NodeDataPlanner {
     }
     VolumeRestore restore =
         factory.volume(
-            name, next.id(), saved.orElse(VolumeBackup.getDefaultInstance()), Optional.of(copy));
+            name,
+            next.id(),
+            saved.map(last -> prefer(copy, last)).orElse(VolumeBackup.getDefaultInstance()),
+            Optional.of(copy));
     List<Change> changes =
         new ArrayList<>(
             RestoredCopies.succeed(state, restore, Optional.of(copy), VolumeMarks.NONE));
@@ -186,6 +192,20 @@ final class NodeDataPlanner {
       notes.describe(restore, next);
     }
     return changes;
+  }
+
+  private VolumeBackup prefer(NodeVolume copy, VolumeBackup last) {
+    VolumeBackup chosen = preferred.forCopy(copy, last);
+    if (!chosen.getSnapshot().getId().equals(last.getSnapshot().getId())) {
+      notes.add(
+          "The last backup of %s is not used, because its tasks had lost data or were being restored. To use it, run 'swarm volume restore --at %s --from %s %s' afterwards."
+              .formatted(
+                  HostData.describe(copy.name()),
+                  BackupChooser.time(last.getTakenAt()),
+                  last.getNodeId(),
+                  copy.name()));
+    }
+    return chosen;
   }
 
   /** Whether the successor must keep the volume's name free for the copy that tasks use. */
@@ -217,7 +237,9 @@ final class NodeDataPlanner {
     if (collision.isPresent()) {
       return leaveBehind(copy, saved, collision.get());
     }
-    VolumeRestore restore = factory.path(copy.path(), copy.node(), next.id(), saved);
+    Optional<VolumeBackup> chosen =
+        saved.map(last -> prefer(NodeVolume.of(copy.path(), copy.node()), last));
+    VolumeRestore restore = factory.path(copy.path(), copy.node(), next.id(), chosen);
     if (saved.isPresent()) {
       operation.getWorkBuilder().addRestores(restore);
     }
@@ -279,7 +301,7 @@ final class NodeDataPlanner {
                 .formatted(NodeNames.distinct(state, node.id())));
       } else {
         VolumeRestore restore =
-            factory.volume(copy.name(), node.id(), backup.get(), Optional.of(copy));
+            factory.volume(copy.name(), node.id(), prefer(copy, backup.get()), Optional.of(copy));
         changes.add(UnfinishedInstalls.begin(state, restore, List.of()));
         operation.getWorkBuilder().addRestores(restore);
         notes.describe(restore, node);

@@ -18,6 +18,7 @@ import dev.swarm.v1.BackupOperation.Phase;
 import dev.swarm.v1.RestoreVolumeRequest;
 import dev.swarm.v1.VolumeBackup;
 import dev.swarm.v1.VolumeRestore;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -29,6 +30,7 @@ import java.util.TreeMap;
 /** Plans one restore: the requested volumes, and the others that must come with them. */
 final class RestorePlanner {
   private final Snapshot state;
+  private final Decision.Context context;
   private final BackupOperation.Builder operation;
   private final BackupChooser chooser;
   private final RestoreDestinations destinations;
@@ -38,8 +40,12 @@ final class RestorePlanner {
   /** The planned replacements, by the ID of the copy that each installs. */
   private final Map<String, VolumeRestore> restores = new LinkedHashMap<>();
 
+  /** The copies that get a snapshot although the request does not name them. */
+  private final List<NodeVolume> companions = new ArrayList<>();
+
   RestorePlanner(Snapshot state, Decision.Context context, BackupOperation.Builder operation) {
     this.state = state;
+    this.context = context;
     this.operation = operation;
     chooser = new BackupChooser(state);
     destinations = new RestoreDestinations(state, context.now());
@@ -49,10 +55,9 @@ final class RestorePlanner {
 
   void plan(RestoreVolumeRequest request) throws RejectedException {
     List<String> names = RestoreRequests.names(state, chooser, request);
-    List<VolumeBackup> chosen = chooser.choose(names, request, notes::add);
-    RestoreRequests.checkCount(chosen.size());
-    List<RestoreChoice> choices =
-        chosen.stream().map(saved -> RestoreChoice.of(state, saved)).toList();
+    List<VolumeBackup> chosen =
+        chooser.choose(names, findCompanions(names, request), request, notes::add);
+    List<RestoreChoice> choices = choices(chosen);
     List<VolumeRestore> planned =
         request.getNewName().isEmpty()
             ? replacements(choices, request)
@@ -63,6 +68,23 @@ final class RestorePlanner {
       notes.explainFormerPaths(request.getStack(), chosen);
     }
     operation.setPhase(Phase.DOWNLOADING).getWorkBuilder().addAllRestores(planned);
+  }
+
+  private List<RestoreChoice> choices(List<VolumeBackup> chosen) throws RejectedException {
+    RestoreRequests.checkCount(chosen.size());
+    return chosen.stream().map(saved -> RestoreChoice.of(state, saved)).toList();
+  }
+
+  /** The backup must also suit the copies that come along, which only a trial plan shows. */
+  private List<NodeVolume> findCompanions(List<String> names, RestoreVolumeRequest request)
+      throws RejectedException {
+    if (!request.getNewName().isEmpty()) {
+      return List.of();
+    }
+    RestorePlanner trial = new RestorePlanner(state, context, operation.clone());
+    List<VolumeBackup> chosen = chooser.choose(names, List.of(), request, trial.notes::add);
+    var unused = trial.replacements(choices(chosen), request);
+    return trial.companions;
   }
 
   private Node nodeOf(VolumeRestore restore) {
@@ -198,16 +220,16 @@ final class RestorePlanner {
     if (!stays || saved.isPresent()) {
       VolumeBackup backup = saved.orElse(VolumeBackup.getDefaultInstance());
       add(factory.volume(other.name(), node.id(), backup, Optional.of(other)), cause);
+      saved.ifPresent(unused -> companions.add(other));
     }
   }
 
   /** A path of the group comes along from a lost node, or if its own restore is unfinished. */
   private void addCompanionPath(PathCopy other, RestoreChoice cause, Node node)
       throws RejectedException {
+    NodeVolume copy = NodeVolume.of(other.path(), other.node());
     Optional<VolumeBackup> saved =
-        other.isSaved()
-            ? chooser.savedWith(cause.backup(), NodeVolume.of(other.path(), other.node()))
-            : Optional.empty();
+        other.isSaved() ? chooser.savedWith(cause.backup(), copy) : Optional.empty();
     // An unsaved path may be on a shared file system, so it never prevents a restore.
     boolean leaves =
         !other.node().equals(node.id())
@@ -216,6 +238,7 @@ final class RestorePlanner {
     if (leaves
         || (saved.isPresent() && HeldPaths.obstacle(state, other.path(), node.id()).isPresent())) {
       add(factory.path(other.path(), other.node(), node.id(), saved), cause);
+      saved.ifPresent(unused -> companions.add(copy));
     } else {
       notes.add(
           "The same tasks use host path %s, which keeps its present data on node %s."

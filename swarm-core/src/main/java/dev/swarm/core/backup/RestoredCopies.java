@@ -87,7 +87,8 @@ final class RestoredCopies {
               restore.getName(),
               node,
               mark,
-              restore.getBackup().getLacksEarlierData()));
+              restore.getBackup().getLacksEarlierData()
+                  && !EmptiedPaths.isEmpty(restore.getBackup())));
     } else {
       source.ifPresent(copy -> changes.addAll(removeWriters(state, copy)));
     }

@@ -2,28 +2,26 @@ package dev.swarm.core.backup;
 
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.text.DurationAndSizeFormatter;
 import dev.swarm.v1.ResticSnapshot;
 import dev.swarm.v1.StoredBackup;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Chooses the saved state that a restore of the swarm starts from.
- *
- * <p>Each state lists the backups before it, so the last backup is the one that no other state
- * lists, whatever their dates are. Usually the state with the latest date lists all others, and no
- * other is read. Dates decide only between states that know nothing of each other, such as those of
- * a manager before and after its disk was rolled back. Their Raft indexes would not.
+ * Chooses the saved state that a restore of the swarm starts from: a history's last backup,
+ * whatever the dates are. Neither dates nor Raft indexes tell a swarm from a copy of its manager,
+ * so only the operator chooses between {@linkplain SavedHistories histories}.
  */
 public final class SavedStateChooser {
-  /** With a wrong key or an unreachable store, all states are unreadable. */
-  private static final int FAILURES_MAX = 3;
+  /** The encrypted state, in a snapshot of the state. */
+  public static final String STATE_FILE = "state";
 
   /** A snapshot of the state, with the date that the repository has for it. */
   public record Listed(ResticSnapshot snapshot, Instant date) {}
@@ -35,43 +33,43 @@ public final class SavedStateChooser {
 
   private record Unreadable(Listed listed, IOException cause) {}
 
-  private final List<Listed> latestDateFirst;
+  private final SavedHistories histories;
   private final Reader reader;
   private final Instant at;
-
-  /** The states that no other state follows. */
-  private final List<Snapshot> heads = new ArrayList<>();
-
-  /** The IDs of the snapshots that the states list. */
-  private final Set<String> known = new HashSet<>();
-
+  private final Instant now;
   private final List<Unreadable> unreadable = new ArrayList<>();
 
-  private SavedStateChooser(List<Listed> listed, Reader reader, Instant at) {
-    latestDateFirst =
-        listed.stream().sorted(Comparator.comparing(Listed::date).reversed()).toList();
+  /** The state that was read first, which is usually the chosen one. */
+  private Optional<Snapshot> first = Optional.empty();
+
+  private SavedStateChooser(List<Listed> listed, Reader reader, Instant at, Instant now) {
+    histories = new SavedHistories(listed, at, now);
     this.reader = reader;
     this.at = at;
+    this.now = now;
   }
 
-  /** Returns the state of the last backup up to {@code at}. */
-  public static Snapshot choose(List<Listed> listed, Reader reader, Instant at, Instant now)
+  /**
+   * Returns the state of the last backup up to {@code at}.
+   *
+   * @param history as in {@link dev.swarm.v1.RecoveryKeys}; may be empty if there is only one
+   */
+  public static Snapshot choose(
+      List<Listed> listed, Reader reader, String history, Instant at, Instant now)
       throws IOException {
-    return new SavedStateChooser(listed, reader, at).choose(now);
+    return new SavedStateChooser(listed, reader, at, now).choose(history);
   }
 
-  private Snapshot choose(Instant now) throws IOException {
-    for (Listed listed : latestDateFirst) {
-      if (!known.contains(listed.snapshot().getId()) && failuresLike(listed) < FAILURES_MAX) {
-        explore(listed);
-      }
+  private Snapshot choose(String history) throws IOException {
+    for (Optional<Listed> next = histories.next(); next.isPresent(); next = histories.next()) {
+      explore(next.get());
     }
     Optional<StoredBackup> chosen =
-        heads.stream()
-            .flatMap(head -> lastIn(head).stream())
-            .max(Comparator.comparing(BackupDates::of));
+        statesOf(history).stream()
+            .flatMap(state -> lastIn(state).stream())
+            .max(Comparator.comparingLong(StoredBackup::getIndex));
     for (Unreadable other : unreadable) {
-      if (mayBeLater(other.listed(), chosen, now)) {
+      if (mayBeLater(other.listed(), chosen)) {
         throw unusable(other.listed().snapshot(), other.listed().date(), other.cause());
       }
     }
@@ -80,58 +78,62 @@ public final class SavedStateChooser {
             () -> new IOException("the repository has no such backup of this swarm")));
   }
 
-  /** The failures after {@link #at} count separately, because that time is the way around them. */
-  private long failuresLike(Listed listed) {
-    return unreadable.stream()
-        .filter(other -> isWanted(other.listed()) == isWanted(listed))
-        .count();
-  }
-
-  private boolean isWanted(Listed listed) {
-    return !listed.date().isAfter(at);
-  }
-
   private void explore(Listed listed) {
-    Snapshot state;
     try {
-      state = reader.read(listed.snapshot());
+      Snapshot state = reader.read(listed.snapshot());
+      histories.add(new SavedCatalog(state));
+      first = first.or(() -> Optional.of(state));
     } catch (IOException e) {
+      histories.addUnreadable(listed);
       unreadable.add(new Unreadable(listed, e));
-      return;
-    }
-    BackupCatalog.stored(state).forEach(backup -> known.add(backup.getState().getId()));
-    known.addAll(BackupCatalog.plan(state).getExpiredSnapshotsList());
-    heads.removeIf(head -> follows(state, head));
-    if (heads.stream().noneMatch(head -> follows(head, state))) {
-      heads.add(state);
     }
   }
 
-  /** A run that failed after it had saved its state is not in the catalog, but is an operation. */
-  private static boolean follows(Snapshot later, Snapshot earlier) {
-    StoredBackup backup = BackupCatalog.latest(earlier).orElseThrow();
-    if (SwarmRecovery.isSameBackup(later, earlier)) {
-      return later.index() >= earlier.index();
+  /** Returns the states that list a history's backups, starting with its last state. */
+  private List<SavedCatalog> statesOf(String history) throws IOException {
+    List<SavedCatalog> heads = histories.heads();
+    if (heads.isEmpty()) {
+      return List.of();
     }
-    return BackupCatalog.operation(later, backup.getId()).isPresent()
-        || BackupCatalog.stored(later).stream().anyMatch(one -> one.getId().equals(backup.getId()))
-        || BackupCatalog.plan(later).getExpiredSnapshotsList().contains(backup.getState().getId());
+    List<SavedCatalog> named =
+        heads.stream().filter(head -> history.isEmpty() || lists(head, history)).toList();
+    if (named.size() != 1) {
+      throw new IOException(describeChoice(heads, history));
+    }
+    SavedCatalog head = named.getFirst();
+    return Stream.concat(Stream.of(head), histories.forgottenBy(head)).toList();
   }
 
-  private Optional<StoredBackup> lastIn(Snapshot head) {
-    return BackupDates.eligible(BackupCatalog.backups(head), at.getEpochSecond()).stream()
-        .filter(backup -> !BackupDates.of(backup).isAfter(at) && find(backup).isPresent())
+  /** A history keeps its name while it gets further backups. */
+  private static boolean lists(SavedCatalog head, String snapshot) {
+    return head.backups().stream().anyMatch(backup -> backup.getState().getId().equals(snapshot));
+  }
+
+  private static String describeChoice(List<SavedCatalog> heads, String history) {
+    String all = heads.stream().map(SavedStateChooser::describe).collect(Collectors.joining(", "));
+    if (!history.isEmpty()) {
+      return "the repository has no such history; choose one of these: " + all;
+    }
+    return "the repository has %d histories, because a manager's disk was copied or rolled back: %s; choose one with --history ID or the recovery file's field 'history', and list its backups with 'swarm backup ls --from FILE --history ID'"
+        .formatted(heads.size(), all);
+  }
+
+  private static String describe(SavedCatalog head) {
+    return "%s (last backup %s, %s)"
+        .formatted(
+            head.last().getState().getId(),
+            BackupDates.of(head.last()),
+            DurationAndSizeFormatter.bytes(BackupReport.summary(head.last()).getSizeBytes()));
+  }
+
+  private Optional<StoredBackup> lastIn(SavedCatalog state) {
+    return BackupDates.eligible(state.backups(), at.getEpochSecond()).stream()
+        .filter(backup -> !BackupDates.of(backup).isAfter(at) && histories.find(backup).isPresent())
         .findFirst();
   }
 
-  private Optional<Listed> find(StoredBackup backup) {
-    return latestDateFirst.stream()
-        .filter(listed -> listed.snapshot().getId().equals(backup.getState().getId()))
-        .findFirst();
-  }
-
-  private boolean mayBeLater(Listed other, Optional<StoredBackup> chosen, Instant now) {
-    if (!isWanted(other) || known.contains(other.snapshot().getId())) {
+  private boolean mayBeLater(Listed other, Optional<StoredBackup> chosen) {
+    if (other.date().isAfter(at) || histories.unknown().noneMatch(other::equals)) {
       return false;
     }
     return chosen
@@ -144,12 +146,10 @@ public final class SavedStateChooser {
   }
 
   private Snapshot stateOf(StoredBackup backup) throws IOException {
-    for (Snapshot head : heads) {
-      if (BackupCatalog.latest(head).orElseThrow().equals(backup)) {
-        return head;
-      }
+    if (first.flatMap(BackupCatalog::latest).filter(backup::equals).isPresent()) {
+      return first.orElseThrow();
     }
-    ResticSnapshot snapshot = find(backup).orElseThrow().snapshot();
+    ResticSnapshot snapshot = histories.find(backup).orElseThrow().snapshot();
     Snapshot state;
     try {
       state = reader.read(snapshot);

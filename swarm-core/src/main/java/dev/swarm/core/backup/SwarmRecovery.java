@@ -94,6 +94,12 @@ public final class SwarmRecovery {
         .equals(BackupCatalog.latest(other).map(StoredBackup::getId));
   }
 
+  /** Whether {@code earlier} was read from one of the backups that {@code later} lists. */
+  public static boolean isInHistoryOf(Snapshot earlier, Snapshot later) {
+    String id = BackupCatalog.latest(earlier).orElseThrow().getId();
+    return BackupCatalog.stored(later).stream().anyMatch(backup -> backup.getId().equals(id));
+  }
+
   private static Optional<BackupOperation> lastAttempt(Snapshot state) {
     return BackupCatalog.operations(state)
         .findFirst()
@@ -279,6 +285,9 @@ public final class SwarmRecovery {
               BackupCatalog.plan(draft).toBuilder()
                   .clearRestoredNodes()
                   .setAttemptedAt(Durations.toWire(context.now()))));
+      changes.addAll(
+          RepeatedRestores.begin(
+              BackupCatalog.after(draft, changes), last.get().getWork().getRestoresList()));
       if (last.get().getPhase() == Phase.RESUMING) {
         Snapshot resumed = BackupCatalog.after(draft, changes);
         changes.addAll(end(draft, resumed, last.get().toBuilder(), context.now()));

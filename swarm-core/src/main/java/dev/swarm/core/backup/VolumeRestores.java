@@ -66,7 +66,9 @@ public final class VolumeRestores {
             }
           }
           operation.setPhase(Phase.INSTALLING);
-          return RestoreFreeze.begin(draft, steps.id(), restores);
+          List<Change> frozen = RestoreFreeze.begin(draft, steps.id(), restores);
+          return BackupSteps.concat(
+              frozen, RepeatedRestores.begin(BackupCatalog.after(draft, frozen), restores));
         });
   }
 
@@ -118,6 +120,7 @@ public final class VolumeRestores {
             }
             changes.addAll(recordInstall(draft, restore, kept, operation));
           }
+          changes.addAll(RepeatedRestores.end(draft, restores));
           BackupWork.Builder work = operation.getWorkBuilder();
           List<VolumeRestore> left =
               work.getRestoresList().stream().filter(one -> !restores.contains(one)).toList();

@@ -35,6 +35,14 @@ public final class UnfinishedInstalls {
     return stored(state, name, node).filter(install -> !install.getAccepted());
   }
 
+  public static Stream<UnfinishedInstall> all(Snapshot state) {
+    return state.table(StoredKinds.BACKUPS).stream()
+        .filter(object -> object.data().hasInstall())
+        .sorted(Comparator.comparing(BackupObject::id))
+        .map(object -> object.data().getInstall())
+        .filter(install -> !install.getAccepted());
+  }
+
   private static Optional<UnfinishedInstall> stored(Snapshot state, String name, NodeId node) {
     return state
         .table(StoredKinds.BACKUPS)

@@ -44,6 +44,7 @@ class BackupOrderTest extends BackupScenario {
 
   private final List<Listed> saved = new ArrayList<>();
   private final Map<String, Snapshot> states = new HashMap<>();
+  private String history = "";
   private int reads;
 
   private Listed remember() {
@@ -94,7 +95,7 @@ class BackupOrderTest extends BackupScenario {
   }
 
   private Snapshot choose(Instant at) throws IOException {
-    return SavedStateChooser.choose(saved, this::read, at, cluster.now());
+    return SavedStateChooser.choose(saved, this::read, history, at, cluster.now());
   }
 
   private void assertChooses(Listed expected, Instant at) throws IOException {
@@ -147,7 +148,7 @@ class BackupOrderTest extends BackupScenario {
   }
 
   @Test
-  void managerThatWasRolledBackWinsDespiteItsLowerIndex() throws IOException {
+  void managerThatWasRolledBackHasAHistoryOfItsOwn() throws IOException {
     first();
     Snapshot disk = cluster.snapshot();
     next(Duration.ZERO);
@@ -156,8 +157,13 @@ class BackupOrderTest extends BackupScenario {
     saveFrom(disk, "after-rollback");
     assertTrue(savedState.index() < read(abandoned.snapshot()).index());
 
-    assertChooses(remember(), Instant.MAX);
-    assertChooses(abandoned, abandoned.date().plusSeconds(1));
+    Listed rolledBack = remember();
+    assertContains(
+        "2 histories", assertThrows(IOException.class, () -> choose(Instant.MAX)).toString());
+    history = rolledBack.snapshot().getId();
+    assertChooses(rolledBack, Instant.MAX);
+    history = abandoned.snapshot().getId();
+    assertChooses(abandoned, Instant.MAX);
   }
 
   @Test

@@ -38,8 +38,10 @@ import dev.swarm.v1.VolumeRestore;
 import docker.swarmkit.v1.ServiceSpec;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -59,6 +61,9 @@ abstract class BackupScenario extends VolumeScenario {
 
   /** Has the counts of the next snapshots. */
   final ResticSnapshot.Builder contents = ResticSnapshot.newBuilder();
+
+  /** The volumes and host paths whose next snapshots have no files. */
+  final Set<String> emptyVolumes = new HashSet<>();
 
   /** How far the leader's clock is ahead. */
   Duration clockError = Duration.ZERO;
@@ -125,6 +130,10 @@ abstract class BackupScenario extends VolumeScenario {
     return contents.setId(id).build();
   }
 
+  private ResticSnapshot snapshotOf(String name) {
+    return emptyVolumes.contains(name) ? snapshot().toBuilder().setFiles(1).build() : snapshot();
+  }
+
   /** Takes the running operation from its start until the backup is recorded. */
   void save() {
     Instant clock = cluster.now().plus(clockError);
@@ -140,7 +149,7 @@ abstract class BackupScenario extends VolumeScenario {
                         volume ->
                             volume.getError().isEmpty()
                                 ? volume.toBuilder()
-                                    .setSnapshot(snapshot())
+                                    .setSnapshot(snapshotOf(volume.getName()))
                                     .setTakenAt(Durations.toWire(clock))
                                     .build()
                                 : volume)

@@ -141,7 +141,7 @@ class HostPathBackupTest extends BackupScenario {
     String lastFiles =
         BackupCatalog.lastGood(cluster.snapshot(), PATH).orElseThrow().getSnapshot().getId();
 
-    contents.setFiles(1);
+    emptyVolumes.add(PATH);
     for (int month = 0; month < 9; month++) {
       pass(Duration.ofDays(31));
       backUp();
@@ -186,12 +186,51 @@ class HostPathBackupTest extends BackupScenario {
   }
 
   @Test
+  void restoreOfTheSwarmUsesAnEmptiedPathsLastBackupWithFiles() throws RejectedException {
+    start(Way.BIND_MOUNT.saved());
+    contents.setFiles(4);
+    enable();
+    emptyVolumes.add(PATH);
+    backUp();
+
+    loseAllForThreeNodes();
+
+    assertEquals(List.of(4L), filesToRestore());
+  }
+
+  @Test
+  void unfinishedRestoreOfAPathIsRepeatedWithItsOwnBackup() {
+    start(Way.BIND_MOUNT.saved());
+    contents.setFiles(4);
+    enable();
+    RestoreVolumeRequest.Builder good =
+        RestoreVolumeRequest.newBuilder().setName(PATH).setAt(Durations.toWire(cluster.now()));
+    pass(Duration.ofDays(1));
+    contents.setFiles(3);
+    backUp();
+    accept(CONTROL.restoreVolume(good.build()));
+    accept(VolumeRestores.freeze(steps()));
+    accept(steps().fail("the disk is full"));
+
+    accept(CONTROL.restoreVolume(good.clearAt().setNode("a").build()));
+
+    assertEquals(List.of(4L), filesToRestore());
+  }
+
+  private List<Long> filesToRestore() {
+    return operation().getWork().getRestoresList().stream()
+        .filter(restore -> restore.getName().equals(PATH))
+        .map(restore -> restore.getBackup().getSnapshot().getFiles())
+        .toList();
+  }
+
+  @Test
   void pathThatIsEmptiedOnSeveralNodesIsOneProblem() {
     cluster.submit(label(mounting(global("agent"), PATH), BackupPathsLabel.KEY, PATH));
     cluster.run();
     contents.setFiles(4);
     enable();
-    contents.setFiles(1);
+    emptyVolumes.add(PATH);
     backUp();
 
     assertContains(

@@ -285,7 +285,7 @@ class SeveralVolumesRestoreTest extends BackupScenario {
     enable();
     contents.setFiles(files).setSizeBytes(bytes);
     backUp();
-    plan(named("data"));
+    plan(named("data").setAt(Durations.toWire(cluster.now())));
     assertEquals(warns, allNotes().contains("nearly emptied"), allNotes());
   }
 

@@ -27,8 +27,8 @@ public interface BackupHost {
   /** Returns a new, empty directory. */
   CompletionStage<String> directory();
 
-  /** Checks the state in a restored directory, and takes the images that this manager lacks. */
-  CompletionStage<?> read(String directory, String key);
+  /** Reads the state in a restored directory, and takes its images that this manager lacks. */
+  CompletionStage<Snapshot> read(String directory, String key);
 
   /** Deletes the directories. */
   void clear();

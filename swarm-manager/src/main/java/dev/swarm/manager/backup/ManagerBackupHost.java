@@ -1,5 +1,6 @@
 package dev.swarm.manager.backup;
 
+import dev.swarm.core.backup.SavedStateChooser;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.Reason;
@@ -35,9 +36,6 @@ import org.slf4j.LoggerFactory;
 
 /** Gives a {@link BackupRunner} a manager's agents, disk and pushed images. Thread-safe. */
 public final class ManagerBackupHost implements BackupHost {
-  /** The encrypted state, in a snapshot of the state. */
-  public static final String STATE_FILE = "state";
-
   private static final Logger LOG = LoggerFactory.getLogger(ManagerBackupHost.class);
   private static final String IMAGES = "images";
   private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(10);
@@ -89,7 +87,8 @@ public final class ManagerBackupHost implements BackupHost {
         () -> {
           Path directory = create();
           try (OutputStream out =
-              new BufferedOutputStream(Files.newOutputStream(directory.resolve(STATE_FILE)))) {
+              new BufferedOutputStream(
+                  Files.newOutputStream(directory.resolve(SavedStateChooser.STATE_FILE)))) {
             BackupFile.write(
                 state, BackupKey.parse(key), clock.now(), SwarmVersion.CURRENT, random, out);
           }
@@ -116,14 +115,15 @@ public final class ManagerBackupHost implements BackupHost {
   }
 
   @Override
-  public CompletionStage<?> read(String directory, String key) {
+  public CompletionStage<Snapshot> read(String directory, String key) {
     return async(
         () -> {
           try (InputStream in =
-              Files.newInputStream(Path.of(directory, STATE_FILE), LinkOption.NOFOLLOW_LINKS)) {
+              Files.newInputStream(
+                  Path.of(directory, SavedStateChooser.STATE_FILE), LinkOption.NOFOLLOW_LINKS)) {
             Snapshot state = BackupFile.read(in, BackupKey.parse(key), random);
             images.takeFrom(Path.of(directory, IMAGES));
-            return state.index();
+            return state;
           }
         });
   }

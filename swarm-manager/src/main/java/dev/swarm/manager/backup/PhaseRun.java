@@ -5,8 +5,10 @@ import dev.swarm.core.backup.BackupCoverage;
 import dev.swarm.core.backup.BackupGaps;
 import dev.swarm.core.backup.BackupSteps;
 import dev.swarm.core.backup.LeftoverVolumes;
+import dev.swarm.core.backup.OtherHistories;
 import dev.swarm.core.backup.RepositoryIdentity;
 import dev.swarm.core.backup.RepositoryMove;
+import dev.swarm.core.backup.SavedStateChooser.Listed;
 import dev.swarm.core.backup.SwarmRecovery;
 import dev.swarm.core.backup.VolumeRestores;
 import dev.swarm.core.model.NodeId;
@@ -297,8 +299,45 @@ final class PhaseRun {
   private CompletionStage<?> expire() {
     StoredBackup latest = BackupCatalog.latest(start).orElse(StoredBackup.getDefaultInstance());
     return listAfter(latest.getState())
-        .thenCompose(listed -> record(steps.expire(listed)))
+        .thenCompose(this::findOtherHistories)
+        .thenCompose(others -> record(others.expire(steps)))
         .thenCompose(this::forgetExpired);
+  }
+
+  private CompletionStage<OtherHistories> findOtherHistories(Map<String, Boolean> listed) {
+    CompletionStage<List<StoredBackup>> states =
+        OtherHistories.mayExist(start, listed)
+            ? here(job(Kind.LIST_STATES)).thenApply(BackupJobStatus::getStatesList)
+            : CompletableFuture.completedStage(List.of());
+    return states.thenCompose(
+        saved -> readStates(new OtherHistories(start, listed, saved, clock.now())));
+  }
+
+  private CompletionStage<OtherHistories> readStates(OtherHistories others) {
+    Optional<Listed> next = others.next();
+    if (next.isEmpty()) {
+      return CompletableFuture.completedStage(others);
+    }
+    return readState(next.get().snapshot())
+        .thenApply(Optional::of)
+        .exceptionally(failure -> Optional.empty())
+        .thenCompose(
+            state -> {
+              others.add(next.get(), state);
+              return readStates(others);
+            });
+  }
+
+  private CompletionStage<Snapshot> readState(ResticSnapshot saved) {
+    BackupJob.Builder restore =
+        job(Kind.RESTORE_STATE)
+            .addSnapshots(saved)
+            .setName("state/%s/%d".formatted(saved.getId(), start.index()));
+    return host.directory()
+        .thenCompose(
+            directory ->
+                jobs.run(host.self(), restore.setDirectory(directory).build())
+                    .thenCompose(done -> host.read(directory, stateKey())));
   }
 
   private CompletionStage<Snapshot> forgetExpired(Snapshot state) {

@@ -91,7 +91,7 @@ class BackupUpkeepTest {
     }
 
     @Override
-    public CompletionStage<?> read(String directory, String key) {
+    public CompletionStage<Snapshot> read(String directory, String key) {
       throw new UnsupportedOperationException();
     }
 

@@ -1,5 +1,6 @@
 package dev.swarm.worker.volume;
 
+import dev.swarm.core.backup.SavedStateChooser.Listed;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.spec.Durations;
@@ -10,10 +11,12 @@ import dev.swarm.v1.BackupJob;
 import dev.swarm.v1.BackupJobStatus;
 import dev.swarm.v1.BackupJobStatus.State;
 import dev.swarm.v1.ResticSnapshot;
+import dev.swarm.v1.StoredBackup;
 import dev.swarm.worker.engine.BackupTools;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +34,9 @@ final class BackupJobs {
   private static final Logger LOG = LoggerFactory.getLogger(BackupJobs.class);
   private static final Duration LEASE = Duration.ofSeconds(30);
   private static final Duration ANSWER_DELAY = Duration.ofSeconds(1);
+
+  /** Keeps a listing within one message. */
+  private static final int STATES_MAX = 10_000;
 
   private final NodeVolumes volumes;
   private final BackupTools tools;
@@ -192,6 +198,8 @@ final class BackupJobs {
           restic.reach();
           restic.restore(request.getSnapshots(0), directory);
         }
+        case RESTORE_STATE -> restic.restoreState(request.getSnapshots(0), directory);
+        case LIST_STATES -> result.addAllStates(latestStates(restic));
         case FIND_UNSAVED -> result.addAllUnsaved(tools.findUnsaved());
         case LIST ->
             result.putAllListed(restic.list(request.getTag(), request.getEarlierTagsList()));
@@ -201,6 +209,19 @@ final class BackupJobs {
             throw new IOException("the node does not know this kind of job; upgrade it");
       }
       return result;
+    }
+
+    private static List<StoredBackup> latestStates(Restic restic) throws IOException {
+      return restic.states().stream()
+          .sorted(Comparator.comparing(Listed::date).reversed())
+          .limit(STATES_MAX)
+          .map(
+              listed ->
+                  StoredBackup.newBuilder()
+                      .setState(listed.snapshot())
+                      .setTakenAt(Durations.toWire(listed.date()))
+                      .build())
+          .toList();
     }
 
     private void maintain(Restic restic, BackupJobStatus.Builder result) throws IOException {

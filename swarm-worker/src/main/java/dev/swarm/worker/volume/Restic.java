@@ -424,9 +424,9 @@ public record Restic(BackupTools tools, BackupRepository repository, Consumer<St
         .toList();
   }
 
-  /** Restores one file of a snapshot. */
-  public void restoreFile(ResticSnapshot snapshot, Path directory, String file) throws IOException {
-    restore(snapshot.getId(), directory, List.of("--include", "/" + file));
+  /** Restores a snapshot of the state without its images. */
+  public void restoreState(ResticSnapshot snapshot, Path directory) throws IOException {
+    restore(snapshot.getId(), directory, List.of("--include", "/" + SavedStateChooser.STATE_FILE));
   }
 
   private static ResticSnapshot describe(JsonNode listed) {

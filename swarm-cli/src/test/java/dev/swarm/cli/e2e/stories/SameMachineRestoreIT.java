@@ -18,6 +18,8 @@ import dev.swarm.worker.engine.docker.DockerEngine;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -94,6 +96,52 @@ final class SameMachineRestoreIT {
     assertFalse(host.swarm("restore", "--finish", "--force").ok().contains("conflicting"));
     assertEquals("later", inTask(host, "cat /data/rows"));
     assertFalse(host.swarm("health").out().contains("conflicting"));
+  }
+
+  @Test
+  void rolledBackManagerNeedsAChoiceAndAnEmptiedVolumeGetsItsFiles() throws Exception {
+    BackupStore store = BackupStore.start(lab);
+    Host host = lab.host("h1");
+    host.daemon().with(DockerEngine.PREFER_OFFLINE_IMAGE, "1");
+    SwarmSetup.start(host);
+    RealImages.restic(List.of(host));
+    String mount = "--mount=source=data,target=/data";
+    host.swarm("service", "create", "-d", "--name=db", "--init", mount, "busybox", "sleep", "1000")
+        .ok();
+    inTask(host, "echo first >/data/rows");
+    store.enableS3(host).ok();
+    BackupStore.swarm(host, "backup", "run").ok();
+    String data = host.daemon().data().toString();
+    restartAfter(host, "cp -a %1$s %1$s.copy".formatted(data));
+
+    lab.journal().step("the original saves its data, and then the emptied volume");
+    inTask(host, "echo real >/data/rows");
+    BackupStore.swarm(host, "backup", "run").ok();
+    inTask(host, "rm /data/rows");
+    String text = BackupStore.swarm(host, "backup", "run").toString();
+    assertTrue(text.contains("volume data on node h1 has become empty"), text);
+
+    lab.journal().step("the copy finds the original's history");
+    restartAfter(host, "rm -r %1$s/*; cp -a %1$s.copy/. %1$s".formatted(data));
+    inTask(host, "echo test >/data/rows");
+    text = BackupStore.swarm(host, "backup", "run").toString();
+    Matcher original = Pattern.compile("another history, (\\w+)").matcher(text);
+    assertTrue(original.find(), text);
+
+    lab.journal().step("restore the original's history");
+    host.swarm("leave", "--force").ok();
+    String address = "--advertise-addr=" + host.address();
+    String from = "--from=" + store.recoveryFile();
+    BackupStore.swarm(host, "restore", from, address)
+        .assertRejected("2 histories", original.group(1));
+    BackupStore.swarm(host, "restore", from, address, "--history=" + original.group(1)).ok();
+    assertEquals("real", inTask(host, "cat /data/rows"));
+  }
+
+  private static void restartAfter(Host host, String script) {
+    host.daemon().stop();
+    host.run("sh", "-ec", script).ok();
+    host.daemon().start();
   }
 
   private static String inTask(Host host, String script) {

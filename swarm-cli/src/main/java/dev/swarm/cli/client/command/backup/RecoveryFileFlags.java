@@ -15,13 +15,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/**
- * The flags that replace what has changed since the recovery file of {@code --from} was written.
- */
+/** The flags that state what has changed since the recovery file of {@code --from} was written. */
 final class RecoveryFileFlags {
   private static final List<Flag> FLAGS =
       List.of(
           Flag.value("ca-file", "file", "With --from: the S3 server's present CA certificates")
+              .notEmpty(),
+          Flag.value(
+                  "history", "id", "With --from: the history to use, if the repository has several")
               .notEmpty(),
           Flag.value("known-hosts", "file", "With --from: the SFTP server's present host key")
               .notEmpty(),
@@ -63,7 +64,10 @@ final class RecoveryFileFlags {
       if (changes.getUrl().startsWith("s3:") && filed.getS3AccessKeyId().isEmpty()) {
         changes.mergeCredentials(S3Variables.read(context));
       }
-      return BackupTargets.changed(text, changes.build());
+      String changed = BackupTargets.changed(text, changes.build());
+      return flags.has("history")
+          ? BackupTargets.withHistory(changed, flags.text("history"))
+          : changed;
     } catch (RejectedException e) {
       throw new IOException("cannot use %s: %s".formatted(file, Reason.of(e)), e);
     }

@@ -63,7 +63,7 @@ public final class RepositoryBackupCommands {
             Flag.list(
                 "forget",
                 "volume",
-                "Let the last backup of a removed volume or an emptied host path expire"),
+                "Let the last good backup of a removed or emptied volume or host path expire"),
             Flag.toggle("verify-all", "Read all data in the repository, instead of a part")),
         (context, flags, _) -> {
           RunBackupRequest request =

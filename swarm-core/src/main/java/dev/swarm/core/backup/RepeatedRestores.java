@@ -1,0 +1,176 @@
+package dev.swarm.core.backup;
+
+import dev.swarm.core.feature.internal.ClusterFeature;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.spec.internal.TaskData;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.volume.HeldPaths;
+import dev.swarm.core.volume.UnfinishedInstalls;
+import dev.swarm.v1.BackupPlan;
+import dev.swarm.v1.HeldPath;
+import dev.swarm.v1.StartedRestore;
+import dev.swarm.v1.StoredBackup;
+import dev.swarm.v1.VolumeBackup;
+import dev.swarm.v1.VolumeRestore;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Remembers the snapshot of each install that has begun, so that a repeated restore uses the same
+ * one. A record outlasts its node. It ends when the install succeeds, when the operator accepts the
+ * data, or when a later backup saves the copy.
+ */
+final class RepeatedRestores {
+  private RepeatedRestores() {}
+
+  /** Records the installs. {@code state} already holds their tasks. */
+  static List<Change> begin(Snapshot state, List<VolumeRestore> restores) {
+    List<StartedRestore> started = new ArrayList<>(others(state, restores));
+    List<StartedRestore> holds = holds(state).toList();
+    for (VolumeRestore restore : restores) {
+      if (restore.hasBackup() && !createsVolume(restore)) {
+        started.add(
+            StartedRestore.newBuilder()
+                .setName(restore.getName())
+                .setNodeId(restore.getNodeId())
+                .setSnapshotId(restore.getBackup().getSnapshot().getId())
+                .setIndex(state.index())
+                .setHeld(holds.contains(hold(restore.getName(), restore.getNodeId())))
+                .build());
+      }
+    }
+    return store(state, started);
+  }
+
+  private static boolean createsVolume(VolumeRestore restore) {
+    return restore.getSourceNodeId().isEmpty()
+        && !StackVolumes.lineage(restore.getName())
+            .equals(StackVolumes.lineage(restore.getBackup().getName()));
+  }
+
+  static List<Change> end(Snapshot state, List<VolumeRestore> installed) {
+    return store(state, others(state, installed));
+  }
+
+  private static List<StartedRestore> others(Snapshot state, List<VolumeRestore> restores) {
+    return recorded(state)
+        .filter(
+            started ->
+                restores.stream()
+                    .noneMatch(
+                        one ->
+                            concerns(state, started, one.getName(), one.getNodeId())
+                                || concerns(state, started, one.getName(), one.getSourceNodeId())))
+        .toList();
+  }
+
+  /** Whether a record is about a copy. A removed node's disk or tasks may be on any node. */
+  static boolean concerns(Snapshot state, StartedRestore started, String name, String node) {
+    return started.getName().equals(name)
+        && (started.getNodeId().equals(node) || !hasNode(state, started));
+  }
+
+  private static boolean hasNode(Snapshot state, StartedRestore started) {
+    return state.nodes().contains(new NodeId(started.getNodeId()));
+  }
+
+  private static List<Change> store(Snapshot state, List<StartedRestore> started) {
+    BackupPlan plan = BackupCatalog.plan(state);
+    if (!state.has(ClusterFeature.DATA_SAFETY) || plan.getStartedRestoresList().equals(started)) {
+      return List.of();
+    }
+    return List.of(
+        BackupCatalog.put(plan.toBuilder().clearStartedRestores().addAllStartedRestores(started)));
+  }
+
+  /** Returns the unfinished restores. The snapshot's ID is empty if it is no longer known. */
+  static List<StartedRestore> all(Snapshot state) {
+    List<StartedRestore> recorded = recorded(state).toList();
+    Stream<StartedRestore> unrecorded =
+        holds(state)
+            .filter(hold -> hasNode(state, hold))
+            .filter(
+                hold ->
+                    recorded.stream()
+                        .noneMatch(one -> concerns(state, one, hold.getName(), hold.getNodeId())))
+            .flatMap(hold -> fromOperations(state, hold).stream());
+    return Stream.concat(recorded.stream(), unrecorded).toList();
+  }
+
+  /** Returns the IDs of the backups that the unfinished restores need. */
+  static List<String> backups(Snapshot state) {
+    return all(state).stream()
+        .flatMap(started -> backupOf(state, started).stream())
+        .map(StoredBackup::getId)
+        .toList();
+  }
+
+  /** A later backup that fails for the copy lists the snapshot again. */
+  private static Optional<StoredBackup> backupOf(Snapshot state, StartedRestore started) {
+    return BackupCatalog.stored(state).reversed().stream()
+        .filter(
+            backup -> BackupRetention.snapshots(backup).anyMatch(started.getSnapshotId()::equals))
+        .findFirst();
+  }
+
+  private static Stream<StartedRestore> recorded(Snapshot state) {
+    return BackupCatalog.plan(state).getStartedRestoresList().stream()
+        .filter(started -> !hasEnded(state, started));
+  }
+
+  private static boolean hasEnded(Snapshot state, StartedRestore started) {
+    if (backupOf(state, started).isEmpty()) {
+      return true;
+    }
+    if (started.getHeld() && hasNode(state, started)) {
+      return holds(state).noneMatch(hold(started.getName(), started.getNodeId())::equals);
+    }
+    long forgottenAt = BackupCatalog.plan(state).getForgottenVolumesOrDefault(started.getName(), 0);
+    return forgottenAt >= started.getIndex()
+        || BackupCatalog.stored(state).stream()
+            .anyMatch(backup -> backup.getIndex() > started.getIndex() && saves(backup, started));
+  }
+
+  private static boolean saves(StoredBackup backup, StartedRestore started) {
+    List<VolumeBackup> copies =
+        backup.getVolumesList().stream()
+            .filter(copy -> copy.getName().equals(started.getName()))
+            .toList();
+    return copies.stream()
+        .filter(copy -> copies.size() == 1 || copy.getNodeId().equals(started.getNodeId()))
+        .anyMatch(
+            copy -> copy.hasSnapshot() && copy.getError().isEmpty() && !copy.getLacksEarlierData());
+  }
+
+  /** Returns the name and the node of each copy whose tasks wait for an install. */
+  private static Stream<StartedRestore> holds(Snapshot state) {
+    return Stream.concat(
+        UnfinishedInstalls.all(state).map(one -> hold(one.getName(), one.getNodeId())),
+        HeldPaths.all(state)
+            .filter(one -> one.getReason() == HeldPath.Reason.UNFINISHED)
+            .map(one -> hold(one.getPath(), one.getNodeId())));
+  }
+
+  private static StartedRestore hold(String name, String node) {
+    return StartedRestore.newBuilder().setName(name).setNodeId(node).build();
+  }
+
+  /**
+   * Below feature level 12, only a restore's operation has its snapshots. A host path may also wait
+   * after the restore of a state file, which has chosen no backup.
+   */
+  private static Optional<StartedRestore> fromOperations(Snapshot state, StartedRestore hold) {
+    return BackupCatalog.operations(state)
+        .flatMap(operation -> operation.getWork().getRestoresList().stream())
+        .filter(one -> one.hasBackup() && hold(one.getName(), one.getNodeId()).equals(hold))
+        .findFirst()
+        .map(one -> hold.toBuilder().setSnapshotId(one.getBackup().getSnapshot().getId()).build())
+        .or(
+            () ->
+                Optional.of(hold)
+                    .filter(one -> TaskData.named(one.getName()) instanceof TaskData.Volume));
+  }
+}
