@@ -534,6 +534,9 @@ final class BackupChooser {
     Instant horizon = time(chosen.getTakenAt()).minus(LOSS_WINDOW);
     VolumeBackup later = chosen;
     for (Entry entry : predecessors(chosen)) {
+      if (goodBefore(entry.saved()).isPresent()) {
+        continue;
+      }
       VolumeBackup earlier = entry.volume;
       boolean recreated =
           !earlier.getName().equals(later.getName())

@@ -198,12 +198,8 @@ final class NodeDataPlanner {
     VolumeBackup chosen = preferred.forCopy(copy, last);
     if (!chosen.getSnapshot().getId().equals(last.getSnapshot().getId())) {
       notes.add(
-          "The last backup of %s is not used, because its tasks had lost data or were being restored. To use it, run 'swarm volume restore --at %s --from %s %s' afterwards."
-              .formatted(
-                  HostData.describe(copy.name()),
-                  BackupChooser.time(last.getTakenAt()),
-                  last.getNodeId(),
-                  copy.name()));
+          "The last backup of %s is not used, because its tasks had lost data or were being restored; see 'swarm backup ls %s'."
+              .formatted(HostData.describe(copy.name()), copy.name()));
     }
     return chosen;
   }

@@ -20,10 +20,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Keeps a clean-up from deleting the snapshots that another {@linkplain SavedHistories history}
- * lists. Such a backup leaves this swarm's catalog as usual, so that the histories do not wait for
- * each other. The leader reads each state that {@link #next} names, and then records {@link
- * #expire}.
+ * Keeps a clean-up from deleting the snapshots that another history lists. Such a backup leaves
+ * this swarm's catalog as usual, so that the histories do not wait for each other. The leader reads
+ * each state that {@link #next} names, and then records {@link #expire}.
  */
 public final class OtherHistories {
   /** A node can add any number of snapshots. */

@@ -14,8 +14,12 @@ import dev.swarm.v1.StoredBackup;
 import dev.swarm.v1.VolumeBackup;
 import dev.swarm.v1.VolumeRestore;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -89,15 +93,17 @@ final class RepeatedRestores {
   /** Returns the unfinished restores. The snapshot's ID is empty if it is no longer known. */
   static List<StartedRestore> all(Snapshot state) {
     List<StartedRestore> recorded = recorded(state).toList();
-    Stream<StartedRestore> unrecorded =
+    Map<String, List<StartedRestore>> byName =
+        recorded.stream().collect(Collectors.groupingBy(StartedRestore::getName));
+    List<StartedRestore> unrecorded =
         holds(state)
             .filter(hold -> hasNode(state, hold))
             .filter(
                 hold ->
-                    recorded.stream()
+                    byName.getOrDefault(hold.getName(), List.of()).stream()
                         .noneMatch(one -> concerns(state, one, hold.getName(), hold.getNodeId())))
-            .flatMap(hold -> fromOperations(state, hold).stream());
-    return Stream.concat(recorded.stream(), unrecorded).toList();
+            .toList();
+    return Stream.concat(recorded.stream(), fromOperations(state, unrecorded)).toList();
   }
 
   /** Returns the IDs of the backups that the unfinished restores need. */
@@ -117,16 +123,23 @@ final class RepeatedRestores {
   }
 
   private static Stream<StartedRestore> recorded(Snapshot state) {
-    return BackupCatalog.plan(state).getStartedRestoresList().stream()
-        .filter(started -> !hasEnded(state, started));
+    List<StartedRestore> stored = BackupCatalog.plan(state).getStartedRestoresList();
+    if (stored.isEmpty()) {
+      return Stream.empty();
+    }
+    Set<String> snapshots =
+        BackupCatalog.stored(state).stream()
+            .flatMap(BackupRetention::snapshots)
+            .collect(Collectors.toSet());
+    Set<StartedRestore> holds = holds(state).collect(Collectors.toSet());
+    return stored.stream()
+        .filter(one -> snapshots.contains(one.getSnapshotId()) && !hasEnded(state, one, holds));
   }
 
-  private static boolean hasEnded(Snapshot state, StartedRestore started) {
-    if (backupOf(state, started).isEmpty()) {
-      return true;
-    }
+  private static boolean hasEnded(
+      Snapshot state, StartedRestore started, Set<StartedRestore> holds) {
     if (started.getHeld() && hasNode(state, started)) {
-      return holds(state).noneMatch(hold(started.getName(), started.getNodeId())::equals);
+      return !holds.contains(hold(started.getName(), started.getNodeId()));
     }
     long forgottenAt = BackupCatalog.plan(state).getForgottenVolumesOrDefault(started.getName(), 0);
     return forgottenAt >= started.getIndex()
@@ -162,15 +175,20 @@ final class RepeatedRestores {
    * Below feature level 12, only a restore's operation has its snapshots. A host path may also wait
    * after the restore of a state file, which has chosen no backup.
    */
-  private static Optional<StartedRestore> fromOperations(Snapshot state, StartedRestore hold) {
-    return BackupCatalog.operations(state)
+  private static Stream<StartedRestore> fromOperations(Snapshot state, List<StartedRestore> holds) {
+    Map<StartedRestore, String> snapshots = new HashMap<>();
+    BackupCatalog.operations(state)
         .flatMap(operation -> operation.getWork().getRestoresList().stream())
-        .filter(one -> one.hasBackup() && hold(one.getName(), one.getNodeId()).equals(hold))
-        .findFirst()
-        .map(one -> hold.toBuilder().setSnapshotId(one.getBackup().getSnapshot().getId()).build())
-        .or(
-            () ->
-                Optional.of(hold)
-                    .filter(one -> TaskData.named(one.getName()) instanceof TaskData.Volume));
+        .filter(VolumeRestore::hasBackup)
+        .forEach(
+            one ->
+                snapshots.putIfAbsent(
+                    hold(one.getName(), one.getNodeId()), one.getBackup().getSnapshot().getId()));
+    return holds.stream()
+        .filter(
+            hold ->
+                snapshots.containsKey(hold)
+                    || TaskData.named(hold.getName()) instanceof TaskData.Volume)
+        .map(hold -> hold.toBuilder().setSnapshotId(snapshots.getOrDefault(hold, "")).build());
   }
 }

@@ -129,7 +129,9 @@ record RestoreNotes(Snapshot state, BackupChooser chooser, BackupOperation.Build
           && !present.contains(other.getName())) {
         add(
             "That backup also has host path %1$s, which the stack no longer uses. To get its files, run 'swarm volume restore --at %2$s --as NAME %1$s'."
-                .formatted(other.getName(), BackupChooser.time(other.getTakenAt())));
+                .formatted(
+                    other.getName(),
+                    BackupChooser.time(chooser.goodBefore(other).orElse(other).getTakenAt())));
       }
     }
   }

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /**
  * Chooses the saved state that a restore of the swarm starts from: a history's last backup,
  * whatever the dates are. Neither dates nor Raft indexes tell a swarm from a copy of its manager,
- * so only the operator chooses between {@linkplain SavedHistories histories}.
+ * so only the operator chooses between histories.
  */
 public final class SavedStateChooser {
   /** The encrypted state, in a snapshot of the state. */

@@ -645,27 +645,18 @@ class RepositoryRestoreTest extends BackupScenario {
   @Test
   void restoredSwarmStillKnowsThatAVolumeLacksItsEarlierData() throws RejectedException {
     cluster.rescheduleAfter("5m");
-    enable();
-    String good = status().getVolumes(0).getSnapshot().getId();
     lose(a);
     pass(Duration.ofHours(1));
     report(
         task("db").node(),
         "data",
         VolumeMark.newBuilder().setDataId(7).setGeneration(99).setBranch(99).build());
-    backUp();
+    enable();
     loseAll(ContinueRestoreRequest.newBuilder().setNodes(1));
     NodeId x = node("x");
     replaceNodes();
     installAndResume();
-    pass(Duration.ofDays(2));
-    assertContains("swarm volume restore data", problems());
-    accept(restore(""));
-    assertEquals(good, operation().getWork().getRestores(0).getBackup().getSnapshot().getId());
-    accept(VolumeRestores.freeze(steps()));
-    install();
-    assertRunOn(x, "db");
-    assertFalse(problems().contains("Volume"), problems());
+    assertTrue(Volumes.find(cluster.snapshot(), "data", x).orElseThrow().isUnresolved());
   }
 
   @Test

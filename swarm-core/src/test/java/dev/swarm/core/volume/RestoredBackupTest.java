@@ -147,7 +147,7 @@ class RestoredBackupTest extends BackupScenario {
     backUpTwice();
     failToInstall(named("data"));
     assertRestores(named("data"), good, "data");
-    assertRestores(named("data").setNewName("copy"), ruined, "copy");
+    assertRestores(named().setName("data").setNewName("copy"), ruined, "copy");
     nights(1);
     assertRestores(named("data"), cluster.now(), "data");
   }
@@ -199,7 +199,7 @@ class RestoredBackupTest extends BackupScenario {
     backUpTwice("data");
     assertRestores(named("data").setAt(Durations.toWire(ruined.plusSeconds(60))), good, "data");
     assertContains("without its earlier data", operation().getNotes(0));
-    assertRestores(named("data").setNewName("copy"), good, "copy");
+    assertRestores(named().setName("data").setNewName("copy"), good, "copy");
     assertRestores(named("data").setAt(Durations.toWire(ruined)), ruined, "data");
   }
 
@@ -253,6 +253,20 @@ class RestoredBackupTest extends BackupScenario {
   }
 
   @Test
+  void warningAboutARecreatedVolumeAdvisesNoEmptiedBackup() {
+    backUpTwice("data");
+    emptyVolumes.clear();
+    cluster.apply(new Change.RemoveService(service("db").id()));
+    pass(Duration.ofDays(1));
+    VolumeChanges.removed(cluster.snapshot(), "data", a).forEach(cluster::apply);
+    deploy(DB);
+    report(task("db").node(), "data", VolumeMark.newBuilder().setDataId(9).build());
+    backUp();
+    assertRestores(named("data"), cluster.now(), "data");
+    assertContains("--at " + good.truncatedTo(ChronoUnit.SECONDS), operation().getNotes(0));
+  }
+
+  @Test
   void stackIsRefusedIfNoBackupHasAllItsVolumesWithTheirData() {
     deploy(DB);
     backUpTwice("data");
@@ -284,6 +298,8 @@ class RestoredBackupTest extends BackupScenario {
     backUpAReplacement();
     restoreSwarm();
     assertPlanned(good, "data");
+    installAndResume();
+    assertFalse(problems().contains("Volume"), problems());
   }
 
   @Test

@@ -82,6 +82,7 @@ class BackupCredentialsTest {
     "backup update --force, '', requires --repository",
     "backup ls --ssh-key FILE, '', --ssh-key requires --from",
     "restore --known-hosts FILE, '', --known-hosts requires --from",
+    "restore --history 5e0c, '', --history requires --from",
     "backup update --image restic, '', specify --recovery-file",
     "backup update --s3-keys --recovery-file FILE, token, AWS_SESSION_TOKEN",
     "backup enable s3:store/bucket --recovery-file FILE, token, AWS_SESSION_TOKEN"
