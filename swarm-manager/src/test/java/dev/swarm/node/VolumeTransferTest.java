@@ -176,10 +176,17 @@ class VolumeTransferTest {
   private ArchiveCall export(boolean stop) {
     return ArchiveCall.export(
         managers.getLast().channel(),
-        ExportVolumeRequest.newBuilder().setVolume(DATA).setStopWriters(stop).build());
+        ExportVolumeRequest.newBuilder()
+            .setVolume(DATA)
+            .setStopWriters(stop)
+            .setLive(!stop)
+            .build());
   }
 
   private byte[] exportWithAndWithoutStopping() throws IOException {
+    var paused = ExportVolumeRequest.newBuilder().setVolume(DATA).build();
+    assertRefused(
+        () -> ArchiveCall.export(managers.getLast().channel(), paused), "cannot pause db");
     try (ArchiveCall abandoned = export(false)) {
       assertEquals(List.of("db"), abandoned.started().getWritersList());
     }

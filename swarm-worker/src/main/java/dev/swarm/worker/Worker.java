@@ -363,7 +363,7 @@ public final class Worker implements AutoCloseable {
                 (done, failure) -> {
                   if (failure != null) {
                     LOG.warn(
-                        "cannot release the container names of Compose projects: {}",
+                        "cannot release the held volumes and container names: {}",
                         Reason.of(failure));
                   }
                   loop.execute(() -> ended(left));

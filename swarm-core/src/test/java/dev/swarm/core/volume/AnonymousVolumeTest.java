@@ -34,6 +34,7 @@ import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.volume.internal.HeldVolumes;
 import dev.swarm.v1.AnonymousVolume;
 import dev.swarm.v1.DrainNodeRequest;
 import dev.swarm.v1.VolumeInventory;
@@ -283,6 +284,24 @@ class AnonymousVolumeTest extends DataSafetyScenario {
     assertRunsWith(task("cache").node());
     cluster.submit(CACHE);
     assertRunsWith(home, FIRST);
+  }
+
+  @Test
+  void volumeThatIsNoLongerMountedIsHeldUntilItsServiceIsRemoved() {
+    NodeId home = write(task("cache"), FIRST);
+
+    cluster.submit(mounting("named"));
+    assertTrue(nodesHolding(FIRST).contains(home));
+
+    removeService();
+    assertEquals(List.of(), nodesHolding(FIRST));
+  }
+
+  private List<NodeId> nodesHolding(String volume) {
+    return HeldVolumes.byNode(cluster.snapshot()).entrySet().stream()
+        .filter(node -> node.getValue().contains(volume))
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
   @Test

@@ -85,7 +85,7 @@ public final class ArchiveCall implements AutoCloseable {
     }
   }
 
-  /** Returns the volume's node and, for an export, its size and its running writers. */
+  /** Returns the volume's node and, for an export, its size and any writers that keep writing. */
   public VolumeTransferStarted started() {
     return started;
   }

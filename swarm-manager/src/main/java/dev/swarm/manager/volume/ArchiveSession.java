@@ -1,6 +1,7 @@
 package dev.swarm.manager.volume;
 
 import dev.swarm.core.control.Refuse;
+import dev.swarm.core.move.ExportPlanner;
 import dev.swarm.core.move.VolumeControl;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
@@ -74,16 +75,14 @@ record ArchiveSession(
   }
 
   private void export(ExportVolumeRequest request) throws IOException, RejectedException {
+    Refuse.ifPresent(ExportPlanner.refusal(request));
     VolumeControl copy = finder.currentCopy(finder.read(), request.getVolume());
     Refuse.ifPresent(copy.refusalOfExport(state.snapshot()));
     if (request.getStopWriters()) {
       moves.freezeForExport(copy, ids.next(), transfer);
     }
     VolumeInvitation.Builder invitation =
-        VolumeInvitation.newBuilder()
-            .setRole(Role.EXPORT)
-            .setExclusive(request.getStopWriters())
-            .setSparse(request.getSparse());
+        ExportPlanner.invitation(state.snapshot(), request, copy.node());
     TransferBroker.relay(start(copy, invitation), client.frames, unused -> {});
     LOG.info("exported volume {} from node {}", copy.name(), nodeName(copy));
   }
@@ -125,6 +124,11 @@ record ArchiveSession(
       throws IOException {
     VolumeStream node = transfer.invite(copy.node(), invitation.setName(copy.name()));
     VolumeTransferStarted started = node.receive(KindCase.STARTED).getStarted();
+    if (invitation.hasPause() && started.getWritersCount() > 0) {
+      throw new IOException(
+          "node %s runs an older version, which cannot pause the writers; %s"
+              .formatted(nodeName(copy), ExportPlanner.REMEDY));
+    }
     client.frames.send(
         VolumeFrame.newBuilder()
             .setStarted(started.toBuilder().setNodeName(nodeName(copy)))

@@ -9,23 +9,26 @@ import dev.swarm.core.port.EventLoop;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.volume.internal.ComposeNames;
+import dev.swarm.core.volume.internal.HeldVolumes;
 import dev.swarm.core.wire.VolumeProtocol;
 import dev.swarm.manager.dispatcher.AgentRequests;
 import dev.swarm.manager.loop.CommitListener;
 import dev.swarm.v1.HeldNames;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedSet;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
-/** Sends each node the container names that it must hold: see {@link ComposeNames}. */
+/** Sends each node what it must hold: see {@link ComposeNames} and {@link HeldVolumes}. */
 final class HeldNamesPublisher implements CommitListener {
   private static final Duration TIME_LIMIT = Duration.ofMinutes(1);
 
@@ -85,7 +88,8 @@ final class HeldNamesPublisher implements CommitListener {
             .toList();
     if (!changed.isEmpty()) {
       events.execute(() -> resend(changed));
-    } else if (deltas.stream().anyMatch(ComposeNames::mayChange)) {
+    } else if (deltas.stream()
+        .anyMatch(delta -> ComposeNames.mayChange(delta) || HeldVolumes.mayChange(delta))) {
       publishSoon();
     }
   }
@@ -109,9 +113,13 @@ final class HeldNamesPublisher implements CommitListener {
     }
     Snapshot snapshot = state.get();
     Map<NodeId, HeldNames> wanted = ComposeNames.byNode(snapshot);
+    Map<NodeId, SortedSet<String>> volumes = HeldVolumes.byNode(snapshot);
     for (Node node : snapshot.nodes().values()) {
       // A new leader sends the empty lists too, because a node may have missed a removal.
-      HeldNames names = wanted.getOrDefault(node.id(), HeldNames.getDefaultInstance());
+      HeldNames names =
+          wanted.getOrDefault(node.id(), HeldNames.getDefaultInstance()).toBuilder()
+              .addAllVolumes(volumes.getOrDefault(node.id(), Collections.emptySortedSet()))
+              .build();
       if (holdsNames(node) && !names.equals(sent.put(node.id(), names))) {
         var unused =
             agents
@@ -124,7 +132,7 @@ final class HeldNamesPublisher implements CommitListener {
   }
 
   private void answered(NodeId node, HeldNames names, boolean succeeded) {
-    if (succeeded && names.getProjectsCount() == 0) {
+    if (succeeded && names.equals(HeldNames.getDefaultInstance())) {
       return;
     }
     if (toRepeat.isEmpty()) {

@@ -208,30 +208,39 @@ public final class Volumes {
   }
 
   /**
-   * Writes a volume as a tar archive while its tasks run. Does not close {@code out}.
+   * Writes a volume as a tar archive of one instant. If containers write the volume, its node
+   * stages a copy, and pauses them briefly, as for a backup. Does not close {@code out}.
    *
-   * @return the volume's node and running writers; with a writer, the archive may be inconsistent
+   * @return the volume's node and size
    * @throws IOException if the transfer fails; discard what was written
    */
   public VolumeTransferStarted exportTo(String name, OutputStream out) throws IOException {
     Arguments.notNull("name", name, "out", out);
-    return export(name, false, out);
+    return export(exportRequest(name).build(), out);
   }
 
   /** Like {@link #exportTo}, but stops the tasks that use the volume until the export ends. */
   public VolumeTransferStarted exportStoppedTo(String name, OutputStream out) throws IOException {
     Arguments.notNull("name", name, "out", out);
-    return export(name, true, out);
+    return export(exportRequest(name).setStopWriters(true).build(), out);
   }
 
-  private VolumeTransferStarted export(String name, boolean stop, OutputStream out)
+  /**
+   * Like {@link #exportTo}, but neither stages a copy nor pauses a container.
+   *
+   * @return the volume's node and running writers; with a writer, the archive may be inconsistent
+   */
+  public VolumeTransferStarted exportLiveTo(String name, OutputStream out) throws IOException {
+    Arguments.notNull("name", name, "out", out);
+    return export(exportRequest(name).setLive(true).build(), out);
+  }
+
+  private ExportVolumeRequest.Builder exportRequest(String name) {
+    return ExportVolumeRequest.newBuilder().setVolume(reference(name)).setSparse(sparse);
+  }
+
+  private VolumeTransferStarted export(ExportVolumeRequest request, OutputStream out)
       throws IOException {
-    ExportVolumeRequest request =
-        ExportVolumeRequest.newBuilder()
-            .setVolume(reference(name))
-            .setStopWriters(stop)
-            .setSparse(sparse)
-            .build();
     try (ArchiveCall call =
         call(connection, stub -> ArchiveCall.export(stub.getChannel(), request))) {
       call.input().transferTo(out);

@@ -4,6 +4,7 @@ import dev.swarm.core.PublicApi;
 import dev.swarm.v1.ComposeContainer;
 import dev.swarm.worker.engine.internal.AnonymousVolumeFinder;
 import dev.swarm.worker.engine.internal.NameHolder;
+import dev.swarm.worker.engine.internal.VolumeHolder;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -67,6 +68,16 @@ public interface VolumeStore {
    */
   @PublicApi.Excluded
   default Optional<NameHolder> nameHolder() {
+    return Optional.empty();
+  }
+
+  /**
+   * Returns empty if the engine has no prune.
+   *
+   * @hidden
+   */
+  @PublicApi.Excluded
+  default Optional<VolumeHolder> volumeHolder() {
     return Optional.empty();
   }
 

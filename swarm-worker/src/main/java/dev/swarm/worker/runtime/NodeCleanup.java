@@ -39,7 +39,7 @@ public final class NodeCleanup {
     URI socket = URI.create("unix://" + docker.socket().get());
     try (NodeLeftovers engine = new NodeLeftovers(socket, executor)) {
       engine.remove(nodeId, SecretFiles.of(directory.secrets())::remove);
-      engine.releaseNames();
+      engine.releaseHolds();
     } catch (ApiException e) {
       throw new IOException(e.getMessage(), e);
     }

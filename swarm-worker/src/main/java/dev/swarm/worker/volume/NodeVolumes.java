@@ -319,6 +319,13 @@ final class NodeVolumes {
       return root;
     }
 
+    /** Throws if the staging volume is gone. A walk does not notice each file that a prune took. */
+    void requireExists() throws IOException {
+      if (store.find(name).isEmpty()) {
+        throw new IOException("the staged copy was deleted, as by a prune; try again");
+      }
+    }
+
     /** Moves the files that the volume has now, if any, to a new volume. */
     void keepExisting(String keptName, Map<String, String> labels) throws IOException {
       Optional<MarkFile> existing = store.find(target).map(MarkFile::new);

@@ -24,9 +24,6 @@ final class StagedVolume implements AutoCloseable {
   /** A smaller volume is copied faster than restic runs twice more. */
   private static final long SEEDED_BYTES_MIN = 1L << 30;
 
-  /** A pass checks the disk's reserve once for this many copied files. */
-  private static final int FILES_PER_CHECK = 256;
-
   private final BackupSource source;
   private final StagingSpace space;
   private final Clock clock;
@@ -38,7 +35,6 @@ final class StagedVolume implements AutoCloseable {
   private Instant lastChange = Instant.EPOCH;
   private long imageBytes;
   private long temporaryBytes;
-  private long copiedFiles;
 
   StagedVolume(BackupSource source, StagingSpace space, Clock clock, Executor threads)
       throws IOException {
@@ -81,19 +77,12 @@ final class StagedVolume implements AutoCloseable {
     return estimatedBytes;
   }
 
-  /** Even a placeholder needs an inode. If the disk has too few, the copy gets a file system. */
+  /** Even a placeholder needs an inode. */
   void claimInodes() throws IOException {
-    if (space.claimInodes(estimatedInodes)) {
-      return;
+    imageBytes = space.claimInodes(source.name(), estimatedInodes, source.staging());
+    if (imageBytes > 0) {
+      estimate(); // no reflink can cross file systems
     }
-    imageBytes = StagingImage.overheadBytes(estimatedInodes);
-    claimSpace(0);
-    try {
-      source.staging().moveToImage(space.freeBytes(), estimatedInodes);
-    } catch (IOException e) {
-      throw space.lackOfInodes(source.name(), estimatedInodes, e);
-    }
-    estimate(); // no reflink can cross file systems
   }
 
   boolean needsSeed() {
@@ -122,7 +111,7 @@ final class StagedVolume implements AutoCloseable {
 
   /** Claims the estimated space, and prepares the passes. */
   void begin(Instant backupStart) throws IOException {
-    claimSpace(estimatedBytes);
+    space.claim(source.name(), imageBytes + estimatedBytes);
     copy =
         new BackupCopy(
             source.data(),
@@ -141,15 +130,8 @@ final class StagedVolume implements AutoCloseable {
     return Objects.requireNonNull(copy);
   }
 
-  private void claimSpace(long bytes) throws IOException {
-    space.claim(source.name(), imageBytes + bytes);
-  }
-
   private void grow(long bytes) throws IOException {
-    claimSpace(bytes);
-    if (++copiedFiles % FILES_PER_CHECK == 0) {
-      space.checkReserve();
-    }
+    space.grow(source.name(), imageBytes + bytes);
   }
 
   void livePass() throws IOException {

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 
 /**
  * Divides a disk's free bytes and inodes among the copies of a group, and leaves the tasks some.
@@ -21,14 +22,25 @@ final class StagingSpace {
 
   private static final long SPARE_INODES_MAX = 10_000;
 
+  /** A pass checks the disk's reserve once for this many copied files. */
+  private static final int FILES_PER_CHECK = 256;
+
   private final Path directory;
+  private final UnaryOperator<String> remedy;
   private final Map<String, Long> claims = new HashMap<>();
   private long free;
   private Inodes inodes = Inodes.UNKNOWN;
   private long claimedInodes;
+  private long copiedFiles;
 
   StagingSpace(Path directory) throws IOException {
+    this(directory, StagingSpace::stopAdvice);
+  }
+
+  /** {@code remedy} returns, for a volume's name, how to do without a copy. */
+  StagingSpace(Path directory, UnaryOperator<String> remedy) throws IOException {
     this.directory = directory;
+    this.remedy = remedy;
     measure();
   }
 
@@ -36,10 +48,6 @@ final class StagingSpace {
   void measure() throws IOException {
     free = Files.getFileStore(directory).getUsableSpace();
     inodes = Inodes.of(directory.toString());
-  }
-
-  long freeBytes() {
-    return free;
   }
 
   boolean fits(String name, long bytes) {
@@ -55,11 +63,19 @@ final class StagingSpace {
     claims.put(name, bytes);
   }
 
+  /** Like {@link #claim}, for each file that a pass copies. */
+  void grow(String name, long bytes) throws IOException {
+    claim(name, bytes);
+    if (++copiedFiles % FILES_PER_CHECK == 0) {
+      checkReserve();
+    }
+  }
+
   void require(String name, long bytes) throws IOException {
     if (!fits(name, bytes)) {
       throw new IOException(
           "cannot stage a copy: the volume needs %d MiB, but only %d MiB are free; free some space, or %s"
-              .formatted(neededWith(name, bytes) >> 20, free >> 20, stopAdvice(name)));
+              .formatted(neededWith(name, bytes) >> 20, free >> 20, remedy.apply(name)));
     }
   }
 
@@ -67,6 +83,25 @@ final class StagingSpace {
     long claimed = claims.values().stream().mapToLong(Long::longValue).sum();
     long total = claimed - claims.getOrDefault(name, 0L) + bytes;
     return total + total / 10 + SPARE_BYTES;
+  }
+
+  /**
+   * Claims a copy's inodes. If the disk has too few, the copy gets a {@link StagingImage}.
+   *
+   * @return the bytes that the image needs besides the files, or 0 without an image
+   */
+  long claimInodes(String name, long count, NodeVolumes.Staging staging) throws IOException {
+    if (claimInodes(count)) {
+      return 0;
+    }
+    long imageBytes = StagingImage.overheadBytes(count);
+    claim(name, imageBytes);
+    try {
+      staging.moveToImage(free, count);
+    } catch (IOException e) {
+      throw lackOfInodes(name, count, e);
+    }
+    return imageBytes;
   }
 
   /** Returns false, and claims nothing, if too few inodes would remain. */
@@ -83,15 +118,15 @@ final class StagingSpace {
     return Math.min(SPARE_INODES_MAX, inodes.total() / 10);
   }
 
-  IOException lackOfInodes(String name, long count, IOException imageFailure) {
+  private IOException lackOfInodes(String name, long count, IOException imageFailure) {
     return new IOException(
         "cannot stage a copy: the disk cannot spare %d inodes, and %s; %s"
-            .formatted(count, Reason.of(imageFailure), stopAdvice(name)),
+            .formatted(count, Reason.of(imageFailure), remedy.apply(name)),
         imageFailure);
   }
 
   /** Throws if the tasks have written so much since the claims that half of the reserve is gone. */
-  void checkReserve() throws IOException {
+  private void checkReserve() throws IOException {
     boolean lacksInodes =
         claimedInodes > 0 && Inodes.of(directory.toString()).free() < spareInodes() / 2;
     if (lacksInodes || Files.getFileStore(directory).getUsableSpace() < SPARE_BYTES / 2) {

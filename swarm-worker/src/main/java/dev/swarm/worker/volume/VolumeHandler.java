@@ -24,6 +24,7 @@ import dev.swarm.worker.engine.EngineException;
 import dev.swarm.worker.engine.VolumeStore;
 import dev.swarm.worker.engine.internal.AnonymousVolumeFinder;
 import dev.swarm.worker.engine.internal.NameHolder;
+import dev.swarm.worker.engine.internal.VolumeHolder;
 import dev.swarm.worker.session.RequestHandlers;
 import docker.swarmkit.v1.Task;
 import java.io.IOException;
@@ -57,10 +58,11 @@ public final class VolumeHandler {
   private final Optional<InventoryScanner> scanner;
   private final Optional<BackupJobs> backups;
   private final Optional<NameHolder> nameHolder;
+  private final Optional<VolumeHolder> volumeHolder;
   private final Clock clock;
   private Optional<AnonymousVolumeEngine> anonymous = Optional.empty();
 
-  /** The last change of the held names. Confined to the event loop. */
+  /** The last change of the held names and volumes. Confined to the event loop. */
   private CompletionStage<?> holding = CompletableFuture.completedStage(true);
 
   public VolumeHandler(
@@ -91,6 +93,7 @@ public final class VolumeHandler {
                                 new EngineException("the node has no Docker Engine to run restic"))
                         .ask(job)));
     nameHolder = store.flatMap(VolumeStore::nameHolder);
+    volumeHolder = store.flatMap(VolumeStore::volumeHolder);
     requests.register(VolumeProtocol.HOLD_NAMES, this::hold);
     requests.register(VolumeProtocol.LIST, request -> async(() -> list(request)));
     requests.register(VolumeProtocol.REMOVE, volume -> async(() -> remove(volume.getName())));
@@ -151,27 +154,35 @@ public final class VolumeHandler {
     store.ifPresent(present -> present.whenChanged(this::scan));
     volumes.ifPresent(present -> threads.execute(() -> removeLeftovers(present)));
     anonymous.ifPresent(AnonymousVolumeEngine::startChecks);
-    var unused = changeHeldNames(NameHolder::resume);
+    var unused = changeHolds(VolumeHolder::resume, NameHolder::resume);
   }
 
   private CompletionStage<VolumeAnswer> hold(HeldNames names) {
-    return changeHeldNames(holder -> holder.hold(names));
+    return changeHolds(holder -> holder.hold(names.getVolumesList()), holder -> holder.hold(names));
   }
 
-  /** Releases the held container names, when the node has left its swarm. */
+  /** Releases the held volumes and container names, when the node has left its swarm. */
   public CompletionStage<?> leave() {
     return hold(HeldNames.getDefaultInstance());
   }
 
-  /** Keeps the changes in the order of the leader's requests. */
-  private CompletionStage<VolumeAnswer> changeHeldNames(Consumer<NameHolder> change) {
-    if (nameHolder.isEmpty()) {
+  /**
+   * Keeps the changes in the order of the leader's requests. The volumes come first, because a
+   * client that waits for the release of a project's names may then delete its volumes.
+   */
+  private CompletionStage<VolumeAnswer> changeHolds(
+      Consumer<VolumeHolder> ofVolumes, Consumer<NameHolder> ofNames) {
+    if (volumeHolder.isEmpty() && nameHolder.isEmpty()) {
       return CompletableFuture.completedStage(VolumeAnswer.getDefaultInstance());
     }
     CompletionStage<VolumeAnswer> changed =
         holding.handleAsync(
             (earlier, failure) -> {
-              change.accept(nameHolder.orElseThrow());
+              try {
+                volumeHolder.ifPresent(ofVolumes);
+              } finally {
+                nameHolder.ifPresent(ofNames);
+              }
               return VolumeAnswer.getDefaultInstance();
             },
             threads);
@@ -241,7 +252,9 @@ public final class VolumeHandler {
     calls.add(call);
     var unused = stream.ended().thenRun(() -> calls.remove(call));
     call.next(VolumeFrame.newBuilder().setAttach(invitation.getTransferId()).build());
-    threads.execute(() -> run(new VolumeTransfer(present, invitation, stream), call));
+    VolumeExporter exporter =
+        new VolumeExporter(present, store.flatMap(VolumeStore::backupTools), clock, threads);
+    threads.execute(() -> run(new VolumeTransfer(present, exporter, invitation, stream), call));
     return CompletableFuture.completedFuture(VolumeAnswer.getDefaultInstance());
   }
 

@@ -47,11 +47,10 @@ final class VolumeSaver implements AutoCloseable {
   /** The file beside a volume's data in its snapshot. */
   static final String PROPERTIES = "properties";
 
+  static final int DISTURBED_ATTEMPTS_MAX = 5;
+
   private static final Logger LOG = LoggerFactory.getLogger(VolumeSaver.class);
   private static final int ATTEMPTS_WITH_PARENTS = 2;
-  private static final int DISTURBED_ATTEMPTS_MAX = 5;
-  private static final int LIVE_PASSES_MAX = 4;
-  private static final Duration SHORT_PASS = Duration.ofMillis(500);
 
   /** Fewer placeholders cost less than an upload in place that is rejected. */
   private static final long IN_PLACE_INODES_MIN = 10_000;
@@ -272,7 +271,7 @@ final class VolumeSaver implements AutoCloseable {
   private Instant copy(List<BackupSource> group) throws IOException {
     String names = group.stream().map(BackupSource::name).collect(Collectors.joining(", "));
     restic.progress().accept("copying " + names);
-    livePasses();
+    LivePasses.run(clock, this::livePass);
     Instant instant = lockedLastPass(group);
     for (StagedVolume copy : copies.values()) {
       copy.finish();
@@ -280,21 +279,11 @@ final class VolumeSaver implements AutoCloseable {
     return instant;
   }
 
-  /** A pass is worth repeating while it copies much, and gets much shorter. */
-  private void livePasses() throws IOException {
-    long previous = Long.MAX_VALUE;
-    for (int passes = 0; passes < LIVE_PASSES_MAX; passes++) {
-      long began = clock.nanoTime();
-      for (StagedVolume copy : copies.values()) {
-        copy.livePass();
-      }
-      long took = clock.nanoTime() - began;
-      boolean copiedMuch = copies.values().stream().anyMatch(StagedVolume::copiedMuch);
-      if (!copiedMuch || took < SHORT_PASS.toNanos() || took > previous / 2) {
-        return;
-      }
-      previous = took;
+  private boolean livePass() throws IOException {
+    for (StagedVolume copy : copies.values()) {
+      copy.livePass();
     }
+    return copies.values().stream().anyMatch(StagedVolume::copiedMuch);
   }
 
   private Instant lockedLastPass(List<BackupSource> group) throws IOException {

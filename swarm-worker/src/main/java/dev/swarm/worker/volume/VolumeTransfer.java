@@ -14,7 +14,6 @@ import dev.swarm.v1.VolumeFrame.KindCase;
 import dev.swarm.v1.VolumeInvitation;
 import dev.swarm.v1.VolumeMark;
 import dev.swarm.v1.VolumeTransferStarted;
-import dev.swarm.worker.engine.VolumeStore.Use;
 import dev.swarm.worker.engine.VolumeStore.Volume;
 import dev.swarm.worker.volume.files.TarArchive;
 import dev.swarm.worker.volume.files.TreePatcher;
@@ -30,11 +29,15 @@ import java.util.Map;
 import java.util.Optional;
 
 /** This node's part in one export, import, sync or move of a volume. */
-record VolumeTransfer(NodeVolumes volumes, VolumeInvitation invitation, VolumeStream leader) {
+record VolumeTransfer(
+    NodeVolumes volumes,
+    VolumeExporter exporter,
+    VolumeInvitation invitation,
+    VolumeStream leader) {
   void run() throws IOException {
     String name = invitation.getName();
     switch (invitation.getRole()) {
-      case EXPORT -> export(name);
+      case EXPORT -> exporter.export(invitation, leader);
       case IMPORT, CREATE -> importArchive(name);
       case SYNC -> sync(name);
       case SEND -> send(name);
@@ -42,23 +45,6 @@ record VolumeTransfer(NodeVolumes volumes, VolumeInvitation invitation, VolumeSt
       case ROLE_UNSPECIFIED, UNRECOGNIZED ->
           throw new IOException("the node does not know this kind of transfer; upgrade it");
     }
-  }
-
-  private void export(String name) throws IOException {
-    Path directory = NodeVolumes.directory(volumes.get(name));
-    volumes.requireUnused(name, this::invalidatesExport);
-    started(
-        VolumeTransferStarted.newBuilder()
-            .setSizeBytes(TreeSize.of(directory).bytes())
-            .addAllWriters(volumes.users(name, Use::writable)));
-    OutputStream out = leader.output();
-    TarArchive.write(directory, out, invitation.getSparse());
-    volumes.requireUnused(name, this::invalidatesExport);
-    out.close();
-  }
-
-  private boolean invalidatesExport(Use use) {
-    return invitation.getExclusive() && use.writable();
   }
 
   private void importArchive(String name) throws IOException {

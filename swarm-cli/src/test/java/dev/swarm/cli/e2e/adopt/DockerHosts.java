@@ -84,7 +84,10 @@ final class DockerHosts {
   private static Stream<String> processes(Host host, List<String> filter) {
     List<String> ids = docker(host, List.of("ps", "-q"), filter).toList();
     String format = "--format=" + host + " {{.Name}} {{.State.Pid}} {{.State.StartedAt}}";
-    return ids.isEmpty() ? Stream.empty() : docker(host, List.of("inspect", format), ids);
+    return ids.isEmpty()
+        ? Stream.empty()
+        : docker(host, List.of("inspect", format), ids)
+            .filter(process -> !process.contains(" /swarm-volume-holder-"));
   }
 
   private static Stream<String> docker(Host host, List<String> command, List<String> arguments) {

@@ -276,7 +276,10 @@ final class AnonymousVolumeIT {
   }
 
   private static List<String> containers(Host host) {
-    return host.docker("ps", "-aq").ok().lines().toList();
+    return host.docker("ps", "-aq", "--filter=label=com.docker.swarm.task.id")
+        .ok()
+        .lines()
+        .toList();
   }
 
   private List<String> copies() {

@@ -303,7 +303,9 @@ final class UpgradeCommandIT {
   }
 
   private List<String> containers() {
-    String list = "docker ps -q | xargs -r docker inspect -f '{{.Name}} {{.State.StartedAt}}'";
+    String list =
+        "docker ps -q -f label=com.docker.swarm.task.id | xargs -r docker inspect -f '{{.Name}}"
+            + " {{.State.StartedAt}}'";
     return IntStream.of(1, 2, 3)
         .boxed()
         .flatMap(number -> machines.on(number, list).ok().lines())

@@ -209,7 +209,8 @@ final class VolumeMoveIT {
 
   private void exportAndImport(PostgresLoad database) {
     step("export while Postgres writes");
-    CommandResult live = shell("swarm volume export pgdata | tar -tv --numeric-owner | grep conf");
+    CommandResult live =
+        shell("swarm volume export --live pgdata | tar -tv --numeric-owner | grep conf");
     assertContains(live.ok(), "-rw------- 999/999", "postgresql.conf");
     assertContains(live.err(), "may be inconsistent", "--stop");
 

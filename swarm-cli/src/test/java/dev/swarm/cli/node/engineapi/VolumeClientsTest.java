@@ -254,7 +254,8 @@ class VolumeClientsTest {
     assertEquals("", err.toString(UTF_8));
 
     leader.writers = List.of("db.1", "odd\r\nname");
-    run(0, "export pg");
+    run(0, "export --live pg");
+    assertRequest(VolumeFrame.class, "export_request { volume { name: \"pg\" } live: true }");
     assertArrayEquals(archive, out.toByteArray());
     assertError("db.1, odd%0D%0Aname can write to volume pg");
   }
@@ -387,8 +388,11 @@ class VolumeClientsTest {
   void javaClientTransfersArchivesAndRetriesOnlyTheirStart() throws Exception {
     leader.writers = List.of("db.1");
     leader.answers.add(NO_LEADER);
-    assertEquals(List.of("db.1"), volumes.exportTo("pg", out).getWritersList());
+    assertEquals(List.of("db.1"), volumes.exportLiveTo("pg", out).getWritersList());
     assertArrayEquals(archive, out.toByteArray());
+    assertRequest(VolumeFrame.class, "export_request { volume { name: \"pg\" } live: true }");
+    volumes.exportTo("pg", out);
+    assertRequest(VolumeFrame.class, "export_request { volume { name: \"pg\" } }");
 
     volumes.onNode("b").importFrom("pg", new ByteArrayInputStream(archive));
     assertArrayEquals(archive, leader.imported.get());

@@ -84,6 +84,7 @@ public final class DockerEngine implements Engine {
   private final VolumeOptionsMismatchDetector volumes;
   private final DockerVolumeStore volumeStore;
   private final DockerNameHolder nameHolder;
+  private final DockerVolumeHolder volumeHolder;
   private final ProjectMountPreparer projectMounts;
   private final EngineDiskMonitor disk = new EngineDiskMonitor();
   private final ExecutorService executor;
@@ -223,12 +224,14 @@ public final class DockerEngine implements Engine {
     this.availability = new EngineAvailability(clock);
     this.containers = new TaskContainerClient(api);
     this.nameHolder = new DockerNameHolder(api, executor);
+    this.volumeHolder = new DockerVolumeHolder(api, executor);
     this.volumeStore =
         new DockerVolumeStore(
             api,
             this::watchVolumes,
             Optional.of(new DockerBackupTools(api, executor, clock)),
             Optional.of(nameHolder),
+            Optional.of(volumeHolder),
             Optional.of(containers.anonymousVolumes())
                 .filter(finder -> "unix".equals(engine.getScheme())));
     this.projectMounts = new ProjectMountPreparer(volumeStore, containers);
@@ -744,6 +747,7 @@ public final class DockerEngine implements Engine {
   public void close() {
     watch.close();
     nameHolder.close();
+    volumeHolder.close();
     Optional.ofNullable(volumeEvents.get()).ifPresent(EngineEventReader::close);
     executor.shutdownNow();
     api.close();

@@ -33,7 +33,7 @@ final class DockerNameHolder implements NameHolder, AutoCloseable {
 
   private static final String IMAGE = "use-swarm-compose";
   private static final String SIGN_SUFFIX = "-runs-in-a-swarm--use-swarm-compose-instead";
-  private static final String EMPTY_TAR = "\0".repeat(1024);
+  private static final int EMPTY_TAR_BYTES = 1024;
   private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_.-]{1,254}");
   private static final String EVENTS =
       "{\"type\":[\"container\"],\"event\":[\"destroy\",\"rename\"]}";
@@ -163,7 +163,7 @@ final class DockerNameHolder implements NameHolder, AutoCloseable {
       if (e.status() != 404) {
         throw e;
       }
-      api.post("/images/create?fromSrc=-&repo=" + IMAGE, EMPTY_TAR);
+      api.post("/images/create?fromSrc=-&repo=" + IMAGE, new byte[EMPTY_TAR_BYTES]);
       create(name, project);
     }
   }

@@ -13,6 +13,7 @@ import dev.swarm.worker.engine.VolumeStore.Use;
 import dev.swarm.worker.engine.internal.AnonymousVolumeFinder;
 import dev.swarm.worker.engine.internal.NameHolder;
 import dev.swarm.worker.engine.internal.OriginFile;
+import dev.swarm.worker.engine.internal.VolumeHolder;
 import docker.swarmkit.v1.Volume;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,6 +31,7 @@ record DockerVolumeStore(
     Consumer<Runnable> listeners,
     Optional<BackupTools> backupTools,
     Optional<NameHolder> nameHolder,
+    Optional<VolumeHolder> volumeHolder,
     Optional<AnonymousVolumeFinder> anonymousVolumes)
     implements VolumeStore {
   /** Selects the events after which a volume may have other data. */
@@ -101,6 +103,9 @@ record DockerVolumeStore(
   public List<Use> uses() {
     List<Use> uses = new ArrayList<>();
     for (JsonNode container : api.get("/containers/json")) {
+      if (HolderContainer.isHolder(container)) {
+        continue;
+      }
       String name = container.path("Names").path(0).asText().replaceFirst("^/", "");
       boolean isTask = container.path("Labels").has(TASK_LABEL);
       for (JsonNode mount : container.path("Mounts")) {
@@ -167,7 +172,8 @@ record DockerVolumeStore(
   public void remove(String name) {
     String path = "/volumes/" + EngineApi.escape(name);
     removeEndedTasks(name);
-    api.delete(path);
+    Runnable removal = () -> api.delete(path);
+    volumeHolder.ifPresentOrElse(holder -> holder.remove(name, removal), removal);
   }
 
   /** The containers in the task history would keep the engine from removing their volume. */

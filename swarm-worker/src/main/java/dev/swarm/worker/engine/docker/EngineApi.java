@@ -128,12 +128,12 @@ public final class EngineApi implements AutoCloseable {
   }
 
   /** Sends a body that is not JSON. */
-  void post(String path, String body) {
-    var unused = call("POST", path, Map.of(), body);
+  void post(String path, byte[] body) {
+    var unused = within(() -> reply("POST", path, Map.of(), body), node -> {});
   }
 
   JsonNode postWithoutTimeout(String path) {
-    return reply("POST", path, Map.of(), "");
+    return reply("POST", path, Map.of(), new byte[0]);
   }
 
   public JsonNode delete(String path) {
@@ -145,11 +145,12 @@ public final class EngineApi implements AutoCloseable {
    * close.
    */
   EngineConnection stream(String method, String path, Map<String, String> headers) {
-    return send(method, path, headers, "");
+    return send(method, path, headers, new byte[0]);
   }
 
   private JsonNode call(String method, String path, Map<String, String> headers, String json) {
-    return within(() -> reply(method, path, headers, json), node -> {});
+    byte[] body = json.getBytes(StandardCharsets.UTF_8);
+    return within(() -> reply(method, path, headers, body), node -> {});
   }
 
   /**
@@ -201,8 +202,8 @@ public final class EngineApi implements AutoCloseable {
     }
   }
 
-  private JsonNode reply(String method, String path, Map<String, String> headers, String json) {
-    try (EngineConnection response = send(method, path, headers, json)) {
+  private JsonNode reply(String method, String path, Map<String, String> headers, byte[] body) {
+    try (EngineConnection response = send(method, path, headers, body)) {
       byte[] bytes = response.reply().body().readNBytes(REPLY_BYTES_MAX + 1);
       if (bytes.length > REPLY_BYTES_MAX) {
         throw new IOException(
@@ -216,12 +217,12 @@ public final class EngineApi implements AutoCloseable {
   }
 
   private EngineConnection send(
-      String method, String path, Map<String, String> headers, String json) {
+      String method, String path, Map<String, String> headers, byte[] body) {
     if (activation.wouldStartEngine()) {
       throw ApiException.unanswered("the engine cannot be reached", SocketActivationGuard.STOPPED);
     }
     try {
-      EngineConnection response = EngineConnection.send(address, method, path, headers, json);
+      EngineConnection response = EngineConnection.send(address, method, path, headers, body);
       if (response.reply().status() >= 400) {
         try (response) {
           throw error(response.reply());

@@ -47,6 +47,13 @@ final class EngineConnection implements Closeable {
   static EngineConnection send(
       URI engine, String method, String path, Map<String, String> headers, String json)
       throws IOException {
+    return send(engine, method, path, headers, json.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** The engine ignores the content type of an archive. */
+  static EngineConnection send(
+      URI engine, String method, String path, Map<String, String> headers, byte[] body)
+      throws IOException {
     boolean upgrades = headers.containsKey("Upgrade");
     StringBuilder request =
         new StringBuilder(method).append(' ').append(checked(path).replace(" ", "%20"));
@@ -54,13 +61,14 @@ final class EngineConnection implements Closeable {
         .append(" HTTP/1.1\r\nHost: localhost\r\nConnection: ")
         .append(upgrades ? "Upgrade" : "close");
     headers.forEach((name, value) -> request.append("\r\n").append(checked(name + ": " + value)));
-    if (!json.isEmpty()) {
+    if (body.length > 0) {
       request.append("\r\nContent-Type: application/json");
     }
     if (method.equals("POST")) {
-      request.append("\r\nContent-Length: ").append(json.getBytes(StandardCharsets.UTF_8).length);
+      request.append("\r\nContent-Length: ").append(body.length);
     }
-    request.append("\r\n\r\n").append(json);
+    byte[] head = request.append("\r\n\r\n").toString().getBytes(StandardCharsets.UTF_8);
+    byte[] message = ByteBuffer.allocate(head.length + body.length).put(head).put(body).array();
     SocketChannel channel =
         engine.getScheme().equals("unix")
             ? SocketChannel.open(UnixDomainSocketAddress.of(engine.getPath()))
@@ -71,9 +79,7 @@ final class EngineConnection implements Closeable {
         channel.socket().connect(new InetSocketAddress(engine.getHost(), port), CONNECT_MILLIS);
       }
       return new EngineConnection(
-          channel,
-          request.toString().getBytes(StandardCharsets.UTF_8),
-          upgrades ? UPGRADED_BUFFER_BYTES : BUFFER_BYTES);
+          channel, message, upgrades ? UPGRADED_BUFFER_BYTES : BUFFER_BYTES);
     } catch (IOException | RuntimeException e) {
       channel.close();
       throw e;

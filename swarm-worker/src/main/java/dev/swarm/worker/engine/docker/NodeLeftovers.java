@@ -90,8 +90,9 @@ public final class NodeLeftovers implements AutoCloseable {
     networks(Network.NODE_LABEL + "=" + nodeId).forEach(this::removeNetwork);
   }
 
-  /** Lets Docker Compose start the projects that the engine's last node had data of. */
-  public void releaseNames() {
+  /** Releases the volumes and the container names that the engine's last node has held. */
+  public void releaseHolds() {
+    DockerVolumeHolder.releaseAll(api);
     DockerNameHolder.releaseAll(api);
   }
 

@@ -81,6 +81,11 @@ public final class ParentSnapshot {
     }
   }
 
+  /** Returns an empty list, for a copy that needs all files. Nothing is written. */
+  public static ParentSnapshot none(Path stagingDirectory) {
+    return new ParentSnapshot(stagingDirectory.resolve("no-parent"), "");
+  }
+
   private DataInputStream open() throws IOException {
     InputStream compressed = Files.newInputStream(file);
     try {

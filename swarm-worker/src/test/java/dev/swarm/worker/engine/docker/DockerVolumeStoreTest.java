@@ -22,7 +22,13 @@ class DockerVolumeStoreTest {
               Optional.of(
                   Reply.ok(request.target().contains("created") ? "[{\"Id\":\"c1\"}]" : "[]"));
 
-      new DockerVolumeStore(api, work -> {}, Optional.empty(), Optional.empty(), Optional.empty())
+      new DockerVolumeStore(
+              api,
+              work -> {},
+              Optional.empty(),
+              Optional.empty(),
+              Optional.empty(),
+              Optional.empty())
           .remove("data");
 
       assertEquals(

@@ -131,7 +131,12 @@ class InspectedVolumesTest {
 
   private List<String> listed() {
     return new DockerVolumeStore(
-            api, unused -> {}, Optional.empty(), Optional.empty(), Optional.empty())
+            api,
+            unused -> {},
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty())
         .list().stream().map(VolumeStore.Volume::name).toList();
   }
 

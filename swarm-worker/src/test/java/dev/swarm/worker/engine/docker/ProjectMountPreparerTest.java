@@ -40,7 +40,12 @@ class ProjectMountPreparerTest {
     preparer =
         new ProjectMountPreparer(
             new DockerVolumeStore(
-                api, unused -> {}, Optional.empty(), Optional.empty(), Optional.empty()),
+                api,
+                unused -> {},
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty()),
             new TaskContainerClient(api));
     Files.createDirectories(data(ANONYMOUS));
     Files.createDirectories(data("kept"));

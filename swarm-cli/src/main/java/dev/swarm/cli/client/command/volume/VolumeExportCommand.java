@@ -29,6 +29,9 @@ public final class VolumeExportCommand {
         1,
         "Write a volume as a tar archive to standard output or a file",
         List.of(
+            Flag.toggle(
+                "live",
+                "Do not pause the volume's writers; a database in the archive may be corrupt"),
             VolumeRequests.nodeFlag("node", "Node whose copy to export, if there are several"),
             Flag.value("output", "file", "Write to a file instead of standard output")
                 .withLetter('o')
@@ -84,7 +87,7 @@ public final class VolumeExportCommand {
       CommandContext context, ParsedFlags flags, String name, OutputStream out) throws IOException {
     RequestTarget target =
         VolumeRequests.onNode(context, VolumeRequests.target(name, "export"), flags.text("node"));
-    for (String flag : List.of("sparse", "stop")) {
+    for (String flag : List.of("live", "sparse", "stop")) {
       if (flags.on(flag)) {
         target = target.with(flag, "1");
       }

@@ -140,6 +140,7 @@ public final class VolumeRoutes extends LeaderRoutes<VolumesBlockingStub> {
         ExportVolumeRequest.newBuilder()
             .setVolume(reference(exchange))
             .setStopWriters(exchange.strictFlag("stop"))
+            .setLive(exchange.strictFlag("live"))
             .setSparse(exchange.strictFlag("sparse"))
             .build();
     try (ArchiveCall call = ArchiveCall.export(swarm.channel(), request)) {

@@ -1,0 +1,59 @@
+package dev.swarm.core.volume.internal;
+
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.NodeVolume;
+import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.store.Delta;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.store.VolumeNames;
+import dev.swarm.core.volume.Volumes;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Chooses the volumes that nodes protect from their engines' prune: the copies whose data belongs
+ * to an existing service, whether or not a task uses them.
+ */
+public final class HeldVolumes {
+  private HeldVolumes() {}
+
+  /** Whether a change can alter {@link #byNode}. */
+  public static boolean mayChange(Delta delta) {
+    return !delta.of(StoredKinds.VOLUMES).isEmpty()
+        || !delta.of(StoredKinds.KEPT_VOLUMES).isEmpty()
+        || delta.services().stream()
+            .flatMap(changed -> Stream.concat(changed.before().stream(), changed.after().stream()))
+            .anyMatch(service -> !VolumeNames.local(service.template()).isEmpty());
+  }
+
+  /** Returns the volumes' names for each node that has any. */
+  public static Map<NodeId, SortedSet<String>> byNode(Snapshot snapshot) {
+    Set<String> kept = keptAnonymousVolumes(snapshot);
+    Map<NodeId, SortedSet<String>> held = new TreeMap<>();
+    for (NodeVolume copy : snapshot.table(StoredKinds.VOLUMES).values()) {
+      if ((Volumes.isMounted(snapshot, copy) || kept.contains(copy.name())) && !wasMoved(copy)) {
+        held.computeIfAbsent(copy.node(), unused -> new TreeSet<>()).add(copy.name());
+      }
+    }
+    return held;
+  }
+
+  /** Includes the volumes that only a rollback would mount again. */
+  private static Set<String> keptAnonymousVolumes(Snapshot snapshot) {
+    return snapshot.table(StoredKinds.KEPT_VOLUMES).stream()
+        .filter(kept -> snapshot.services().contains(new ServiceId(kept.id())))
+        .flatMap(kept -> kept.names().stream())
+        .collect(Collectors.toSet());
+  }
+
+  /** Any other copy that was left behind may have writes that the current copy lacks. */
+  private static boolean wasMoved(NodeVolume copy) {
+    return copy.state() == NodeVolume.State.LEFT_BEHIND && copy.mark().getSent() != 0;
+  }
+}
