@@ -31,7 +31,7 @@ import java.util.regex.Pattern;
 
 /** Completes and checks backup settings, and reads and writes recovery files. */
 public final class BackupTargets {
-  public static final BackupSettings DEFAULTS =
+  static final BackupSettings DEFAULTS =
       BackupSettings.newBuilder()
           .setSchedule("30 3 * * *")
           .setTimeZone("UTC")

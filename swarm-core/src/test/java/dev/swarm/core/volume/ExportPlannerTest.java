@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.core.backup.ExportPlanner;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.move.ExportPlanner;
 import dev.swarm.core.spec.DefaultImage;
 import dev.swarm.v1.ExportPause;
 import dev.swarm.v1.ExportVolumeRequest;

@@ -1,7 +1,7 @@
 package dev.swarm.manager.volume;
 
+import dev.swarm.core.backup.ExportPlanner;
 import dev.swarm.core.control.Refuse;
-import dev.swarm.core.move.ExportPlanner;
 import dev.swarm.core.move.VolumeControl;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;

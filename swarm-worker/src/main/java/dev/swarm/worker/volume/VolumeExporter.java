@@ -1,6 +1,6 @@
 package dev.swarm.worker.volume;
 
-import dev.swarm.core.move.ExportPlanner;
+import dev.swarm.core.backup.ExportPlanner;
 import dev.swarm.core.port.Clock;
 import dev.swarm.host.VolumeStream;
 import dev.swarm.v1.VolumeFrame;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import dev.swarm.core.move.ExportPlanner;
+import dev.swarm.core.backup.ExportPlanner;
 import dev.swarm.host.SystemClock;
 import dev.swarm.host.VolumeStream;
 import dev.swarm.v1.ExportPause;

@@ -1,7 +1,5 @@
-package dev.swarm.core.move;
+package dev.swarm.core.backup;
 
-import dev.swarm.core.backup.BackupCatalog;
-import dev.swarm.core.backup.BackupTargets;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.plan.Rejection;
