@@ -78,6 +78,7 @@ final class VolumePruneIT {
     assertEquals("shop_data", volumes());
     shell.run("swarm compose start").ok();
     assertEquals("row\nrow\n", shell.run("swarm compose exec -T db cat /data/rows").ok());
+    awaitHolder("created");
 
     lab.journal().step("an anonymous volume of a service without replicas");
     shell

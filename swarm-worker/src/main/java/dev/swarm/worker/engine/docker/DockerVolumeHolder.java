@@ -21,12 +21,12 @@ import org.slf4j.LoggerFactory;
  * new holder is ready before the old one is removed.
  *
  * <p>{@code docker system prune --volumes} first removes all containers that do not run. The holder
- * therefore runs if one of its volumes has no other running container.
+ * therefore runs while one of its volumes has no other running container.
  */
 final class DockerVolumeHolder implements VolumeHolder, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DockerVolumeHolder.class);
   private static final String EVENTS =
-      "{\"type\":[\"container\",\"volume\"],\"event\":[\"create\",\"destroy\",\"unmount\"]}";
+      "{\"type\":[\"container\",\"volume\"],\"event\":[\"create\",\"destroy\",\"mount\",\"unmount\"]}";
 
   /** A failed start causes events, which must not cause further starts without end. */
   private static final int FAILED_STARTS_MAX = 3;
@@ -99,6 +99,7 @@ final class DockerVolumeHolder implements VolumeHolder, AutoCloseable {
         switch (event.path("Type").asText() + " " + event.path("Action").asText()) {
           case "container destroy" -> subject.equals(holderId);
           case "volume create" -> wanted.contains(subject) && !held.contains(subject);
+          case "volume mount" -> wanted.contains(subject) && !container.equals(holderId);
           case "volume unmount" -> wanted.contains(subject) && !container.equals(replacedId);
           default -> false;
         };
@@ -108,7 +109,9 @@ final class DockerVolumeHolder implements VolumeHolder, AutoCloseable {
     }
   }
 
-  /** The engine lists a container as running until it has handled the exit. An inspection waits. */
+  /**
+   * The engine lists a new state only after the start or the exit. An inspection waits for that.
+   */
   private void awaitListed(String container) {
     try {
       if (!container.isEmpty()) {
@@ -133,8 +136,8 @@ final class DockerVolumeHolder implements VolumeHolder, AutoCloseable {
   }
 
   /**
-   * Only the leader's request releases volumes or stops the holder. Otherwise two daemons that
-   * share an engine would undo each other's work after each event.
+   * Only the leader's request releases volumes. Otherwise two daemons that share an engine would
+   * undo each other's work after each event.
    */
   private void reconcile(boolean releases) {
     List<HolderContainer> present = HolderContainer.list(api);
@@ -156,9 +159,7 @@ final class DockerVolumeHolder implements VolumeHolder, AutoCloseable {
     if (present.stream().anyMatch(HolderContainer::hasEnded)) {
       failedStarts++;
     }
-    boolean runs =
-        (!releases && present.stream().anyMatch(HolderContainer::isRunning))
-            || !volumesOfOtherRunningContainers().containsAll(volumes);
+    boolean runs = !volumesOfOtherRunningContainers().containsAll(volumes);
     HolderContainer holder =
         present.stream()
             .filter(one -> one.volumes().equals(volumes))
