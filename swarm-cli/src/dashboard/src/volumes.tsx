@@ -24,6 +24,8 @@ interface Copy extends CopyReference {
   Driver: string;
   Services: string[];
   InUse: boolean;
+  /** Whether it may have writes that no other copy has. */
+  UniqueWrites?: boolean;
   /** Absent unless it was requested and the node measured it. */
   SizeBytes?: number;
   Move?: Move;
@@ -54,6 +56,7 @@ const STATE_LOOKS: Record<string, Look> = {
   "left-behind": "waiting",
   incomplete: "failed",
   missing: "failed",
+  conflicting: "failed",
 };
 
 const keyOf = (copy: Copy): string => `${copy.Name} ${copy.NodeID}`;
@@ -144,7 +147,10 @@ function Row({ copy, size }: { copy: Copy; size?: number }) {
         {copy.Driver || "unknown"} driver{size !== undefined && `, ${bytes(size)}`}
       </span>
       <State look={STATE_LOOKS[copy.State] ?? "leaving"}>{copy.State.replace("-", " ")}</State>
-      <span>{copy.Move && !hasReturned(copy) && <MoveProgress move={copy.Move} />}</span>
+      <span>
+        {copy.UniqueWrites && <span class="meter">may have writes that no other copy has</span>}
+        {copy.Move && !hasReturned(copy) && <MoveProgress move={copy.Move} />}
+      </span>
       <div class="buttons" role="group" aria-label={`${copy.Name} on ${copy.NodeName}`}>
         <Actions copy={copy} />
       </div>
@@ -163,7 +169,7 @@ function Actions({ copy }: { copy: Copy }) {
       {["current", "unused"].includes(copy.State) && swarm.nodes.size > 1 && (
         <button onClick={() => moveCopy(copy)}>Move</button>
       )}
-      {copy.State === "left-behind" && (
+      {["left-behind", "conflicting"].includes(copy.State) && (
         <button onClick={() => resolve(copy.Name, [copy.NodeID, copy.NodeName])}>Resolve</button>
       )}
       {!copy.InUse && <button onClick={() => removeCopy(copy)}>Remove</button>}

@@ -142,7 +142,14 @@ public final class JobMounts {
     if (!name.matches("\\w[\\w.-]*")) {
       throw error(name, "it is not a volume's name; begin a path with ./ or /");
     }
-    return withKind(project.whole().child("volumes").has(name) ? declared(name) : mount);
+    if (project.whole().child("volumes").has(name)) {
+      return withKind(declared(name));
+    }
+    Mount.Builder undeclared = withKind(mount);
+    if (undeclared.getType() == Mount.Type.VOLUME) {
+      undeclared.getVolumeOptionsBuilder().putLabels(ProjectLabels.UNDECLARED, "true");
+    }
+    return undeclared;
   }
 
   private Mount.Builder declared(String name) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.core.spec.ExternalMounts;
 import dev.swarm.testing.ComposeFixture;
 import dev.swarm.testing.FakeProjectCluster;
 import docker.swarmkit.v1.Mount;
@@ -60,6 +61,12 @@ class JobMountsTest {
         List.of("app_dir-data", directory + "/backup"),
         job.getContainer().getMountsList().stream().map(Mount::getSource).toList());
     assertEquals(0, job.getContainer().getConfigsCount() + job.getContainer().getSecretsCount());
+  }
+
+  @Test
+  void undeclaredVolumeIsNotExternal() throws IOException {
+    TaskSpec job = job("other:/x", "");
+    assertEquals(List.of(), ExternalMounts.of(cluster.deployed.getFirst().getAnnotations(), job));
   }
 
   @ParameterizedTest

@@ -177,6 +177,8 @@ public final class Worker implements AutoCloseable {
             given,
             b.marks.or(() -> VolumeHandler.marksOf(given, b.random)),
             requests,
+            b.disk,
+            loop,
             b.volumeThreads,
             b.clock,
             inventory -> loop.execute(() -> reporter.report(inventory)));
@@ -274,6 +276,7 @@ public final class Worker implements AutoCloseable {
         started,
         () -> {
           generation.restore();
+          volumes.restore();
           assigned = AssignmentSet.remembered(tasks.restore());
           clusterVolumes.ifPresent(
               present ->

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Duration;
+import dev.swarm.core.model.TaskReason;
 import dev.swarm.core.sim.VirtualTime;
 import dev.swarm.core.spec.OnDisconnect;
 import dev.swarm.core.spec.Storage;
@@ -91,6 +92,19 @@ final class DisconnectedWorkerTest {
     assertEquals(2, engine.starts);
     assertEquals(TaskState.RUNNING, last("t1").getState());
     assertTrue(manager.reports("t1").stream().allMatch(s -> s.getState() != TaskState.FAILED));
+  }
+
+  @Test
+  void localRestartWithoutTheFileSystemIsReportedAsAFailure() {
+    run(ALWAYS);
+    loseManager();
+    engine.prepareWaits = new TaskReason.AwaitsFileSystem("/disk/db", "/disk").error();
+    engine.exit("t1", 1);
+    loop.passMillis(60_000);
+    findManager();
+    assertEquals(1, engine.starts);
+    assertEquals(TaskState.FAILED, last("t1").getState());
+    assertEquals(engine.prepareWaits, last("t1").getErr());
   }
 
   @Test

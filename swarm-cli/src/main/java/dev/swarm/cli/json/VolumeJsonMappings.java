@@ -51,6 +51,7 @@ public final class VolumeJsonMappings {
           .field("Kind", "kind")
           .field("DataLeftOn", "data_left_on")
           .field("ConflictsWith", "conflicts_with")
+          .field("UniqueWrites", "unique_writes")
           .field("Move", "move", MOVE)
           .build();
 

@@ -68,6 +68,7 @@ final class SimEngine implements Engine {
   private Runnable changed = () -> {};
   private UnaryOperator<EngineOffer> defect = UnaryOperator.identity();
   private boolean ignoresStops;
+  private String prepareWaits = "";
   private long killTimers;
 
   private enum Phase {
@@ -315,6 +316,11 @@ final class SimEngine implements Engine {
             });
   }
 
+  /** Makes new tasks wait with this error, as a guard on the node can. Empty ends the wait. */
+  void delayTasks(String error) {
+    prepareWaits = error;
+  }
+
   /** Makes the requests to stop a container hang, until {@link #killContainers}. */
   void ignoreStops() {
     ignoresStops = true;
@@ -485,6 +491,9 @@ final class SimEngine implements Engine {
     Instance known = containers.get(task.getId());
     if (known != null && known.phase != Phase.MAKING) {
       return CompletableFuture.completedStage(Unit.NONE);
+    }
+    if (!prepareWaits.isEmpty()) {
+      return CompletableFuture.failedStage(EngineException.notYet(prepareWaits));
     }
     Places.missing(task, host.dataPlane().applied())
         .ifPresent(

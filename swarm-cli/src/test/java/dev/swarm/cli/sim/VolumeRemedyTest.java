@@ -8,6 +8,7 @@ import dev.swarm.cli.remedy.Remedy;
 import dev.swarm.cli.remedy.Repairs;
 import dev.swarm.cli.sim.outcome.Operation;
 import dev.swarm.core.health.ProblemKind;
+import dev.swarm.core.model.TaskReason;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -44,6 +45,23 @@ class VolumeRemedyTest extends SimRemedyScenario {
                   + dataHost()
                   + "\nsleep 20s\nswarm volume restore data\nsleep 60s");
           repair(remedy -> remedy.with("NODE", dataHost()).run());
+        });
+  }
+
+  @Test
+  @Repairs(ProblemKind.FILE_SYSTEM_MISSING)
+  void releasedPathLetsTheTaskStart() {
+    simulate(
+        "--workers=1",
+        () -> {
+          SimEngine engine = host(0).engine();
+          engine.delayTasks(new TaskReason.AwaitsFileSystem("/srv/db", "/srv").error());
+          run(
+              "swarm service create --detach --name=db"
+                  + " --mount=type=bind,source=/srv/db,target=/data db:0 serve\n"
+                  + "sleep 20s");
+          emulate("volume resolve", _ -> engine.delayTasks(""));
+          repair(Remedy::run);
         });
   }
 

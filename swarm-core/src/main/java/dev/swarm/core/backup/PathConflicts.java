@@ -56,6 +56,14 @@ public final class PathConflicts {
     };
   }
 
+  /** Whether the cluster state has anything that {@link #resolve} would change for a host path. */
+  public static boolean isResolvable(Snapshot state, String name, NodeId keep) {
+    String path = HostPathMount.normalize(name);
+    return (keep.isNone() && !PathHomes.giveUp(state, path).isEmpty())
+        || HeldPaths.all(state)
+            .anyMatch(held -> held.getPath().equals(path) && !settle(state, held, keep).isEmpty());
+  }
+
   private static Decision<String> resolvePath(String path, NodeId keep) {
     return (draft, context) -> {
       if (SwarmRecovery.isUnfinished(draft)

@@ -45,6 +45,7 @@ public enum ProblemKind {
   VOLUME_READER_MISPLACED("VolumeReaderMisplaced", "service", Severity.WARNING, 300),
   VOLUME_DATA_MISSING("VolumeDataMissing", "volume", Severity.CRITICAL, 0),
   VOLUME_CONFLICT("VolumeConflict", "volume", Severity.CRITICAL, 60),
+  FILE_SYSTEM_MISSING("FileSystemMissing", "volume", Severity.CRITICAL, 60),
   VOLUME_MOVE_FAILED("VolumeMoveFailed", "volume", Severity.WARNING, 300),
   NETWORK_FULL("NetworkFull", "network", Severity.WARNING, 300),
   SUBNET_OVERLAP("SubnetOverlap", "network", Severity.WARNING, 300),

@@ -68,6 +68,8 @@ public enum TaskPhrase {
           + OnDisconnect.LABEL
           + " requires"),
   AWAITS_NETWORK("waiting for network {word} on this node"),
+  AWAITS_FILE_SYSTEM(TaskReason.AwaitsFileSystem.BEFORE + "{text}"),
+  EXTERNAL_VOLUME_MISSING("external volume {word} does not exist on this node"),
   AWAITS_WRITER("waiting for task {word} to stop: that task writes to {text}"),
   AWAITS_LEFTOVER_PORTS(
       "waiting for the removal of leftover containers that may use this task's ports or resources"),

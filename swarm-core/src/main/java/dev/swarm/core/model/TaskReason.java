@@ -76,6 +76,35 @@ public sealed interface TaskReason {
     }
   }
 
+  /** The task's node does not start it, because the file system of a host path is not mounted. */
+  record AwaitsFileSystem(String path, String mountPoint) implements TaskReason {
+    static final String BEFORE = "waiting for the file system of host path ";
+    private static final String BETWEEN = ", which is no longer mounted at ";
+    private static final String REMEDY = ": mount it, ";
+
+    /** Returns the error for the waiting task's status. */
+    public String error() {
+      return BEFORE + path + BETWEEN + mountPoint + remedy();
+    }
+
+    /** Returns the text to append to the problem. */
+    public String remedy() {
+      return REMEDY
+          + "or use the path without its earlier data with 'swarm volume resolve %s'"
+              .formatted(path);
+    }
+
+    private static TaskReason parse(String error) {
+      int between = error.indexOf(BETWEEN, BEFORE.length());
+      int remedy = error.lastIndexOf(REMEDY);
+      return between < 0 || remedy < between + BETWEEN.length()
+          ? Plain.OTHER
+          : new AwaitsFileSystem(
+              error.substring(BEFORE.length(), between),
+              error.substring(between + BETWEEN.length(), remedy));
+    }
+  }
+
   /** Whether the error ends with a driver's own words, which not every user may read. */
   static boolean quotesDriver(String error) {
     return error.startsWith(DRIVER_ERROR_PREFIX);
@@ -110,6 +139,9 @@ public sealed interface TaskReason {
     }
     if (error.startsWith(MOUNT_FAILED_PREFIX)) {
       return Plain.MOUNT_FAILED;
+    }
+    if (error.startsWith(AwaitsFileSystem.BEFORE)) {
+      return AwaitsFileSystem.parse(error);
     }
     if (error.equals(AWAITS_PROXY_ERROR)) {
       return Plain.AWAITS_PROXY;

@@ -23,6 +23,7 @@ import dev.swarm.core.store.VolumeUsers;
 import dev.swarm.core.volume.CopyUse;
 import dev.swarm.core.volume.MoveObstacles;
 import dev.swarm.core.volume.UnfinishedInstalls;
+import dev.swarm.core.volume.UniqueWrites;
 import dev.swarm.core.volume.VolumeConflict;
 import dev.swarm.core.volume.Volumes;
 import dev.swarm.v1.BackupOperation;
@@ -200,7 +201,9 @@ public record VolumeControl(String name, NodeId node) {
             () ->
                 force
                     ? Optional.empty()
-                    : neededByService(snapshot).or(() -> mayBeNewest(snapshot)))
+                    : neededByService(snapshot)
+                        .or(() -> mayBeNewest(snapshot))
+                        .or(() -> hasUniqueWrites(snapshot)))
         .map(why -> refusal(snapshot, "remove", why));
   }
 
@@ -242,6 +245,15 @@ public record VolumeControl(String name, NodeId node) {
             copy ->
                 "it may have writes that no other copy has; choose a copy with 'swarm volume resolve --keep NODE %s', or use --force to delete it"
                     .formatted(name));
+  }
+
+  private Optional<String> hasUniqueWrites(Snapshot snapshot) {
+    return Volumes.find(snapshot, name, node)
+        .filter(copy -> UniqueWrites.mayBeIn(snapshot, copy))
+        .map(
+            copy ->
+                "no other copy is known to have all its writes; to delete it anyway, run 'swarm volume rm --force --node %s %s'"
+                    .formatted(NodeNames.argument(snapshot, node), name));
   }
 
   /** Records that the node has installed an imported archive. */

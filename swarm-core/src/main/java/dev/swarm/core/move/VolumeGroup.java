@@ -27,6 +27,7 @@ import dev.swarm.core.store.Change;
 import dev.swarm.core.store.OrchestrationPause;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.VolumeUsers;
+import dev.swarm.core.volume.ExternalVolumes;
 import dev.swarm.core.volume.MoveObstacles;
 import dev.swarm.core.volume.VolumeRule;
 import dev.swarm.core.volume.Volumes;
@@ -195,7 +196,23 @@ public final class VolumeGroup {
       return unfit;
     }
     Node node = snapshot.nodes().find(destination).orElseThrow();
-    return clusterVolumeObstacle(node).or(() -> misfit(node));
+    return clusterVolumeObstacle(node)
+        .or(() -> externalVolumeObstacle(node))
+        .or(() -> misfit(node));
+  }
+
+  private Optional<String> externalVolumeObstacle(Node node) {
+    return wanted().stream()
+        .flatMap(
+            one ->
+                new ExternalVolumes(snapshot, service(one))
+                    .missing(service(one).template(), one.slot(), node))
+        .filter(name -> !volumes.contains(name))
+        .findFirst()
+        .map(
+            name ->
+                "its tasks need external volume %s, which node %s lacks; create it there first"
+                    .formatted(name, node.name()));
   }
 
   private Optional<String> clusterVolumeObstacle(Node node) {

@@ -9,6 +9,7 @@ import dev.swarm.core.spec.VolumeKind;
 import dev.swarm.core.store.NodeNames;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.VolumeNames;
+import dev.swarm.core.volume.UniqueWrites;
 import dev.swarm.core.volume.VolumeConflict;
 import dev.swarm.core.volume.Volumes;
 import dev.swarm.core.wire.Excerpt;
@@ -83,10 +84,13 @@ public final class VolumeReport {
                   VolumeGroup.joining(snapshot, name, node)
                       .map(user -> user.service().name())
                       .toList();
+              copy.setUniqueWrites(UniqueWrites.mayBeIn(snapshot, recorded));
               if (recorded.state() != NodeVolume.State.FOUND) {
                 copy.setState(VolumeCopy.State.valueOf(recorded.state().name()));
               } else if (!users.isEmpty()) {
                 copy.setState(VolumeCopy.State.CURRENT);
+              } else if (VolumeConflict.involves(snapshot, recorded)) {
+                copy.setState(VolumeCopy.State.CONFLICTING);
               }
               copy.addAllServices(
                   Stream.concat(recorded.services().stream(), users.stream()).distinct().toList());

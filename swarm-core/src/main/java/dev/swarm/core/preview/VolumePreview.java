@@ -9,6 +9,7 @@ import dev.swarm.core.model.VolumeOperation;
 import dev.swarm.core.move.VolumeControl;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.volume.FileSystemWait;
 import dev.swarm.core.volume.Volumes;
 import dev.swarm.core.wire.VolumeProtocol;
 import dev.swarm.v1.MoveVolumeRequest;
@@ -57,6 +58,12 @@ record VolumePreview(StagedChanges staged, Preview.Builder preview) {
         request.getKeepNode().isEmpty()
             ? NodeId.NONE
             : NodeQueries.resolve(staged.snapshot(), request.getKeepNode());
+    if (FileSystemWait.all(staged.snapshot()).stream()
+        .anyMatch(wait -> wait.isEndedBy(request.getName(), keep))) {
+      preview.addNotes(
+          "Result: tasks use host path %s without its file system.".formatted(request.getName()));
+      return;
+    }
     preview.addNotes(
         "Result: %s.".formatted(staged.submit(PathConflicts.resolve(request.getName(), keep))));
   }

@@ -263,6 +263,7 @@ final class BatchScheduler {
         .clusterObstacle(task, skipped)
         .map(obstacle -> TaskReason.quotesDriver(obstacle) ? obstacle : why + "; " + obstacle)
         .or(() -> HeldPaths.waitReason(snapshot, task, skippedForData))
+        .or(() -> volumes.externalObstacle(task, skipped))
         .orElse(OTHER_COPIES);
   }
 

@@ -238,6 +238,7 @@ public final class Scheduler {
         explain(
             task,
             VolumeRule.hold(snapshot, task, node)
+                .or(() -> volumes.externalObstacle(task, node))
                 .or(() -> volumes.clusterObstacle(task, node))
                 .or(() -> volumes.earlierWriter(task).map(VolumeAffinity.Choice.Wait::reason))
                 .orElse("no suitable node (the task's volume is on another node)"),

@@ -29,6 +29,7 @@ import dev.swarm.core.store.StoppingTasks;
 import dev.swarm.core.store.VolumeNames;
 import dev.swarm.core.store.VolumeNodes;
 import dev.swarm.core.store.VolumeUsers;
+import dev.swarm.core.volume.ExternalVolumes;
 import dev.swarm.core.volume.HeldPaths;
 import dev.swarm.core.volume.HostPathRule;
 import dev.swarm.core.volume.PathHomes;
@@ -92,6 +93,7 @@ final class VolumeAffinity {
   private final VolumeTimeouts timeouts;
   private final VolumeRule rule;
   private final ClusterVolumePlacement clusterVolumes;
+  private final ExternalVolumes externalVolumes;
   private final Map<NodeId, Room> rooms = new HashMap<>();
   private final Map<TaskId, List<Home>> homes = new HashMap<>();
   private final Map<TaskId, List<NodeId>> sharersNodes = new HashMap<>();
@@ -105,6 +107,7 @@ final class VolumeAffinity {
     this.needs = needs;
     rule = new VolumeRule(snapshot);
     clusterVolumes = new ClusterVolumePlacement(snapshot);
+    externalVolumes = new ExternalVolumes(snapshot, service);
     timeouts = new VolumeTimeouts(snapshot, service, rule, now);
   }
 
@@ -148,6 +151,13 @@ final class VolumeAffinity {
     return mountsClusterVolumes(task) ? clusterVolumes.obstacle(task, node) : Optional.empty();
   }
 
+  /** Returns why the task cannot have its external volumes on the node. */
+  Optional<String> externalObstacle(Task task, Node node) {
+    return concerns(task)
+        ? externalVolumes.obstacle(task.template(), task.slot(), node)
+        : Optional.empty();
+  }
+
   /** Returns the commands that must precede the task's assignment. */
   List<Command> claim(Task task, Node node) {
     return mountsClusterVolumes(task)
@@ -156,7 +166,7 @@ final class VolumeAffinity {
   }
 
   Access access(Task task, Node node) {
-    if (clusterObstacle(task, node).isPresent()) {
+    if (clusterObstacle(task, node).isPresent() || externalObstacle(task, node).isPresent()) {
       return Access.FORBIDDEN;
     }
     Access byLocalData = accessToLocalData(task, node);
@@ -646,6 +656,10 @@ final class VolumeAffinity {
     if (!filters.admit(node)) {
       return otherwise.apply(
           node.isActive() ? refusal(filters, node) : node.isDrained() ? "is drained" : "is paused");
+    }
+    Optional<String> external = externalObstacle(task, node);
+    if (external.isPresent()) {
+      return new Choice.Wait(external.get(), Instant.MAX);
     }
     Optional<String> obstacle = clusterObstacle(task, node);
     if (obstacle.isPresent()) {

@@ -11,6 +11,7 @@ import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.VolumeNames;
 import dev.swarm.core.store.VolumeUsers;
 import dev.swarm.core.store.VolumeUsers.User;
+import dev.swarm.core.volume.ExternalVolumes;
 import dev.swarm.core.volume.HostPathGroups;
 import dev.swarm.core.volume.VolumeRule;
 import dev.swarm.core.volume.Volumes;
@@ -103,7 +104,15 @@ final class VolumePreferences implements Predicate<Node> {
   public boolean test(Node node) {
     return withData.isEmpty()
         ? byHostPaths.test(node)
-            && companions.values().stream().allMatch(other -> VolumeUsers.canRunOn(other, node))
+            && companions.values().stream().allMatch(other -> suits(other, node))
         : withData.contains(node.id());
+  }
+
+  private boolean suits(Service companion, Node node) {
+    return VolumeUsers.canRunOn(companion, node)
+        && new ExternalVolumes(snapshot, companion)
+            .missing(companion.template(), new Slot.Replica(1), node)
+            .findAny()
+            .isEmpty();
   }
 }

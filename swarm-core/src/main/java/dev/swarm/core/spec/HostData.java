@@ -36,6 +36,19 @@ public final class HostData {
 
   /** Returns the task's bind mounts and bound volumes, without the system's files. */
   public static Stream<HostPathMount> mounts(TaskSpec task) {
+    return allMounts(task).filter(HostData::isData);
+  }
+
+  /** Whether a task needs the file system that has the path. Desktops mount disks in /run/media. */
+  public static boolean needsFileSystem(String path) {
+    HostPathMount mount = new HostPathMount(path, true, false);
+    return mount.isInside("/run/media")
+        ? !mount.isExempt()
+        : isData(mount) && !TEMPORARY_PATHS.contains(path);
+  }
+
+  /** Returns the task's bind mounts and bound volumes, including the system's files. */
+  public static Stream<HostPathMount> allMounts(TaskSpec task) {
     Stream<HostPathMount> bound =
         task.getContainer().getMountsList().stream()
             .flatMap(
@@ -43,7 +56,7 @@ public final class HostData {
                     boundPath(mount)
                         .map(path -> new HostPathMount(path, !mount.getReadonly(), false))
                         .stream());
-    return Stream.concat(HostPathMount.binds(task), bound).filter(HostData::isData);
+    return Stream.concat(HostPathMount.binds(task), bound);
   }
 
   /** Returns the sources of the bind mounts in which a task leaves data for its next task. */

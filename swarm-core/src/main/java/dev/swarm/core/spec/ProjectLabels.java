@@ -52,6 +52,9 @@ public final class ProjectLabels {
   /** On the mount of a single file, which is the mount's subpath. */
   public static final String FILE = "swarm.compose.file";
 
+  /** On a one-off job's volume that the project does not declare, and that is not external. */
+  public static final String UNDECLARED = "swarm.compose.undeclared";
+
   /** Advertised by nodes that mount single files, take over anonymous volumes and receive edits. */
   public static final PluginDescription PLUGIN =
       PluginDescription.newBuilder().setType("Mount").setName("project").build();

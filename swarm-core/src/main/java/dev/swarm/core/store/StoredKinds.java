@@ -24,6 +24,7 @@ import dev.swarm.core.model.RolloutHistory;
 import dev.swarm.core.model.Secret;
 import dev.swarm.core.model.ServiceDeclaration;
 import dev.swarm.core.model.TaskInstance;
+import dev.swarm.core.model.UnmarkedVolumes;
 import dev.swarm.core.model.User;
 import dev.swarm.core.model.UserAccess;
 import dev.swarm.core.model.VolumeOperation;
@@ -51,6 +52,7 @@ import dev.swarm.log.v1.PushedImageRecord;
 import dev.swarm.log.v1.RequestReceiptRecord;
 import dev.swarm.log.v1.RolloutHistoryRecord;
 import dev.swarm.log.v1.TaskInstanceRecord;
+import dev.swarm.log.v1.UnmarkedVolumesRecord;
 import dev.swarm.log.v1.UserAccessRecord;
 import dev.swarm.log.v1.UserRecord;
 import dev.swarm.log.v1.VolumeOperationRecord;
@@ -556,6 +558,28 @@ public final class StoredKinds {
                   Change.Builder::setRemovePathHome),
               ImageHeader::getPathHomes,
               ImageHeader.Builder::setPathHomes));
+
+  public static final StoredKind<UnmarkedVolumes> UNMARKED_VOLUMES =
+      define(
+          UnmarkedVolumes.class,
+          ClusterFeature.DATA_SAFETY.level(),
+          UnmarkedVolumes::id,
+          UnmarkedVolumes::meta,
+          UnmarkedVolumes::withMeta,
+          new KindCodec<>(
+              UnmarkedVolumesRecord.parser(),
+              UnmarkedVolumesCodec::encode,
+              UnmarkedVolumesCodec::decode,
+              new Field<>(
+                  KindCase.PUT_UNMARKED_VOLUMES,
+                  Change::getPutUnmarkedVolumes,
+                  Change.Builder::setPutUnmarkedVolumes),
+              new Field<>(
+                  KindCase.REMOVE_UNMARKED_VOLUMES,
+                  Change::getRemoveUnmarkedVolumes,
+                  Change.Builder::setRemoveUnmarkedVolumes),
+              ImageHeader::getUnmarkedVolumes,
+              ImageHeader.Builder::setUnmarkedVolumes));
 
   public static final StoredKind<KeptVolumes> KEPT_VOLUMES =
       define(

@@ -38,7 +38,11 @@ public enum CopyUse {
     return switch (this) {
       case START -> state != State.INCOMPLETE && state != State.MISSING;
       case RUN, KEEP -> state != State.INCOMPLETE;
-      case MOVE, BACK_UP -> state == State.CURRENT || state == State.FOUND;
+      // A move makes its destination current.
+      case MOVE ->
+          state == State.CURRENT
+              || (state == State.FOUND && !UniqueWrites.isContested(snapshot, copy));
+      case BACK_UP -> state == State.CURRENT || state == State.FOUND;
       case EXPORT -> true;
       case EDIT ->
           copy.isLatest()
@@ -59,7 +63,10 @@ public enum CopyUse {
                   + VolumeRemedy.ACCEPT_COPY.suffix(name, node)
               : "the copy of volume %s is gone or superseded".formatted(name)
                   + VolumeRemedy.RECOVER_COPY.suffix(name, node);
-      case CURRENT, FOUND, LEFT_BEHIND -> "this is not the current copy of volume " + name;
+      case FOUND ->
+          "the copy of volume %s conflicts with another".formatted(name)
+              + VolumeRemedy.CHOOSE_COPY.suffix(name);
+      case CURRENT, LEFT_BEHIND -> "this is not the current copy of volume " + name;
     };
   }
 

@@ -81,13 +81,20 @@ public final class MoveObstacles {
     }
     for (String name : volumes) {
       // An unfinished move may have left nothing. The node checks that.
-      if (Volumes.find(snapshot, name, destination)
-          .filter(copy -> copy.state() != NodeVolume.State.INCOMPLETE)
-          .filter(volume -> overwritten(snapshot, name, source, destination).isEmpty())
-          .isPresent()) {
+      Optional<NodeVolume> other =
+          Volumes.find(snapshot, name, destination)
+              .filter(copy -> copy.state() != NodeVolume.State.INCOMPLETE)
+              .filter(volume -> overwritten(snapshot, name, source, destination).isEmpty());
+      if (other.isPresent()) {
+        boolean unique = UniqueWrites.mayBeIn(snapshot, other.get());
         return Optional.of(
-            "node %1$s has another copy of volume %2$s; remove that copy with 'swarm volume rm --node %3$s %2$s' first"
-                .formatted(node.name(), name, NodeNames.argument(snapshot, destination)));
+            "node %1$s has another copy of volume %2$s%4$s; if you do not need that copy, first run 'swarm volume rm --node %3$s %5$s%2$s'"
+                .formatted(
+                    node.name(),
+                    name,
+                    NodeNames.argument(snapshot, destination),
+                    unique ? ", which may have writes of its own" : "",
+                    unique ? "--force " : ""));
       }
     }
     return Optional.empty();

@@ -89,6 +89,12 @@ public record VolumeConflict(NodeVolume first, NodeVolume found) {
     return snapshot.nodes().find(node).map(Node::hostname).orElse("");
   }
 
+  public static boolean involves(Snapshot snapshot, NodeVolume copy) {
+    return of(snapshot, copy.name()).stream()
+        .flatMap(VolumeConflict::copies)
+        .anyMatch(copy::equals);
+  }
+
   public String volume() {
     return first.name();
   }

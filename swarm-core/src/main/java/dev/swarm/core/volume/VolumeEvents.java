@@ -118,6 +118,7 @@ public final class VolumeEvents {
   public static boolean mayPlace(Snapshot now, Delta delta) {
     return VolumeRule.changesDefaultDelay(delta)
         || changesHostPaths(delta)
+        || !delta.of(StoredKinds.UNMARKED_VOLUMES).isEmpty()
         || !VolumeRule.changedHolds(delta).isEmpty()
         || delta.of(StoredKinds.VOLUME_WRITERS).stream()
             .anyMatch(writer -> writer.before().isPresent())

@@ -41,6 +41,9 @@ public enum VolumeRemedy {
   REACH_PATH_NODE("make it reachable, or choose a node with the constraint node.hostname==NODE"),
   UNITE_PATHS("copy them to one node, and choose it with the constraint node.hostname==NODE"),
   CREATE_PATH("create the path on a node that can run the task"),
+  CREATE_VOLUME(
+      "create the volume on that node with 'docker volume create' and its driver options, or let"
+          + " the task run on a node that has it; 'swarm volume ls' shows the nodes with %s"),
   FILL_PATH("put its files there, or leave it empty, and run 'swarm volume resolve %s'"),
   REUSE_PATH("to use these files anyway, run 'swarm volume resolve --keep %2$s %1$s'"),
   MOVE_TO_PATH("move the volume with 'swarm volume move %s %s'"),

@@ -2,6 +2,8 @@ package dev.swarm.core.wire;
 
 import dev.swarm.v1.BackupJob;
 import dev.swarm.v1.BackupJobStatus;
+import dev.swarm.v1.FileSystemRequest;
+import dev.swarm.v1.FileSystemResponse;
 import dev.swarm.v1.HandOverVolumeRequest;
 import dev.swarm.v1.HeldNames;
 import dev.swarm.v1.HostPathsRequest;
@@ -26,6 +28,9 @@ public final class VolumeProtocol {
 
   /** The most paths in one {@link #HOST_PATHS} request. */
   public static final int HOST_PATHS_MAX = 128;
+
+  public static final AgentMethod<FileSystemRequest, FileSystemResponse> FILE_SYSTEM =
+      new AgentMethod<>("file-system", FileSystemRequest.parser(), FileSystemResponse.parser());
 
   public static final AgentMethod<VolumeReference, VolumeAnswer> REMOVE =
       new AgentMethod<>("volume-remove", VolumeReference.parser(), VolumeAnswer.parser());

@@ -24,6 +24,7 @@ import dev.swarm.core.model.RolloutHistory;
 import dev.swarm.core.model.Secret;
 import dev.swarm.core.model.ServiceDeclaration;
 import dev.swarm.core.model.TaskInstance;
+import dev.swarm.core.model.UnmarkedVolumes;
 import dev.swarm.core.model.User;
 import dev.swarm.core.model.UserAccess;
 import dev.swarm.core.model.VolumeOperation;
@@ -190,6 +191,11 @@ final class RandomObjectChanges {
             put
                 ? new Change.Put<>(StoredKinds.KEPT_VOLUMES, keptVolumes(id, dice))
                 : new Change.Remove(StoredKinds.KEPT_VOLUMES, id),
+            put
+                ? new Change.Put<>(
+                    StoredKinds.UNMARKED_VOLUMES,
+                    new UnmarkedVolumes(new NodeId(id), Meta.NONE, List.of("v" + dice.nextInt(9))))
+                : new Change.Remove(StoredKinds.UNMARKED_VOLUMES, id),
             put
                 ? new Change.Put<>(StoredKinds.CLUSTER_VOLUMES, clusterVolume(id, dice))
                 : new Change.Remove(StoredKinds.CLUSTER_VOLUMES, id),

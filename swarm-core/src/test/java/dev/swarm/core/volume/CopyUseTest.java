@@ -23,7 +23,7 @@ class CopyUseTest extends VolumeScenario {
     assertEquals(
         switch (state) {
           case CURRENT -> "START RUN MOVE BACK_UP EXPORT EDIT KEEP";
-          case FOUND -> "START RUN MOVE BACK_UP EXPORT KEEP";
+          case FOUND -> "START RUN BACK_UP EXPORT KEEP";
           case LEFT_BEHIND -> "START RUN EXPORT KEEP";
           case MISSING -> "RUN EXPORT EDIT KEEP";
           case INCOMPLETE -> "EXPORT";

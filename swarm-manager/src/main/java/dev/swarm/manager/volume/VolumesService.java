@@ -13,7 +13,9 @@ import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Requests;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.IdSource;
+import dev.swarm.core.spec.internal.TaskData;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.volume.FileSystemWait;
 import dev.swarm.core.wire.VolumeProtocol;
 import dev.swarm.manager.api.Replies;
 import dev.swarm.manager.stream.DuplexCalls;
@@ -141,9 +143,23 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
               request.getKeepNode().isEmpty()
                   ? NodeId.NONE
                   : NodeQueries.resolve(snapshot, request.getKeepNode());
-          String message = submit(PathConflicts.resolve(request.getName(), keep));
+          String message = resolve(snapshot, request.getName(), keep);
           return ResolveVolumeResponse.newBuilder().setMessage(message).build();
         });
+  }
+
+  /** A request that settles a recorded conflict does not also give up a file system. */
+  private String resolve(Snapshot snapshot, String name, NodeId keep) throws RejectedException {
+    boolean asksNodes =
+        TaskData.named(name) instanceof TaskData.HostPath
+            && (!PathConflicts.isResolvable(snapshot, name, keep)
+                || FileSystemWait.all(snapshot).stream()
+                    .anyMatch(wait -> wait.isEndedBy(name, keep)));
+    Optional<String> released =
+        asksNodes
+            ? new FileSystemRelease(broker.agents(), snapshot, name).release(keep)
+            : Optional.empty();
+    return released.orElseGet(() -> submit(PathConflicts.resolve(name, keep)));
   }
 
   @Override

@@ -45,6 +45,11 @@ public interface VolumeStore {
     return false;
   }
 
+  /** Returns the host path of a volume that exists and has the option {@code o: bind}. */
+  default Optional<String> boundPath(String name) {
+    return Optional.empty();
+  }
+
   /** Returns the containers of a Docker Compose project, including stopped ones. */
   default List<ComposeContainer> composeContainers(String project) {
     return List.of();

@@ -517,7 +517,7 @@ final class TaskRunner {
                 .thenCompose(made -> engine.start(next)),
         unit -> report(TaskStatusMapper.reached(status, TaskState.RUNNING, BEGUN_AGAIN, unit)),
         error -> {
-          if (TaskStatusMapper.isNotYet(error)) {
+          if (TaskStatusMapper.isNotYet(error) && !TaskStatusMapper.awaitsFileSystem(error)) {
             return; // it runs, and is awaited next
           }
           interrupted |= TaskStatusMapper.isAway(error);
@@ -530,6 +530,14 @@ final class TaskRunner {
    * retries.
    */
   private void fail(Step step, Throwable error) {
+    if (TaskStatusMapper.awaitsFileSystem(error)) {
+      TaskStatus.Builder waiting = TaskStatusMapper.waiting(status, error);
+      if (!waiting.getErr().equals(status.getErr())) {
+        report(waiting);
+      }
+      later(step, AWAY_RETRY_MAX, () -> take(step));
+      return;
+    }
     if (step == Step.START && TaskStatusMapper.isNotYet(error)) {
       // A check's output can differ each time, and each report is a Raft entry.
       if (!HealthCheckError.isIn(status.getErr())) {

@@ -78,6 +78,10 @@ final class TaskStatusMapper {
     return cause(error) instanceof EngineException known && known.isNotYet();
   }
 
+  static boolean awaitsFileSystem(Throwable error) {
+    return isNotYet(error) && TaskReason.of(text(error)) instanceof TaskReason.AwaitsFileSystem;
+  }
+
   /** Copies {@code status} and sets its error text, for a task whose step will be repeated. */
   static TaskStatus.Builder waiting(TaskStatus status, Throwable error) {
     return status.toBuilder().setErr(bounded(text(error)));

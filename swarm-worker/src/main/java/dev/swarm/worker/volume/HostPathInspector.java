@@ -28,6 +28,7 @@ final class HostPathInspector {
   private static final int DIRECTORIES_MAX = 100;
 
   private final BooleanSupplier seesEngineFiles;
+  private final FileSystemGuard fileSystems;
   private final Executor threads;
 
   /**
@@ -36,7 +37,9 @@ final class HostPathInspector {
   private final Map<HostPathsRequest, CompletableFuture<HostPathsResponse>> running =
       new HashMap<>();
 
-  HostPathInspector(BooleanSupplier seesEngineFiles, Executor threads) {
+  HostPathInspector(
+      BooleanSupplier seesEngineFiles, FileSystemGuard fileSystems, Executor threads) {
+    this.fileSystems = fileSystems;
     this.seesEngineFiles = seesEngineFiles;
     this.threads = threads;
   }
@@ -59,8 +62,28 @@ final class HostPathInspector {
     return answer.build();
   }
 
-  private static HostPathContent contentOf(String name) {
+  /** Ignores what a restore keeps in a mount point. */
+  static boolean hasData(Path path) {
+    if (!Files.isDirectory(path)) {
+      return Files.exists(path);
+    }
+    try (Stream<Path> entries = Files.list(path)) {
+      return entries
+          .filter(
+              entry ->
+                  !HostPathStaging.NOT_DATA.matcher(String.valueOf(entry.getFileName())).matches())
+          .anyMatch(HostPathInspector::hasFiles);
+    } catch (IOException | UncheckedIOException e) {
+      return true; // a database makes its directory private
+    }
+  }
+
+  private HostPathContent contentOf(String name) {
     try {
+      // The data is still this node's, so no task may start empty on another node.
+      if (fileSystems.isMissing(name)) {
+        return HostPathContent.PATH_DATA;
+      }
       Path path = Path.of(name).toRealPath();
       BasicFileAttributes file = Files.readAttributes(path, BasicFileAttributes.class);
       if (file.isOther()) {

@@ -25,7 +25,7 @@ final class HostPathStaging implements AutoCloseable {
   private static final String STAGING = ".swarm-restore";
 
   /** The entries of a mount point that are not a task's data. */
-  private static final Pattern NOT_DATA =
+  static final Pattern NOT_DATA =
       Pattern.compile(Pattern.quote(STAGING) + "|lost\\+found|.*-replaced-\\d{8}-\\d{6}(-\\d+)?");
 
   private final Path target;

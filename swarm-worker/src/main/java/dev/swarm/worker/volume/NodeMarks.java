@@ -40,7 +40,8 @@ public final class NodeMarks {
   VolumeInventory inventory() {
     Map<String, VolumeMark> marks = new TreeMap<>();
     List<AnonymousVolume> anonymous = new ArrayList<>();
-    for (Copy copy : store.list()) {
+    List<Copy> copies = store.list();
+    for (Copy copy : copies) {
       VolumeMark.Builder mark = VolumeMark.newBuilder();
       try {
         if (copy.isPlain()) {
@@ -69,6 +70,15 @@ public final class NodeMarks {
         .sorted(Comparator.comparing(AnonymousVolume::getName))
         .limit(VolumeMarks.REPORTED_MAX)
         .forEach(inventory::addAnonymous);
+    List<String> unmarked =
+        copies.stream()
+            .map(Copy::name)
+            .filter(name -> inventory.getMarksOrDefault(name, VolumeMarks.NONE).getDataId() == 0)
+            .sorted()
+            .toList();
+    if (unmarked.size() <= VolumeMarks.REPORTED_MAX) {
+      inventory.getUnmarkedBuilder().addAllNames(unmarked);
+    }
     return inventory.build();
   }
 

@@ -42,11 +42,13 @@ final class NodeVolumes {
 
   private final VolumeStore store;
   private final NodeMarks marks;
+  private final FileSystemGuard fileSystems;
   private final AtomicLong stagingCount = new AtomicLong();
   private final Set<String> locked = ConcurrentHashMap.newKeySet();
   private final Set<String> activeStaging = ConcurrentHashMap.newKeySet();
 
-  NodeVolumes(VolumeStore store, NodeMarks marks) {
+  NodeVolumes(VolumeStore store, NodeMarks marks, FileSystemGuard fileSystems) {
+    this.fileSystems = fileSystems;
     this.marks = marks;
     this.store = store;
   }
@@ -239,6 +241,12 @@ final class NodeVolumes {
   }
 
   Path hostPath(String name) throws IOException {
+    fileSystems.beforeBackup(name);
+    return HostFiles.resolve(store, name);
+  }
+
+  Path hostPathToRestore(String name) throws IOException {
+    fileSystems.beforeRestore(name);
     return HostFiles.resolve(store, name);
   }
 

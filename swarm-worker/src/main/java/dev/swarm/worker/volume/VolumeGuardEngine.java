@@ -4,20 +4,27 @@ import dev.swarm.core.port.EventLoop;
 import dev.swarm.worker.engine.Dependencies;
 import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.EngineException;
+import dev.swarm.worker.engine.Exit;
 import dev.swarm.worker.engine.ForwardingEngine;
 import dev.swarm.worker.engine.Unit;
 import docker.swarmkit.v1.Task;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
-/** An engine decorator that refuses to run a task on a missing or superseded copy. Thread-safe. */
+/**
+ * An engine decorator that refuses to run a task on a missing or superseded copy, or without its
+ * external volumes and file systems. Thread-safe.
+ */
 final class VolumeGuardEngine extends ForwardingEngine {
   private final NodeMarks marks;
+  private final Optional<TaskMountGuard> mounts;
   private final Executor threads;
   private final EventLoop loop;
   private final Runnable changed;
@@ -27,9 +34,15 @@ final class VolumeGuardEngine extends ForwardingEngine {
 
   /** Creates a guard that calls {@code changed} when the managers' record may be outdated. */
   VolumeGuardEngine(
-      Engine engine, NodeMarks marks, Executor threads, EventLoop loop, Runnable changed) {
+      Engine engine,
+      NodeMarks marks,
+      Optional<TaskMountGuard> mounts,
+      Executor threads,
+      EventLoop loop,
+      Runnable changed) {
     super(engine);
     this.marks = marks;
+    this.mounts = mounts;
     this.threads = threads;
     this.loop = loop;
     this.changed = changed;
@@ -37,6 +50,34 @@ final class VolumeGuardEngine extends ForwardingEngine {
 
   @Override
   public CompletionStage<Unit> prepare(Task task, Dependencies dependencies) {
+    return afterMountCheck(
+        task, TaskMountGuard::beforeCreation, () -> prepareWithMarks(task, dependencies));
+  }
+
+  @Override
+  public CompletionStage<Unit> start(Task task) {
+    return afterMountCheck(task, TaskMountGuard::beforeStart, () -> startWithMarks(task));
+  }
+
+  @Override
+  public CompletionStage<Exit> await(Task task) {
+    guardOf(task).ifPresent(guard -> threads.execute(() -> guard.whileRunning(task)));
+    return super.await(task);
+  }
+
+  private Optional<TaskMountGuard> guardOf(Task task) {
+    return mounts.filter(unused -> TaskMountGuard.concerns(task));
+  }
+
+  private CompletionStage<Unit> afterMountCheck(
+      Task task, BiConsumer<TaskMountGuard, Task> check, Supplier<CompletionStage<Unit>> next) {
+    return guardOf(task)
+        .map(guard -> CompletableFuture.runAsync(() -> check.accept(guard, task), threads))
+        .map(checked -> after(checked, task, next))
+        .orElseGet(next);
+  }
+
+  private CompletionStage<Unit> prepareWithMarks(Task task, Dependencies dependencies) {
     if (task.getVolumeClaimsCount() == 0) {
       return super.prepare(task, dependencies);
     }
@@ -55,8 +96,7 @@ final class VolumeGuardEngine extends ForwardingEngine {
             threads);
   }
 
-  @Override
-  public CompletionStage<Unit> start(Task task) {
+  private CompletionStage<Unit> startWithMarks(Task task) {
     if (task.getVolumeClaimsCount() == 0) {
       return super.start(task);
     }

@@ -2,15 +2,19 @@ package dev.swarm.worker.volume;
 
 import dev.swarm.core.port.AgentLink;
 import dev.swarm.core.port.Clock;
+import dev.swarm.core.port.Disk;
 import dev.swarm.core.port.EventLoop;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.port.StreamReceiver;
+import dev.swarm.core.spec.HostPathMount;
 import dev.swarm.core.text.Printable;
 import dev.swarm.core.wire.AgentMethod;
 import dev.swarm.core.wire.Excerpt;
 import dev.swarm.core.wire.VolumeProtocol;
 import dev.swarm.host.SystemRandom;
 import dev.swarm.host.VolumeStream;
+import dev.swarm.v1.FileSystemRequest;
+import dev.swarm.v1.FileSystemResponse;
 import dev.swarm.v1.HeldNames;
 import dev.swarm.v1.ListVolumesRequest;
 import dev.swarm.v1.ListVolumesResponse;
@@ -57,6 +61,8 @@ public final class VolumeHandler {
   private final Optional<InventoryScanner> scanner;
   private final Optional<BackupJobs> backups;
   private final Optional<NameHolder> nameHolder;
+  private final PathFileSystemStore pathRecords;
+  private final FileSystemGuard fileSystems;
   private final Clock clock;
   private Optional<AnonymousVolumeEngine> anonymous = Optional.empty();
 
@@ -67,6 +73,8 @@ public final class VolumeHandler {
       Engine engine,
       Optional<NodeMarks> marks,
       RequestHandlers requests,
+      Disk disk,
+      EventLoop loop,
       Executor threads,
       Clock clock,
       Consumer<VolumeInventory> report) {
@@ -74,7 +82,9 @@ public final class VolumeHandler {
     this.clock = clock;
     this.marks = marks;
     store = engine.volumes();
-    volumes = store.map(present -> new NodeVolumes(present, marks.orElseThrow()));
+    pathRecords = new PathFileSystemStore(disk, loop::execute);
+    fileSystems = new FileSystemGuard(pathRecords, HostMounts.OF_HOST);
+    volumes = store.map(present -> new NodeVolumes(present, marks.orElseThrow(), fileSystems));
     scanner = marks.map(present -> new InventoryScanner(present, threads, report));
     backups =
         store
@@ -99,8 +109,10 @@ public final class VolumeHandler {
         request -> async(() -> handOver(request.getVolume().getName(), request.getReceiver())));
     requests.register(
         VolumeProtocol.HOST_PATHS,
-        new HostPathInspector(() -> store.filter(VolumeStore::sharesHostPaths).isPresent(), threads)
+        new HostPathInspector(
+                () -> store.filter(VolumeStore::sharesHostPaths).isPresent(), fileSystems, threads)
             ::inspect);
+    requests.register(VolumeProtocol.FILE_SYSTEM, request -> async(() -> answer(request)));
     requests.registerWithLink(VolumeProtocol.INVITE, this::accept);
   }
 
@@ -113,8 +125,11 @@ public final class VolumeHandler {
 
   /** Returns an engine that runs no task on a missing or superseded copy. */
   public Engine guard(Engine engine, EventLoop loop) {
+    Optional<TaskMountGuard> mounts =
+        store.map(present -> new TaskMountGuard(present, fileSystems));
     return marks
-        .<Engine>map(present -> new VolumeGuardEngine(engine, present, threads, loop, this::scan))
+        .<Engine>map(
+            present -> new VolumeGuardEngine(engine, present, mounts, threads, loop, this::scan))
         .orElse(engine);
   }
 
@@ -136,6 +151,13 @@ public final class VolumeHandler {
             new AnonymousVolumeEngine.Host(tasks, scanner.get()::scanNow, loop, threads, clock));
     anonymous = Optional.of(watching);
     return watching;
+  }
+
+  /** Reads what an earlier run has stored. Must precede the start of any task. */
+  public void restore() throws IOException {
+    if (store.isPresent()) {
+      pathRecords.restore();
+    }
   }
 
   /** Reports the node's volumes soon. */
@@ -201,6 +223,17 @@ public final class VolumeHandler {
       scan(); // no event reports the volumes that a running project has filled
     }
     return volumes().list(request);
+  }
+
+  private FileSystemResponse answer(FileSystemRequest request) throws IOException {
+    String path = HostPathMount.normalize(request.getPath());
+    boolean missing =
+        request.getRelease() ? fileSystems.release(path) : fileSystems.isMissing(path);
+    if (missing && request.getRelease()) {
+      LOG.info(
+          "released host path {} from its file system at the leader's request", Printable.of(path));
+    }
+    return FileSystemResponse.newBuilder().setMissing(missing).build();
   }
 
   private NodeVolumes volumes() {

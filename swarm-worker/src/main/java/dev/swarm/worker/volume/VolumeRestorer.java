@@ -102,7 +102,7 @@ final class VolumeRestorer implements AutoCloseable {
   }
 
   private void downloadPath(VolumeRestore restore) throws IOException {
-    Path target = volumes.hostPath(restore.getName());
+    Path target = volumes.hostPathToRestore(restore.getName());
     // All restores of a path have the same staging directory.
     pathLocks.add(volumes.lock(target.toString()));
     HostPathStaging staging =

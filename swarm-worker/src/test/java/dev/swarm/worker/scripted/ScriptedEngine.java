@@ -44,6 +44,7 @@ public final class ScriptedEngine implements Engine {
   public String version = "1";
   public final List<PluginDescription> plugins = new ArrayList<>();
   public String prepareFails = "";
+  public String prepareWaits = "";
   public String startFails = "";
   public boolean stopFails;
   public boolean removeFails;
@@ -127,6 +128,9 @@ public final class ScriptedEngine implements Engine {
             prepareMillis,
             () -> {
               refuseIfStopped(task, asked);
+              if (!prepareWaits.isEmpty()) {
+                throw EngineException.notYet(prepareWaits);
+              }
               if (!prepareFails.isEmpty()) {
                 throw new EngineException(prepareFails);
               }

@@ -147,7 +147,11 @@ class BackupJobsTest {
   private BackupJobs daemon() {
     NodeMarks marks = new NodeMarks(new MarkFiles(engine), new Random(1));
     return new BackupJobs(
-        new NodeVolumes(engine, marks), engine, new SystemClock(), threads, () -> {});
+        new NodeVolumes(engine, marks, TestGuards.withoutRecords()),
+        engine,
+        new SystemClock(),
+        threads,
+        () -> {});
   }
 
   @BeforeEach

@@ -40,7 +40,8 @@ class HostPathInspectorTest {
   @Test
   void blockedRequestTakesOneThread() {
     List<Runnable> started = new ArrayList<>();
-    HostPathInspector inspector = new HostPathInspector(() -> true, started::add);
+    HostPathInspector inspector =
+        new HostPathInspector(() -> true, TestGuards.withoutRecords(), started::add);
     HostPathsRequest request = HostPathsRequest.getDefaultInstance();
 
     assertEquals(inspector.inspect(request), inspector.inspect(request));
@@ -48,7 +49,7 @@ class HostPathInspectorTest {
   }
 
   private static HostPathContent content(String path) {
-    return new HostPathInspector(() -> true, Runnable::run)
+    return new HostPathInspector(() -> true, TestGuards.withoutRecords(), Runnable::run)
         .inspect(HostPathsRequest.newBuilder().addPaths(path).build())
         .toCompletableFuture()
         .join()

@@ -122,7 +122,10 @@ class InPlaceBackupTest {
         BackupRepository.newBuilder().setUrl(url).setPassword("secret").setSwarmId("swarm").build();
     Restic restic = new Restic(tools, repository, progress -> {});
     NodeVolumes volumes =
-        new NodeVolumes(engine, new NodeMarks(new MarkFiles(engine), new Random(1)));
+        new NodeVolumes(
+            engine,
+            new NodeMarks(new MarkFiles(engine), new Random(1)),
+            TestGuards.withoutRecords());
     BackupJob.Builder job = BackupJob.newBuilder().setTag("run");
     names.forEach(name -> job.addVolumesBuilder().setName(name));
     try (VolumeSaver saver =

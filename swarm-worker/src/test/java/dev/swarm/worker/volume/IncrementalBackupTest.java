@@ -131,7 +131,8 @@ class IncrementalBackupTest {
   }
 
   private NodeVolumes volumes() {
-    return new NodeVolumes(engine, new NodeMarks(new MarkFiles(engine), random));
+    return new NodeVolumes(
+        engine, new NodeMarks(new MarkFiles(engine), random), TestGuards.withoutRecords());
   }
 
   private VolumeBackup backUp(String steps) throws Exception {

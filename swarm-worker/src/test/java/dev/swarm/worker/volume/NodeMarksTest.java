@@ -73,7 +73,7 @@ class NodeMarksTest {
   NodeMarksTest(@TempDir Path directory) {
     store = new Directories(directory);
     marks = new NodeMarks(new MarkFiles(store), new Random(1));
-    volumes = new NodeVolumes(store, marks);
+    volumes = new NodeVolumes(store, marks, TestGuards.withoutRecords());
   }
 
   private void fill() throws IOException {

@@ -50,7 +50,10 @@ class NodeVolumesTest {
 
     VolumeStore store = new OneVolume(directory);
     try (NodeVolumes.Staging staging =
-        new NodeVolumes(store, new NodeMarks(new MarkFiles(store), new Random(1)))
+        new NodeVolumes(
+                store,
+                new NodeMarks(new MarkFiles(store), new Random(1)),
+                TestGuards.withoutRecords())
             .stage("data", 0, VolumeMarks.NONE)) {
       assertEquals(REMAPPED_ROOT, Files.getAttribute(staging.data(), "unix:uid"));
     }

@@ -47,7 +47,8 @@ class VolumeHandOverTest {
 
   private void handOver() throws IOException {
     VolumeStore store = new TwoVolumes(root, uses);
-    new NodeVolumes(store, new NodeMarks(new MarkFiles(store), new Random(1)))
+    new NodeVolumes(
+            store, new NodeMarks(new MarkFiles(store), new Random(1)), TestGuards.withoutRecords())
         .handOver("old", "new");
   }
 

@@ -124,6 +124,9 @@ public final class VolumeFormatter {
     if (!copy.getConflictsWith().isEmpty()) {
       notes.add("conflicts with the copy on " + copy.getConflictsWith());
     }
+    if (copy.getUniqueWrites()) {
+      notes.add("may have writes that no other copy has");
+    }
     if (copy.hasMove() && MoveProgress.isRunning(copy.getMove())) {
       notes.add(moving(copy.getMove()));
     }

@@ -49,7 +49,8 @@ public final class InventoryControl {
   /** Records a node's volumes, and replies false if the node must report them again later. */
   public static Decision<Boolean> record(NodeId node, VolumeInventory inventory) {
     return (draft, context) -> {
-      if (inventory.getMarksCount() > VolumeMarks.REPORTED_MAX) {
+      if (inventory.getMarksCount() > VolumeMarks.REPORTED_MAX
+          || inventory.getUnmarked().getNamesCount() > VolumeMarks.REPORTED_MAX) {
         return Verdict.reject(Refuse.invalid("the node reported too many volumes"));
       }
       boolean stored =
@@ -72,6 +73,7 @@ public final class InventoryControl {
                 context));
     Snapshot recorded = all.isEmpty() ? draft : DataGate.after(draft, all);
     all.addAll(new InventoryControl(recorded, node).compare(inventory));
+    all.addAll(UnmarkedVolumeChanges.of(draft, node, inventory));
     return all;
   }
 

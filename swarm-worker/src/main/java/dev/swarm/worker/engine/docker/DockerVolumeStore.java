@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.spec.AnonymousVolumePolicy;
+import dev.swarm.core.spec.HostData;
 import dev.swarm.v1.AnonymousVolume;
 import dev.swarm.v1.ComposeContainer;
 import dev.swarm.worker.engine.BackupTools;
@@ -32,9 +33,9 @@ record DockerVolumeStore(
     Optional<NameHolder> nameHolder,
     Optional<AnonymousVolumeFinder> anonymousVolumes)
     implements VolumeStore {
-  /** Selects the events after which a volume may have other data. */
+  /** Selects the events after which the node may have other volumes or other data. */
   static final String EVENTS =
-      "{\"type\":[\"volume\",\"plugin\"],\"event\":[\"unmount\",\"destroy\",\"prune\",\"enable\",\"disable\"]}";
+      "{\"type\":[\"volume\",\"plugin\"],\"event\":[\"create\",\"unmount\",\"destroy\",\"prune\",\"enable\",\"disable\"]}";
 
   static final String TASK_LABEL = ContainerCreateRequest.LABEL + "task.id";
 
@@ -58,9 +59,23 @@ record DockerVolumeStore(
 
   @Override
   public Optional<Volume> find(String name) {
+    return inspect(name).map(this::volume);
+  }
+
+  @Override
+  public Optional<String> boundPath(String name) {
+    return inspect(name)
+        .flatMap(
+            volume ->
+                HostData.boundPath(
+                    volume.path("Driver").asText(),
+                    volume.at("/Options/o").asText(),
+                    volume.at("/Options/device").asText()));
+  }
+
+  private Optional<JsonNode> inspect(String name) {
     return EngineCallRunner.answered(() -> api.find("/volumes/" + EngineApi.escape(name)))
-        .filter(found -> found.path("Name").asText().equals(name))
-        .map(this::volume);
+        .filter(found -> found.path("Name").asText().equals(name));
   }
 
   @Override
@@ -88,7 +103,7 @@ record DockerVolumeStore(
 
   @Override
   public boolean sharesHostPaths() {
-    return sharesHostPaths(api, api.settings().info());
+    return sharesHostPaths(api, EngineCallRunner.answered(() -> api.settings().info()));
   }
 
   static boolean sharesHostPaths(EngineApi api, JsonNode info) {

@@ -16,6 +16,13 @@ import java.util.stream.Stream;
 public final class MountPoints {
   private static final Pattern OCTAL_ESCAPE = Pattern.compile("\\\\([0-7]{3})");
 
+  /**
+   * A line of the mount table.
+   *
+   * @param device the major and minor number, which can change at each boot
+   */
+  public record MountedFileSystem(String device, String type, String source) {}
+
   private MountPoints() {}
 
   public static Stream<Path> all() throws IOException {
@@ -30,15 +37,29 @@ public final class MountPoints {
   /** Returns the type of the topmost file system at each mount point of a {@link #table}. */
   public static Map<String, String> types(String table) {
     Map<String, String> types = new LinkedHashMap<>();
-    for (String line : table.lines().toList()) {
-      List<String> fields = List.of(line.split(" ", -1));
-      String point = OCTAL_ESCAPE.matcher(fields.get(4)).replaceAll(MountPoints::unescape);
-      types.put(point, fields.get(fields.indexOf("-") + 1));
-    }
+    topmost(table).forEach((point, entry) -> types.put(point, entry.type()));
     return types;
   }
 
-  private static String unescape(MatchResult code) {
+  /** Returns the topmost file system at each mount point of a {@link #table}. */
+  public static Map<String, MountedFileSystem> topmost(String table) {
+    Map<String, MountedFileSystem> mounts = new LinkedHashMap<>();
+    for (String line : table.lines().toList()) {
+      List<String> fields = List.of(line.split(" ", -1));
+      int separator = fields.indexOf("-");
+      mounts.put(
+          unescape(fields.get(4)),
+          new MountedFileSystem(
+              fields.get(2), fields.get(separator + 1), unescape(fields.get(separator + 2))));
+    }
+    return mounts;
+  }
+
+  private static String unescape(String field) {
+    return OCTAL_ESCAPE.matcher(field).replaceAll(MountPoints::character);
+  }
+
+  private static String character(MatchResult code) {
     return Matcher.quoteReplacement(Character.toString(Integer.parseInt(code.group(1), 8)));
   }
 }

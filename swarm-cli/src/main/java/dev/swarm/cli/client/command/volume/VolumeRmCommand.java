@@ -30,8 +30,9 @@ public final class VolumeRmCommand {
         List.of(
             Flag.toggle(
                     "force",
-                    "Also delete the current copy of an existing service, or forget a copy on an"
-                        + " unreachable node; forget a cluster volume without deleting its data")
+                    "Also delete the current copy of an existing service, or a copy with writes of"
+                        + " its own; forget a copy on an unreachable node; forget a cluster volume"
+                        + " without deleting its data")
                 .withLetter('f'),
             VolumeRequests.nodeFlag("node", "Node whose copy to delete, if there are several")),
         (context, flags, names) -> context.forEach(names, name -> remove(context, flags, name)));
