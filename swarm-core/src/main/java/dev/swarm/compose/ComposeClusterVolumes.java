@@ -109,6 +109,7 @@ record ComposeClusterVolumes(Mapping tree) {
     VolumeSpec.Builder spec =
         VolumeSpec.newBuilder()
             .setDriver(ComposeValues.driver(volume, "driver_opts", ""))
+            .setDiskName(volume.text("name").orElse(""))
             .setGroup(given.text("group").orElse(""))
             .setAccessMode(accessMode(given.child("access_mode")));
     spec.getAnnotationsBuilder()

@@ -64,6 +64,7 @@ public final class ClusterVolumeJsonMappings {
                   .always("Secret", "secret")
                   .build())
           .always("Availability", "availability")
+          .field("DiskName", "disk_name")
           .build();
 
   /** The body of {@code POST /volumes/create}. */
@@ -98,6 +99,7 @@ public final class ClusterVolumeJsonMappings {
               "volume_info",
               ProtobufJsonMapping.conventional(VolumeInfo.getDefaultInstance()))
           .field("PendingDelete", "pending_delete")
+          .field("InUseElsewhere", "in_use_elsewhere")
           .field("Error", "error")
           .field("Services", "services")
           .build();

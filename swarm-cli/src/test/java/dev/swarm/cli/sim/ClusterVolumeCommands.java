@@ -13,6 +13,7 @@ import docker.swarmkit.v1.GetVolumeRequest;
 import docker.swarmkit.v1.RemoveVolumeRequest;
 import docker.swarmkit.v1.UpdateVolumeRequest;
 import docker.swarmkit.v1.Volume;
+import docker.swarmkit.v1.VolumeSpec;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -33,11 +34,12 @@ record ClusterVolumeCommands(SimClient client) {
   CompletionStage<Result> run() {
     ScriptLine line = client.line();
     if (line.name().equals("swarm volume create")) {
+      VolumeSpec.Builder spec = ClusterVolumeFlags.spec(flags(), line.target()).toBuilder();
+      // No flag names a disk, as a deploy or a program can.
+      spec.setDiskName(spec.getAnnotations().getLabelsOrDefault("disk", ""));
       return client.submit(
           ControlGrpc.getCreateVolumeMethod(),
-          CreateVolumeRequest.newBuilder()
-              .setSpec(ClusterVolumeFlags.spec(flags(), line.target()))
-              .build());
+          CreateVolumeRequest.newBuilder().setSpec(spec).build());
     }
     String id = volume().orElseThrow(() -> SimClient.refusal("no such volume")).state().getId();
     return line.name().equals("swarm volume rm")

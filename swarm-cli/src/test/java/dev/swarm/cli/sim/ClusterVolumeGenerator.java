@@ -96,6 +96,7 @@ final class ClusterVolumeGenerator {
             "swarm volume create --type=mount --driver="
                 + choose.of(SimDiskService.DISKS, SimDiskService.DISKS, SimDiskService.SHARES)
                 + (name.startsWith("g") ? " --group=pool" : "")
+                + (name.endsWith("3") ? " --label=disk=disk-of-" + name : "")
                 + " "
                 + choose.of(
                     "--scope=single --sharing=none",

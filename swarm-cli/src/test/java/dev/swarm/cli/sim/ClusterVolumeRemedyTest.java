@@ -12,6 +12,7 @@ import dev.swarm.core.progress.internal.ClusterVolumeProgress;
 import docker.swarmkit.v1.ListVolumesRequest;
 import docker.swarmkit.v1.Volume;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -62,6 +63,40 @@ class ClusterVolumeRemedyTest extends ClusterVolumeScenario {
           run("fault fail-volume --for=10s pg\nswarm volume rm pg\nsleep 2s");
           remedy(ClusterVolumeProgress.ofRemoval(listed()).getMessage()).run();
           assertEquals(Optional.empty(), listed());
+        });
+  }
+
+  @Test
+  @Follows("Disks: is in use elsewhere")
+  void diskThatCouldNotBeAttachedIsKeptEvenAfterItsRelease() {
+    withPlugins(
+        () -> {
+          Set<String> machines = diskOfOtherSwarm();
+          run("swarm service create --name=db %spg db:0 serve &\nsleep 10s".formatted(MOUNT));
+          run("swarm service rm db\nidle");
+          machines.clear();
+
+          remedy(attempt("swarm volume rm pg").error()).run();
+
+          assertEquals(Optional.empty(), listed());
+          assertTrue(simulation.disks().named("pg").isPresent());
+        });
+  }
+
+  @Test
+  @Repairs(ProblemKind.CLUSTER_VOLUME_FAILING)
+  void deletionThatFindsTheDiskInUseIsNotRepeated() {
+    withPlugins(
+        () -> {
+          Set<String> machines = diskOfOtherSwarm();
+          run("swarm volume rm pg\nsleep 5s");
+          machines.clear();
+          run("sleep 60s");
+
+          String failure = ClusterVolumeProgress.ofRemoval(listed()).getMessage();
+          assertTrue(failure.contains("in use elsewhere"), failure);
+          repair(Remedy::run);
+          assertTrue(simulation.disks().named("pg").isPresent());
         });
   }
 

@@ -7,6 +7,7 @@ import dev.swarm.cli.sim.SimCsiHost.Bind;
 import dev.swarm.v1.DriverCall;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** A simulated swarm with CSI plugins, whose first three hosts are managers. */
@@ -40,6 +41,14 @@ abstract class ClusterVolumeScenario extends SimRemedyScenario {
         """
             .formatted(volumeFlags, MOUNT, serviceFlags));
     return hostOf("db");
+  }
+
+  /** Creates the volume {@code pg} on a disk that another swarm uses, and returns its machines. */
+  final Set<String> diskOfOtherSwarm() {
+    run("swarm volume create --driver=disks pg\nidle");
+    Set<String> machines = simulation.disks().named("pg").orElseThrow().attachedTo;
+    machines.add(SimDiskService.OTHER_SWARM);
+    return machines;
   }
 
   /** Returns the mounts through which the service's containers can reach their disks. */

@@ -13,6 +13,7 @@ import dev.swarm.core.store.Change;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.v1.BackupData;
 import dev.swarm.v1.DriverCall;
+import docker.swarmkit.v1.Mount;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -293,12 +294,7 @@ class ClusterVolumeScriptTest extends ClusterVolumeScenario {
         () -> {
           SimWorkerHost home = database("--driver=disks", "");
           calls.clear();
-          BackupData.Builder plan = BackupData.newBuilder();
-          plan.getPlanBuilder().setDrill(true);
-          apply(
-              List.of(
-                  new Change.Put<>(
-                      StoredKinds.BACKUPS, new BackupObject(Meta.NONE, plan.build()))));
+          becomeDrill();
 
           run(
               "swarm volume create --driver=disks other\nswarm node update --availability=drain "
@@ -309,6 +305,99 @@ class ClusterVolumeScriptTest extends ClusterVolumeScenario {
           apply(List.of(new Change.Remove(StoredKinds.BACKUPS, BackupObject.PLAN_ID)));
           awaitOn(otherWorker(home), "db");
         });
+  }
+
+  @Test
+  void drillForgetsARemovedVolumeAndKeepsItsDisk() {
+    withPlugins(
+        () -> {
+          run("swarm volume create --driver=disks pg\nidle");
+          becomeDrill();
+
+          run("swarm volume rm pg");
+
+          assertTrue(ClusterVolumes.named(state(), "pg").isEmpty());
+          apply(List.of(new Change.Remove(StoredKinds.BACKUPS, BackupObject.PLAN_ID)));
+          run("idle");
+          assertTrue(simulation.disks().named("pg").isPresent());
+        });
+  }
+
+  private void becomeDrill() {
+    BackupData.Builder plan = BackupData.newBuilder();
+    plan.getPlanBuilder().setDrill(true);
+    apply(
+        List.of(new Change.Put<>(StoredKinds.BACKUPS, new BackupObject(Meta.NONE, plan.build()))));
+  }
+
+  @Test
+  void restoreDoesNotRepeatADeletion() {
+    withPlugins(
+        () -> {
+          run(
+              """
+              swarm volume create --driver=shares pg
+              idle
+              fault fail-volume --for=20s pg
+              swarm volume rm pg
+              swarm backup swarm.backup
+              swarm restore swarm.backup
+              sleep 30s
+              swarm restore --finish
+              idle
+              """);
+
+          assertTrue(simulation.disks().named("pg").isPresent());
+          assertFalse(ClusterVolumes.named(state(), "pg").orElseThrow().state().getPendingDelete());
+        });
+  }
+
+  @Test
+  void diskThatAnotherSwarmHasReleasedIsDeletedAfterItsAttachment() {
+    withPlugins(
+        () -> {
+          Set<String> machines = diskOfOtherSwarm();
+          run("swarm service create --name=db %spg db:0 serve &\nsleep 10s".formatted(MOUNT));
+          machines.clear();
+          assertTrue(await(() -> !hostsOf("db").isEmpty()));
+
+          run("swarm service rm db\nidle\nswarm volume rm pg\nidle");
+
+          assertTrue(simulation.disks().named("pg").isEmpty());
+        });
+  }
+
+  @ParameterizedTest
+  @CsvSource({"single, all", "single, onewriter", "multi, all"})
+  void readerSharesTheWritersPublication(String scope, String sharing) {
+    withPlugins(
+        () -> {
+          SimWorkerHost home =
+              database("--driver=disks --scope=%s --sharing=%s".formatted(scope, sharing), "");
+
+          run(
+              "swarm service create --name=web --constraint=node.hostname==%s %spg,readonly web:0 serve"
+                  .formatted(home, MOUNT));
+
+          assertEquals(mountOf("db").getSource(), mountOf("web").getSource());
+          assertTrue(mountOf("web").getReadonly());
+        });
+  }
+
+  @Test
+  void readerOfAMultiNodeVolumeWithOneWriterGetsAReadOnlyPublication() {
+    withPlugins(
+        () -> {
+          database("--driver=disks --scope=multi --sharing=onewriter", "");
+
+          run("swarm service create --name=web %spg,readonly web:0 serve".formatted(MOUNT));
+
+          assertTrue(mountOf("web").getSource().endsWith("/ro"));
+        });
+  }
+
+  private Mount mountOf(String service) {
+    return mountsOf(service).findFirst().orElseThrow().task().getSpec().getContainer().getMounts(0);
   }
 
   @Test

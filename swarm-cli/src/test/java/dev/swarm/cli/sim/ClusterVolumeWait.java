@@ -2,6 +2,7 @@ package dev.swarm.cli.sim;
 
 import dev.swarm.cli.sim.SimDiskService.Disk;
 import dev.swarm.core.csi.internal.ClusterVolumes;
+import dev.swarm.core.csi.internal.Disks;
 import dev.swarm.core.model.ClusterVolume;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -77,7 +78,7 @@ record ClusterVolumeWait(Simulation simulation, Snapshot now, Task task) {
     if (!host.engine().isNative()) {
       why.add("needs a node with the Swarm daemon");
     }
-    Optional<Disk> disk = simulation.disks().named(volume.name());
+    Optional<Disk> disk = simulation.disks().named(Disks.name(volume.spec()));
     if (disk.filter(found -> !found.isInZoneOf(host)).isPresent()) {
       why.add("needs a node in its topology");
     }

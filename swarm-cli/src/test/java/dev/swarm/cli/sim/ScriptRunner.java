@@ -126,6 +126,11 @@ final class ScriptRunner {
         commands.add("swarm node rm --force " + node.id().value()); // a restore brought it back
       }
     }
+    // The managers take an attachment that they have forgotten for another swarm's.
+    ClusterVolumes.all(state)
+        .filter(volume -> volume.state().getPendingDelete() && volume.state().getInUseElsewhere())
+        .filter(_ -> simulation.disks().invariant().mayHaveForgotten())
+        .forEach(volume -> commands.add("swarm volume rm --force " + volume.name()));
     // A restore can bring back the record of a volume whose disk was deleted.
     ClusterVolumes.all(state)
         .filter(volume -> volume.state().hasInfo() && !volume.state().getPendingDelete())
@@ -136,6 +141,7 @@ final class ScriptRunner {
                 commands.add(
                     (volume.spec().getAvailability() == VolumeAvailability.DRAIN
                             ? "swarm volume rm "
+                                + (volume.state().getInUseElsewhere() ? "--force " : "")
                             : "swarm volume update --availability=drain ")
                         + volume.name()));
     return commands.stream().sorted().toList();

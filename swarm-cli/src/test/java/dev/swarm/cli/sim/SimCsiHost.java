@@ -199,6 +199,9 @@ final class SimCsiHost implements CsiHost {
               }
               Disk disk = found.orElseThrow(() -> new EngineException("no such disk"));
               service.invariant().called(disk.spec, secrets);
+              if (disk.isSingleNode() && published.contains(directory(volume, !readOnly))) {
+                simulation.reportViolation("%s is published twice on %s".formatted(disk, host));
+              }
               mount(disk, volume.getId(), directory(volume, readOnly));
             });
   }

@@ -1,6 +1,7 @@
 package dev.swarm.cli.sim;
 
 import dev.swarm.cli.sim.outcome.Container;
+import dev.swarm.core.csi.internal.Disks;
 import dev.swarm.core.csi.internal.DriverCalls;
 import dev.swarm.v1.DriverCall;
 import dev.swarm.v1.DriverResult;
@@ -32,6 +33,9 @@ final class SimDiskService {
   static final String DISKS = "disks";
   static final String SHARES = "shares";
   static final int PER_NODE = 3;
+
+  /** A machine of another swarm that has the same storage account. */
+  static final String OTHER_SWARM = "other-swarm";
 
   /** One volume. The service knows a machine by its host name. */
   static final class Disk {
@@ -164,8 +168,8 @@ final class SimDiskService {
   private DriverResult carryOut(String name, DriverCall call) {
     Optional<Disk> disk = withId(call.getInfo().getVolumeId());
     return switch (call.getKind()) {
-      case CREATE -> create(name, call.getSpec());
-      case DELETE -> disk.map(found -> delete(name, found)).orElse(success());
+      case CREATE -> create(Disks.name(call.getSpec()), call.getSpec());
+      case DELETE -> disk.map(found -> delete(found, call.getDriverNodeId())).orElse(success());
       case ATTACH ->
           call.getAttaches()
               ? disk.map(found -> attach(found, call.getDriverNodeId()))
@@ -194,11 +198,13 @@ final class SimDiskService {
     return result.build();
   }
 
-  private DriverResult delete(String name, Disk disk) {
-    if (!disk.attachedTo.isEmpty()) {
+  /** Like Hetzner's driver, deletes an attached single-node disk, unless a trial attach fails. */
+  private DriverResult delete(Disk disk, String trialMachine) {
+    boolean checks = !trialMachine.isEmpty() || !disk.isSingleNode();
+    if (checks && !Set.of(trialMachine).containsAll(disk.attachedTo)) {
       return DriverCalls.failure(Failure.CONFLICT, "the disk is attached");
     }
-    byName.remove(name);
+    byName.remove(Disks.name(disk.spec));
     return success();
   }
 
@@ -211,7 +217,9 @@ final class SimDiskService {
       return success();
     }
     if (disk.isSingleNode() && !disk.attachedTo.isEmpty()) {
-      invariant.attachedTwice(disk, host);
+      if (!disk.attachedTo.contains(OTHER_SWARM)) {
+        invariant.attachedTwice(disk, host);
+      }
       return DriverCalls.failure(Failure.CONFLICT, "the disk is attached to another machine");
     }
     if (attachedTo(host).count() >= PER_NODE) {

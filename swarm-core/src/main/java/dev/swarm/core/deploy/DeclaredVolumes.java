@@ -1,9 +1,12 @@
 package dev.swarm.core.deploy;
 
 import dev.swarm.core.control.Refuse;
+import dev.swarm.core.csi.internal.Disks;
+import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.ClusterVolume;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.spec.internal.PluginName;
+import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.VolumeSpec;
 import java.util.List;
 import java.util.Map;
@@ -11,9 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
-/**
- * Compares a stack's cluster volume with the existing volume of that name, which a deploy keeps.
- */
+/** Decides which disk a stack's cluster volume gets. A deploy keeps an existing volume. */
 final class DeclaredVolumes {
   /** The settings that cannot change, by their Compose keys. */
   private static final List<Map.Entry<String, Function<VolumeSpec, Object>>> FIXED =
@@ -28,11 +29,34 @@ final class DeclaredVolumes {
 
   private DeclaredVolumes() {}
 
+  /** Gives a new volume a disk that no other swarm has, unless the stack names the disk. */
+  static VolumeSpec withDisk(Snapshot state, VolumeSpec declared) {
+    if (!declared.getDiskName().isEmpty() || !state.has(ClusterFeature.DATA_SAFETY)) {
+      return declared;
+    }
+    String swarm = state.cluster().orElseThrow().id();
+    return declared.toBuilder()
+        .setDiskName(Disks.uniqueName(swarm, declared.getAnnotations().getName()))
+        .build();
+  }
+
+  static String newDiskWarning(VolumeSpec spec) {
+    return "cluster volume %s gets the disk %s, which is new and empty unless this swarm has had it before. To take over an existing disk instead, declare the volume with that disk's name (in a Compose file, name: DISK)."
+        .formatted(spec.getAnnotations().getName(), spec.getDiskName());
+  }
+
   /** Quotes no value, because a driver's options can hold passwords. */
   static Optional<Rejection> conflict(ClusterVolume existing, VolumeSpec declared) {
     if (existing.state().getPendingDelete()) {
       return Optional.of(
           Refuse.precondition("it is still being removed; deploy again when it is gone"));
+    }
+    String disk = Disks.name(existing.spec());
+    if (!declared.getDiskName().isEmpty() && !declared.getDiskName().equals(disk)) {
+      return Optional.of(
+          Refuse.precondition(
+              "it exists with the disk %s, but its declaration names the disk %s; to keep its data, declare it without that name or as external, and to change the disk, remove the volume first"
+                  .formatted(disk, declared.getDiskName())));
     }
     List<String> differing =
         FIXED.stream()
@@ -48,7 +72,11 @@ final class DeclaredVolumes {
         ? Optional.empty()
         : Optional.of(
             Refuse.precondition(
-                "it exists with other settings, which cannot change (%s); declare the volume as it is, or under a new name"
-                    .formatted(String.join(", ", differing))));
+                "it exists with other settings, which cannot change (%s); %s"
+                    .formatted(
+                        String.join(", ", differing),
+                        existing.state().hasInfo()
+                            ? "declare the volume as it is, or under a new name"
+                            : "the driver has not created it, so remove it and deploy again")));
   }
 }

@@ -206,9 +206,18 @@ final class StagedCluster implements StackCluster {
     if (existing.isPresent()) {
       Refuse.ifPresent(DeclaredVolumes.conflict(existing.get(), spec));
     } else {
-      var unused = submit(ClusterVolumeControl.create(request));
+      createVolume(request);
     }
     return existing.isEmpty();
+  }
+
+  private void createVolume(CreateVolumeRequest request) throws RejectedException {
+    VolumeSpec declared = request.getSpec();
+    VolumeSpec spec = DeclaredVolumes.withDisk(snapshot(), declared);
+    var unused = submit(ClusterVolumeControl.create(request.toBuilder().setSpec(spec).build()));
+    if (!spec.equals(declared)) {
+      warnings.add(DeclaredVolumes.newDiskWarning(spec));
+    }
   }
 
   @Override

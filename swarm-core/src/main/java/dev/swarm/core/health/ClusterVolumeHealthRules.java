@@ -2,6 +2,7 @@ package dev.swarm.core.health;
 
 import dev.swarm.core.csi.internal.ClusterVolumeController;
 import dev.swarm.core.csi.internal.ClusterVolumes;
+import dev.swarm.core.csi.internal.Disks;
 import dev.swarm.core.model.ClusterVolume;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.TaskPhrase;
@@ -42,6 +43,9 @@ final class ClusterVolumeHealthRules {
   }
 
   private static String remedy(ClusterVolume volume) {
+    if (volume.state().getPendingDelete() && volume.state().getInUseElsewhere()) {
+      return Disks.inUseElsewhere(volume.name());
+    }
     String retry =
         "the leader retries, so check plugin %s and its storage system"
             .formatted(volume.spec().getDriver().getName());

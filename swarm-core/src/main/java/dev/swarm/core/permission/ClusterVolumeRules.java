@@ -1,6 +1,7 @@
 package dev.swarm.core.permission;
 
 import dev.swarm.core.csi.internal.ClusterVolumes;
+import dev.swarm.core.csi.internal.Disks;
 import dev.swarm.core.model.ClusterVolume;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import docker.swarmkit.v1.VolumeSpec;
@@ -11,10 +12,16 @@ import java.util.stream.Stream;
 record ClusterVolumeRules(Scope scope) {
   private static final String KIND = "volume";
 
-  /** A deploy shows whether its settings equal those of the existing volume. */
+  /**
+   * A disk's name selects any disk in the storage system. A deploy also shows whether its settings
+   * equal those of the existing volume.
+   */
   void requireDeclarable(VolumeSpec spec) throws RejectedException {
-    Optional<ClusterVolume> existing =
-        ClusterVolumes.named(scope.state(), spec.getAnnotations().getName());
+    String name = spec.getAnnotations().getName();
+    if (!Disks.name(spec).equals(name)) {
+      throw scope.denial("give cluster volume %s a disk with another name".formatted(name));
+    }
+    Optional<ClusterVolume> existing = ClusterVolumes.named(scope.state(), name);
     if (existing.isPresent()) {
       scope.requireOwn(KIND, existing.get().spec().getAnnotations());
     }

@@ -75,7 +75,7 @@ final class SpecRules {
           NetworkSpec: annotations driver_config ipv6_enabled internal attachable ipam;
           IPAMOptions: driver;
           VolumeSpec: annotations group driver access_mode secrets AccessibilityRequirements
-            capacity_range availability;
+            capacity_range availability disk_name;
           VolumeAccessMode: scope sharing mount;
           VolumeAccessMode.MountVolume: fs_type mount_flags;
           VolumeSecret: key secret;

@@ -103,9 +103,10 @@ final class VisibleFields {
           DataVersion: number superseded prunable revoked application_version;
 
           GetVolumeResponse: volume;
-          Volume: id meta spec publish_status volume_info pending_delete error services;
+          Volume: id meta spec publish_status volume_info pending_delete error services
+            in_use_elsewhere;
           VolumeSpec: annotations group driver access_mode secrets AccessibilityRequirements
-            capacity_range availability;
+            capacity_range availability disk_name;
           VolumeAccessMode: scope sharing block mount; VolumeAccessMode.MountVolume: fs_type;
           VolumeSecret: key secret; CapacityRange: required_bytes limit_bytes;
           TopologyRequirement: requisite preferred; Topology: segments;

@@ -3,6 +3,7 @@ package dev.swarm.core.deploy;
 import static dev.swarm.core.deploy.DeployFixture.STACK;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,6 +14,7 @@ import dev.swarm.core.access.Principal;
 import dev.swarm.core.access.Role;
 import dev.swarm.core.control.volume.internal.ClusterVolumeControl;
 import dev.swarm.core.csi.internal.ClusterVolumes;
+import dev.swarm.core.csi.internal.Disks;
 import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -36,6 +38,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -139,6 +142,73 @@ class ClusterVolumeDeployTest {
     stack.start(request(FILE.replace("driver: disks", "driver: \"disks:latest\"")));
     assertEquals(created, ClusterVolumes.all(stack.snapshot()).toList());
     assertRejected("cannot change (capacity_range)", FILE.replace("1G", "2G"));
+  }
+
+  private static String naming(String name) {
+    return FILE.replace("driver: disks\n", "driver: disks\n    name: " + name + "\n");
+  }
+
+  private String disk() {
+    return Disks.name(ClusterVolumes.all(stack.snapshot()).findFirst().orElseThrow().spec());
+  }
+
+  @Test
+  void aDeployGivesANewVolumeADiskOfItsOwnSwarmAndSaysSo() throws IOException {
+    String warnings = stack.plan(request(FILE)).getWarningsList().toString();
+    stack.start(request(FILE));
+
+    assertEquals(Disks.uniqueName("cluster", "shop_data"), disk());
+    assertNotEquals(Disks.uniqueName("staging", "shop_data"), disk());
+    assertTrue(warnings.contains(disk() + ", which is new") && warnings.contains("name: DISK"));
+    assertEquals(List.of(), stack.plan(request(FILE)).getWarningsList());
+  }
+
+  @Test
+  void longNamesGetDistinctDisksWithinTheDriversLimits() {
+    String name = "a".repeat(127);
+    assertEquals(63, Disks.uniqueName("cluster", name + "1").length());
+    assertNotEquals(
+        Disks.uniqueName("cluster", name + "1"), Disks.uniqueName("cluster", name + "2"));
+  }
+
+  @Test
+  void aDeclaredNameIsTheDisksName() throws IOException {
+    assertEquals(List.of(), stack.plan(request(naming("shop_data"))).getWarningsList());
+    stack.start(request(naming("shop_data")));
+    assertEquals("shop_data", disk());
+  }
+
+  @Test
+  void aVolumeFromBeforeFeatureLevel12KeepsItsPlainName() throws IOException {
+    stack.cluster.cluster(ClusterFeature.CLUSTER_VOLUMES.level(), 5);
+    stack.start(request(FILE));
+    stack.cluster.cluster(ClusterFeature.DATA_SAFETY.level(), 5);
+
+    stack.start(request(FILE));
+    stack.start(request(naming("shop_data")));
+
+    assertEquals("shop_data", disk());
+  }
+
+  @Test
+  void aDeployNeitherChangesAVolumesDiskNorSharesIt() throws IOException {
+    stack.start(request(FILE));
+    assertRejected("it exists with the disk " + disk(), naming("shop_data"));
+    assertRejected("already belongs to cluster volume shop_data", naming(disk()));
+  }
+
+  @Test
+  void onlyAnAdminTakesOverADiskUnderAnotherName() throws IOException {
+    DeployRequest.Builder request = request(FILE);
+    request.getSpecBuilder().getVolumesBuilder(0).setDiskName("../bank_data");
+    assertTrue(stack.rejection(request).orElseThrow().message().contains("not a valid disk name"));
+    request.getSpecBuilder().getVolumesBuilder(0).setDiskName("bank_data");
+    assertEquals(Optional.empty(), stack.rejection(request));
+
+    actAsDeployer(List.of(DRIVER));
+
+    assertTrue(stack.rejection(request).orElseThrow().message().contains("with another name"));
+    assertAccepted(naming("shop_old"));
   }
 
   @Test

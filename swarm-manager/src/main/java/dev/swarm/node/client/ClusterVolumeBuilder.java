@@ -24,6 +24,16 @@ public final class ClusterVolumeBuilder {
     return spec(volume -> volume.getCapacityRangeBuilder().setRequiredBytes(bytes));
   }
 
+  /**
+   * Names the disk in the storage system, and so takes over an existing disk with that name. By
+   * default, {@link ClusterVolumes#create} uses the volume's name, and a deploy chooses a name that
+   * is unique to the swarm. A deployer may give only the volume's own name.
+   */
+  public ClusterVolumeBuilder diskName(String name) {
+    Arguments.notNull("name", name);
+    return spec(volume -> volume.setDiskName(name));
+  }
+
   /** Sets how many nodes and tasks may use the volume together. The default is one task. */
   public ClusterVolumeBuilder access(
       VolumeAccessMode.Scope scope, VolumeAccessMode.Sharing sharing) {

@@ -2,6 +2,7 @@ package dev.swarm.node.client;
 
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.csi.internal.Disks;
 import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.progress.internal.ClusterVolumeProgress;
 import dev.swarm.v1.Progress;
@@ -78,9 +79,17 @@ public final class ClusterVolumes {
   public Volume create(VolumeSpec spec, Duration timeout) {
     Arguments.notNull("spec", spec, "timeout", timeout);
     connection.require(ClusterFeature.CLUSTER_VOLUMES, "create a cluster volume");
+    requireDiskNames(spec);
     Volume stored = store(spec);
     return await(stored, timeout, "create", now -> ClusterVolumeProgress.ofCreation(stored, now))
         .orElseThrow();
+  }
+
+  /** An older leader would ignore the disk's name, and create an empty disk. */
+  void requireDiskNames(VolumeSpec spec) {
+    if (!Disks.name(spec).equals(spec.getAnnotations().getName())) {
+      connection.require(ClusterFeature.DATA_SAFETY, "name a cluster volume's disk");
+    }
   }
 
   /** A retry after a lost response may find the volume that the first attempt has stored. */
@@ -128,7 +137,8 @@ public final class ClusterVolumes {
    * Removes a volume, and waits until its driver has deleted it with its data. After the driver's
    * error or a timeout, the leader keeps retrying.
    *
-   * @throws InvalidRequestException if a task or a service mounts the volume
+   * @throws InvalidRequestException if a task or a service mounts the volume, or its disk is in use
+   *     outside the swarm
    * @throws SwarmException with the driver's error
    * @throws WaitTimeoutException if the timeout expires
    */

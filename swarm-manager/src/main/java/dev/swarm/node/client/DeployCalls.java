@@ -91,6 +91,7 @@ record DeployCalls(RetryingManagerConnection connection) {
         .anyMatch(one -> RouteOption.anyIn(one.getSpec()))) {
       connection.require(ClusterFeature.ROUTE_OPTIONS);
     }
+    request.getSpec().getVolumesList().forEach(new ClusterVolumes(connection)::requireDiskNames);
     if (request.getSpec().getVolumesCount() > 0) {
       connection.require(ClusterFeature.CLUSTER_VOLUMES, "deploy cluster volumes");
     }

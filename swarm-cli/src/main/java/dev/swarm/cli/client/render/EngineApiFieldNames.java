@@ -45,7 +45,7 @@ final class EngineApiFieldNames {
           ClusterVolume Group AccessMode Sharing MountVolume BlockVolume FsType MountFlags
           AccessibilityRequirements Requisite Preferred Segments CapacityRange RequiredBytes
           LimitBytes PublishStatus PublishContext CapacityBytes VolumeContext VolumeID
-          AccessibleTopology PendingDelete Error
+          AccessibleTopology PendingDelete Error DiskName InUseElsewhere
           """
               .split("\\s+"));
 

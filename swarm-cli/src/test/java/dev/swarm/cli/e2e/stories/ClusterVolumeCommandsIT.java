@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.e2e.lab.CommandResult;
+import dev.swarm.cli.e2e.lab.EngineKind;
 import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsPlugins;
@@ -15,6 +16,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the volume and Compose commands on cluster volumes, with the remedies that they advise. */
 @NeedsPlugins
@@ -49,13 +52,17 @@ final class ClusterVolumeCommandsIT {
 
   @Test
   void commandsManageClusterVolumesAndKeepTheirData() throws IOException {
+    start();
+    manageVolumes();
+    manageProject();
+  }
+
+  private void start() {
     host.engine().sharingMounts();
     host.engine().start();
     plugins.installDisks(host, "a");
     host.daemon().start();
     run("init --advertise-addr " + host.address()).ok();
-    manageVolumes();
-    manageProject();
   }
 
   private void manageVolumes() throws IOException {
@@ -63,6 +70,9 @@ final class ClusterVolumeCommandsIT {
         .assertRejected("quota exceeded", "keeps retrying", "swarm volume rm big");
     assertTrue(run("volume ls --cluster").ok().contains("quota exceeded"));
     run("volume rm big").ok();
+    run("volume create --driver disks big").ok();
+    run("volume rm big").ok();
+    assertFalse(Files.exists(plugins.store().resolve("disks/big")));
     run("volume create --driver disks --type block raw").assertRejected("block access");
 
     run("volume create --driver disks data").ok();
@@ -86,9 +96,13 @@ final class ClusterVolumeCommandsIT {
   private void manageProject() throws IOException {
     Path directory = Files.createDirectories(host.disk().resolve("shop"));
     String compose = "compose -f " + Files.writeString(directory.resolve("compose.yml"), PROJECT);
-    Path rows = plugins.store().resolve("disks/shop_data/rows");
+    Path production = Files.createDirectory(plugins.store().resolve("disks/shop_data"));
 
-    run(compose + " up -d").ok();
+    CommandResult up = run(compose + " up -d");
+    up.ok();
+    String disk = run("volume inspect -f {{.ClusterVolume.Spec.DiskName}} shop_data").ok().strip();
+    assertTrue(up.err().contains("gets the disk " + disk + ", which is new"), up::toString);
+    Path rows = plugins.store().resolve("disks").resolve(disk).resolve("rows");
     assertTrue(run("volume ls --cluster").ok().contains("shop_data"));
     assertTrue(
         run("volume ls --format {{.Name}}:{{.Services}}").ok().contains("shop_data:shop_db"));
@@ -110,6 +124,39 @@ final class ClusterVolumeCommandsIT {
     run(compose + " down --volumes --yes").ok();
     assertFalse(Files.exists(rows));
     assertEquals("", run("secret ls --quiet").ok().strip());
+    assertTrue(Files.exists(production));
+
+    lab.journal().step("name: takes over an existing disk");
+    Files.writeString(production.resolve("rows"), "old\n");
+    String named = PROJECT.replace("driver: disks", "driver: disks\n    name: shop_data");
+    Files.writeString(directory.resolve("compose.yml"), named);
+    assertEquals("old", run(compose + " run --rm db cat /data/rows").ok().strip());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void writerThatIsNotRootSharesANewVolumeWithAReader(boolean olderEngine) throws IOException {
+    if (olderEngine) {
+      host.engine().of(EngineKind.STOCK);
+    }
+    start();
+    String script = "mkdir -p /var/app; chown 999:998 /var/app; ln -s var/app /data";
+    host.docker("run", "--name=build", "--network=none", "busybox", "sh", "-c", script).ok();
+    host.docker("commit", "--change=USER 999", "build", "app:1").ok();
+    host.docker("rm", "build").ok();
+    run("volume create --driver disks --sharing onewriter --topology-required zone=a data").ok();
+    String create =
+        "service create --quiet --no-resolve-image --init"
+            + " --mount type=cluster,source=data,target=/data";
+
+    run(create + ",readonly --name reader app:1 sleep 600").ok();
+    run(create + " --name writer app:1 sleep 600").ok();
+
+    run("exec writer touch /data/row").ok();
+    assertEquals("row", run("exec reader ls /data/").ok().strip());
+    run("exec reader touch /data/other").assertRejected("Read-only file system");
+    assertEquals(998, Files.getAttribute(plugins.store().resolve("disks/data"), "unix:gid"));
+    assertEquals(2, host.docker("ps", "--all", "--quiet").ok().lines().count());
   }
 
   private CommandResult run(String command) {

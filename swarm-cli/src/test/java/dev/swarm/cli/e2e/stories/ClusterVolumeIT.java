@@ -37,7 +37,6 @@ import org.junit.jupiter.api.Timeout;
 @FullSuiteOnly
 final class ClusterVolumeIT {
   private static final String POSTGRES = "postgres:15";
-  private static final int POSTGRES_UID = 999;
   private static final String TOKEN = "driver-token";
 
   private final TestEnvironment lab = TestEnvironment.open("cluster-volume");
@@ -169,8 +168,6 @@ final class ClusterVolumeIT {
     Path token = Files.writeString(manager.disk().resolve("token"), TOKEN);
     run("secret create token " + token).ok();
     run("volume create --driver disks --type mount --secret key=token pgdata").ok();
-    // Unlike the official image, the test's image does not start as root.
-    Files.setAttribute(plugins.store().resolve("disks/pgdata"), "unix:uid", POSTGRES_UID);
     Path password = Files.writeString(manager.disk().resolve("password"), PostgresLoad.PASSWORD);
     run("secret create password " + password).ok();
     swarm.availability(spare, "pause");

@@ -2,10 +2,12 @@
 
 csi:    a "disk service". /store is one directory that all hosts see. A disk is attached to one node at a time: a second
         ControllerPublishVolume is refused, as a cloud does. Every call that changes something is a line in /store/calls.
+        Like hetznercloud/csi-driver, it returns the existing disk for a repeated name, answers INTERNAL if its cloud refuses
+        a creation, needs its own topology key ("zone"), cannot publish a disk twice, and deletes an attached disk.
 secret: answers with /store/vault/NAME. The label per-task=1 appends the task's ID and forbids reuse.
 The calls for a volume or secret block while /store/held/NAME exists. The variable STORE replaces /store.
 """
-import base64, ctypes, json, os, shutil, sys, time
+import base64, ctypes, json, os, re, shutil, sys, time
 
 NODE = os.environ.get("NODE", "?")
 STORE = os.environ.get("STORE", "/store")
@@ -57,7 +59,9 @@ class Message:
 
 
 class Refused(Exception):
-    pass
+    def __init__(self, text, code="FAILED_PRECONDITION"):
+        super().__init__(text)
+        self.code = code
 
 
 def holder(volume):
@@ -69,6 +73,20 @@ def holder(volume):
 
 def mounted(path):
     return any(line.split()[4] == path for line in open("/proc/self/mountinfo"))
+
+
+def published_elsewhere(volume, target):
+    mounts = (line.split()[3:5] for line in open("/proc/self/mountinfo"))
+    return any(root.endswith(f"/disks/{volume}") and point != target and point.endswith(("/ro", "/rw")) for root, point in mounts)
+
+
+def zone_of(request):
+    requirement = Message(request.one(7))
+    places = [Message(place).map(1) for kind in (2, 1) for place in requirement.fields.get(kind, [])]
+    zones = [place["zone"] for place in places if "zone" in place]
+    if places and not zones:
+        raise Refused('no topology has the segment "zone"', "INVALID_ARGUMENT")
+    return zones[0] if zones else request.map(4).get("zone")
 
 
 def bind(source, target):
@@ -100,20 +118,25 @@ class Csi:
     def CreateVolume(m):
         note("CreateVolume", m.text(1), capability(m.one(3)), json.dumps(m.map(4)), json.dumps(m.map(5)))
         if "refuse" in m.map(4):
-            raise Refused("quota exceeded")
+            raise Refused("quota exceeded", "INTERNAL")
+        if not re.fullmatch(r"[a-zA-Z0-9]([\w.-]{0,62}[a-zA-Z0-9])?", m.text(1)):
+            raise Refused("invalid input in field 'name'", "INTERNAL")
+        zone = zone_of(m)
         os.makedirs(f"{STORE}/disks/{m.text(1)}", exist_ok=True)
-        zone = field(5, field(1, field(1, "zone") + field(2, m.map(4)["zone"]))) if "zone" in m.map(4) else b""
-        return field(1, field(1, Message(m.one(2)).one(1, 0)) + field(2, m.text(1)) + zone)
+        topology = field(5, field(1, field(1, "zone") + field(2, zone))) if zone else b""
+        return field(1, field(1, Message(m.one(2)).one(1, 0)) + field(2, m.text(1)) + topology)
 
     def DeleteVolume(m):
         note("DeleteVolume", m.text(1))
         if holder(m.text(1)):
-            raise Refused(f"attached to {holder(m.text(1))}")
+            os.unlink(f"{STORE}/attached/{m.text(1)}")
         shutil.rmtree(f"{STORE}/disks/{m.text(1)}", ignore_errors=True)
 
     def ControllerPublishVolume(m):
         volume, node = m.text(1), m.text(2)
         note("ControllerPublishVolume", volume, node, capability(m.one(3)))
+        if not os.path.isdir(f"{STORE}/disks/{volume}"):
+            raise Refused("volume not found", "NOT_FOUND")
         if holder(volume) is None:
             os.makedirs(f"{STORE}/attached", exist_ok=True)
             os.symlink(node, f"{STORE}/attached/{volume}")
@@ -136,6 +159,8 @@ class Csi:
         note("NodePublishVolume", m.text(1), m.text(4), capability(m.one(5)), f"readonly={m.one(6, 0)}")
         if not mounted(m.text(3)):
             raise Refused("not staged")
+        if published_elsewhere(m.text(1), m.text(4)):
+            raise Refused("already mounted or mount point busy", "INTERNAL")
         bind(m.text(3), m.text(4))
 
     def NodeUnpublishVolume(m):
@@ -160,7 +185,7 @@ def csi(path):
                     return getattr(Csi, name)(Message(data)) or b""
                 except Refused as e:
                     note("refused", name, e)
-                    context.abort(grpc.StatusCode.FAILED_PRECONDITION, str(e))
+                    context.abort(grpc.StatusCode[e.code], str(e))
             return grpc.unary_unary_rpc_method_handler(call) if hasattr(Csi, name) else None
 
     server = grpc.server(concurrent.futures.ThreadPoolExecutor(16), [Router()])

@@ -19,7 +19,6 @@ import dev.swarm.v1.ClusterVolumeState.Owner;
 import dev.swarm.v1.ClusterVolumeState.Use;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.NodeCSIInfo;
-import docker.swarmkit.v1.Topology;
 import docker.swarmkit.v1.VolumeAccessMode;
 import docker.swarmkit.v1.VolumeSpec.VolumeAvailability;
 import java.util.ArrayList;
@@ -328,9 +327,7 @@ public record ClusterVolumePlacement(Snapshot state) {
       return Optional.of(
           "needs a node with the Swarm daemon and plugin " + volume.spec().getDriver().getName());
     }
-    List<Topology> places = volume.state().getInfo().getAccessibleTopologyList();
-    if (!places.isEmpty()
-        && places.stream().noneMatch(place -> isIn(driver.getAccessibleTopology(), place))) {
+    if (!ClusterVolumes.isInTopology(driver, volume)) {
       return Optional.of("needs a node in its topology");
     }
     if (volume
@@ -343,10 +340,6 @@ public record ClusterVolumePlacement(Snapshot state) {
     return limit > 0 && othersOn(node, volume, chosen) >= limit
         ? Optional.of("needs a node that is below the driver's limit of volumes")
         : Optional.empty();
-  }
-
-  private static boolean isIn(Topology node, Topology place) {
-    return node.getSegmentsMap().entrySet().containsAll(place.getSegmentsMap().entrySet());
   }
 
   private long othersOn(Node node, ClusterVolume volume, Collection<ClusterVolume> chosen) {

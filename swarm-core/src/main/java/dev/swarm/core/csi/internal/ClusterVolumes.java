@@ -21,11 +21,14 @@ import dev.swarm.v1.ClusterVolumeState.UseOrBuilder;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.NodeCSIInfo;
 import docker.swarmkit.v1.NodeRole;
+import docker.swarmkit.v1.Topology;
 import docker.swarmkit.v1.VolumeInfo;
 import docker.swarmkit.v1.VolumeSpec;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Looks up cluster volumes, their drivers and their secrets. */
@@ -116,6 +119,14 @@ public final class ClusterVolumes {
   /** Returns what the node's plugin reports, if the node can mount the driver's volumes. */
   static Optional<NodeCSIInfo> driverOn(Node node, VolumeSpec spec) {
     return plugin(node, spec).filter(info -> !info.getNodeId().isEmpty());
+  }
+
+  /** Whether the volume is accessible from the node that the driver describes. */
+  static boolean isInTopology(NodeCSIInfo driver, ClusterVolume volume) {
+    Set<Map.Entry<String, String>> own = driver.getAccessibleTopology().getSegmentsMap().entrySet();
+    List<Topology> places = volume.state().getInfo().getAccessibleTopologyList();
+    return places.isEmpty()
+        || places.stream().anyMatch(place -> own.containsAll(place.getSegmentsMap().entrySet()));
   }
 
   /** Returns the connected managers that can call the driver's controller service. */

@@ -1,5 +1,6 @@
 package dev.swarm.core.csi.internal;
 
+import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.ClusterVolume;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -20,6 +21,7 @@ import dev.swarm.v1.DriverCall;
 import dev.swarm.v1.DriverCall.Kind;
 import dev.swarm.v1.DriverResult;
 import dev.swarm.v1.DriverResult.Failure;
+import docker.swarmkit.v1.NodeCSIInfo;
 import docker.swarmkit.v1.VolumeSecret;
 import docker.swarmkit.v1.VolumeSpec;
 import java.time.Duration;
@@ -63,7 +65,7 @@ public final class DriverCalls {
     }
     if (stored.getPendingDelete()
         && stored.getAttachmentsList().stream().allMatch(Attachment::getDetached)) {
-      return List.of(call(Kind.DELETE, volume).build());
+      return stored.getInUseElsewhere() ? List.of() : List.of(call(Kind.DELETE, volume).build());
     }
     return stored.getAttachmentsList().stream()
         .flatMap(
@@ -145,9 +147,30 @@ public final class DriverCalls {
       ClusterVolumes.secret(state, secret.getSecret())
           .ifPresent(found -> complete.putSecrets(secret.getKey(), found.data().toStringUtf8()));
     }
+    if (call.getKind() == Kind.DELETE) {
+      ClusterVolumes.named(state, call.getSpec().getAnnotations().getName())
+          .flatMap(volume -> nodeForTrialAttach(state, volume))
+          .ifPresent(complete::setDriverNodeId);
+    }
     int first = Math.max(0, managers.indexOf(leader));
     return new Addressed(
         managers.get(Math.floorMod(first + attempt, managers.size())), complete.build());
+  }
+
+  /**
+   * Some drivers delete a disk that another machine is using, and only a refused attach reveals
+   * that use. Retries get the same node, so they detach what an interrupted trial has attached.
+   */
+  private static Optional<String> nodeForTrialAttach(Snapshot state, ClusterVolume volume) {
+    if (!volume.state().getAttaches() || !volume.isSingleNode()) {
+      return Optional.empty();
+    }
+    return state.nodes().stream()
+        .filter(node -> node.isReady() && volume.attachment(node.id().value()).isEmpty())
+        .flatMap(node -> ClusterVolumes.driverOn(node, volume.spec()).stream())
+        .filter(driver -> ClusterVolumes.isInTopology(driver, volume))
+        .map(NodeCSIInfo::getNodeId)
+        .min(Comparator.naturalOrder());
   }
 
   private static RejectedException refusal(String why) {
@@ -188,6 +211,9 @@ public final class DriverCalls {
     boolean succeeded = result.getFailure() == Failure.NO_FAILURE;
     String error = succeeded ? "" : describe(state, call, result);
     ClusterVolumeState.Builder next = volume.state().toBuilder();
+    if (state.has(ClusterFeature.DATA_SAFETY)) {
+      recordUseElsewhere(next, call, result, error);
+    }
     switch (call.getKind()) {
       case CREATE -> {
         if (!next.hasInfo()) {
@@ -212,7 +238,7 @@ public final class DriverCalls {
                 .findFirst()
                 .orElse(null);
         if (attachment == null) {
-          return Optional.empty();
+          break;
         }
         attachment.setError(error);
         if (succeeded) {
@@ -229,6 +255,21 @@ public final class DriverCalls {
     return next.build().equals(volume.state())
         ? Optional.empty()
         : Optional.of(ClusterVolumes.put(next));
+  }
+
+  /** A repeated deletion would succeed as soon as the disk's user moves it to another machine. */
+  private static void recordUseElsewhere(
+      ClusterVolumeState.Builder volume, DriverCall call, DriverResult result, String error) {
+    boolean isAttach = call.getKind() == Kind.ATTACH;
+    if (isAttach && result.getFailure() == Failure.NO_FAILURE) {
+      volume.clearInUseElsewhere();
+    } else if (result.getFailure() == Failure.CONFLICT
+        && (isAttach || call.getKind() == Kind.DELETE)) {
+      volume.setInUseElsewhere(true);
+      if (volume.getPendingDelete()) {
+        volume.setError(error);
+      }
+    }
   }
 
   private static void advance(Attachment.Builder attachment, DriverCall call, DriverResult result) {

@@ -23,9 +23,13 @@ public final class RestoredAttachments {
 
   /** Marks the volumes of a backup, to be corrected once the nodes have reported their tasks. */
   public static List<Change> mark(Snapshot backup) {
-    return ClusterVolumes.all(backup)
-        .map(volume -> ClusterVolumes.put(volume.state().toBuilder().setRestored(true)))
-        .toList();
+    return ClusterVolumes.all(backup).map(RestoredAttachments::marked).toList();
+  }
+
+  /** Cancels a deletion, because a driver may give a later disk with that name the same ID. */
+  private static Change marked(ClusterVolume volume) {
+    ClusterVolumeState.Builder next = volume.state().toBuilder().setRestored(true);
+    return ClusterVolumes.put(next.hasInfo() ? next.clearPendingDelete().clearError() : next);
   }
 
   /** Makes each node without a known user release the volume, and count as a writer until then. */

@@ -1,5 +1,6 @@
 package dev.swarm.core.progress.internal;
 
+import dev.swarm.core.csi.internal.Disks;
 import dev.swarm.v1.Progress;
 import docker.swarmkit.v1.Volume;
 import docker.swarmkit.v1.VolumePublishStatus;
@@ -34,6 +35,12 @@ public final class ClusterVolumeProgress {
       return progress(Progress.State.DONE, "");
     }
     Volume volume = now.get();
+    if (volume.getInUseElsewhere()) {
+      return progress(
+          Progress.State.FAILED,
+          "cluster volume %s: %s; %s"
+              .formatted(name(volume), volume.getError(), Disks.inUseElsewhere(name(volume))));
+    }
     return error(volume)
         .map(
             error ->

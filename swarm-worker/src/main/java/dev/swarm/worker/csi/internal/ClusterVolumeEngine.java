@@ -13,6 +13,7 @@ import dev.swarm.worker.engine.internal.CsiHost;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.Secret;
 import docker.swarmkit.v1.Task;
+import docker.swarmkit.v1.VolumeAccessMode;
 import docker.swarmkit.v1.VolumeAssignment;
 import docker.swarmkit.v1.VolumeSecret;
 import java.util.HashMap;
@@ -39,7 +40,11 @@ final class ClusterVolumeEngine extends ForwardingEngine {
   /** Each task's calls in progress. A stop removes them, so that no start follows the stop. */
   private final Map<String, CompletionStage<?>> pending = new ConcurrentHashMap<>();
 
-  /** One mount of type cluster, with its volume and the volume's directory on this node. */
+  /**
+   * One mount of type cluster, with its volume and the volume's directory on this node.
+   *
+   * @param readOnly whether the driver publishes that directory read-only
+   */
   private record Bound(int position, VolumeAssignment volume, boolean readOnly, String directory) {}
 
   ClusterVolumeEngine(
@@ -99,10 +104,24 @@ final class ClusterVolumeEngine extends ForwardingEngine {
         positions,
         position -> {
           VolumeAssignment volume = task.getClusterVolumes(positions.indexOf(position));
-          boolean readOnly = all.get(position).getReadonly();
+          boolean readOnly = publishesReadOnly(volume.getAccessMode(), all.get(position));
           return inTurn(volume, () -> host.reserve(volume, readOnly))
               .thenApply(directory -> new Bound(position, volume, readOnly, directory));
         });
+  }
+
+  /**
+   * CSI forbids a second publication of a single-node volume, so readers share the writers', and
+   * only their containers' mounts are read-only. A multi-node volume with one writer is the
+   * exception, because only one node may mount it for writing.
+   */
+  private static boolean publishesReadOnly(VolumeAccessMode access, Mount mount) {
+    return switch (access.getSharing()) {
+      case READ_ONLY -> true;
+      case ONE_WRITER ->
+          mount.getReadonly() && access.getScope() == VolumeAccessMode.Scope.MULTI_NODE;
+      case NONE, ALL, UNRECOGNIZED -> false;
+    };
   }
 
   private CompletionStage<List<Bound>> mountAll(Task task, List<Bound> mounts) {

@@ -1,5 +1,6 @@
 package dev.swarm.worker.csi.internal;
 
+import dev.swarm.core.csi.internal.Disks;
 import dev.swarm.csi.internal.Capabilities;
 import dev.swarm.csi.internal.ControllerGrpc;
 import dev.swarm.csi.internal.ControllerPublishVolumeRequest;
@@ -24,6 +25,7 @@ import docker.swarmkit.v1.VolumeInfo;
 import docker.swarmkit.v1.VolumeSpec;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.ChannelOption;
@@ -33,6 +35,7 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
@@ -45,6 +48,10 @@ final class CsiClient implements AutoCloseable {
   private static final int CREATE_DELETE_VOLUME = 1;
   private static final int PUBLISH_UNPUBLISH_VOLUME = 2;
   private static final int STAGE_UNSTAGE_VOLUME = 1;
+
+  /** The refusals of an attach that do not suggest another user: the disk is gone, for example. */
+  private static final Set<Status.Code> UNATTACHABLE =
+      Set.of(Status.Code.NOT_FOUND, Status.Code.INVALID_ARGUMENT, Status.Code.RESOURCE_EXHAUSTED);
 
   private final ManagedChannel channel;
   private final ControllerGrpc.ControllerBlockingStub controller;
@@ -86,7 +93,7 @@ final class CsiClient implements AutoCloseable {
     VolumeSpec spec = call.getSpec();
     CreateVolumeRequest.Builder request =
         CreateVolumeRequest.newBuilder()
-            .setName(spec.getAnnotations().getName())
+            .setName(Disks.name(spec))
             .addVolumeCapabilities(capability(spec.getAccessMode()))
             .putAllParameters(spec.getDriver().getOptionsMap())
             .putAllSecrets(call.getSecretsMap());
@@ -110,12 +117,28 @@ final class CsiClient implements AutoCloseable {
   }
 
   void delete(DriverCall call) {
+    if (!call.getDriverNodeId().isEmpty()) {
+      requireUnattached(call);
+    }
     var unused =
         controller.deleteVolume(
             DeleteVolumeRequest.newBuilder()
                 .setVolumeId(call.getInfo().getVolumeId())
                 .putAllSecrets(call.getSecretsMap())
                 .build());
+  }
+
+  /** Hetzner's driver would detach the disk from any server, and then delete it. */
+  private void requireUnattached(DriverCall call) {
+    try {
+      var unused = attach(call);
+    } catch (StatusRuntimeException e) {
+      if (UNATTACHABLE.contains(e.getStatus().getCode())) {
+        return;
+      }
+      throw e;
+    }
+    detach(call);
   }
 
   /** Returns the context for the node's calls. */

@@ -11,6 +11,7 @@ import dev.swarm.v1.DriverResult;
 import dev.swarm.worker.engine.EngineException;
 import dev.swarm.worker.engine.internal.CsiHost;
 import docker.swarmkit.v1.NodeCSIInfo;
+import docker.swarmkit.v1.VolumeAccessMode;
 import docker.swarmkit.v1.VolumeAssignment;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -256,10 +257,22 @@ public final class PluginCsiHost implements CsiHost, AutoCloseable {
         staging = directory.inPlugin(VolumeDirectory.STAGING);
         client.stage(volume, staging, secrets);
       }
+      if (!readOnly && volume.getAccessMode().getScope() == VolumeAccessMode.Scope.SINGLE_NODE) {
+        unpublishReadOnly(client, volume, directory);
+      }
       String target = directory.inPlugin(VolumeDirectory.target(readOnly));
       client.publish(volume, staging, target, readOnly, secrets);
     }
     return directory;
+  }
+
+  /** Release 0.4.0 published a volume separately for its readers, and that mount may remain. */
+  private static void unpublishReadOnly(
+      CsiClient client, VolumeAssignment volume, VolumeDirectory directory) throws IOException {
+    String target = VolumeDirectory.target(true);
+    if (directory.entries().contains(target)) {
+      unmount(directory, target, path -> client.unpublish(volume.getVolumeId(), path));
+    }
   }
 
   /** The engine enables its plugins only after it has started, so a task waits for them. */
@@ -296,8 +309,14 @@ public final class PluginCsiHost implements CsiHost, AutoCloseable {
   }
 
   private static DriverResult.Failure classify(Exception failure) {
-    return switch (Status.fromThrowable(failure).getCode()) {
+    Status status = Status.fromThrowable(failure);
+    return switch (status.getCode()) {
       case FAILED_PRECONDITION -> DriverResult.Failure.CONFLICT;
+      // Drivers report most refusals so, even a quota. Only a failure on this side has a cause.
+      case INTERNAL, UNKNOWN ->
+          status.getCause() == null
+              ? DriverResult.Failure.REFUSED
+              : DriverResult.Failure.UNKNOWN_OUTCOME;
       case INVALID_ARGUMENT,
           NOT_FOUND,
           ALREADY_EXISTS,

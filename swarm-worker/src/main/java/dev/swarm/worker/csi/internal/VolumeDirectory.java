@@ -16,8 +16,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * One volume's directory below a plugin's propagated mount. It has the staging path, and one target
- * for the tasks that write and one for those that only read.
+ * One volume's directory below a plugin's propagated mount. It has the staging path, and the
+ * targets for a writable and a read-only publication.
  */
 record VolumeDirectory(PropagatedMount root, String id) {
   static final String STAGING = "staging";

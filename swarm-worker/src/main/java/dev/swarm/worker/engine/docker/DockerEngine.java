@@ -464,6 +464,10 @@ public final class DockerEngine implements Engine {
         && !happens(taskHandle.attached, taskHandle, CLIENT_SECONDS_MAX)) {
       throw new EngineException("the container was not started, because no client attached to it");
     }
+    if (task.getClusterVolumesCount() > 0 && !taskHandle.cancelled.isDone()) {
+      // Outside the lock, because a volume's file server may hang.
+      new ClusterVolumeOwner(api).apply(task, need(task));
+    }
     taskHandle.lock.lock();
     try {
       if (taskHandle.cancelled.isDone()) {

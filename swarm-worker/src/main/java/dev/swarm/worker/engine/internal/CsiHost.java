@@ -2,8 +2,11 @@ package dev.swarm.worker.engine.internal;
 
 import dev.swarm.v1.DriverCall;
 import dev.swarm.v1.DriverResult;
+import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.NodeCSIInfo;
+import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.VolumeAssignment;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
@@ -19,8 +22,20 @@ public interface CsiHost {
   /** Makes a call for the leader. The result reports a failure. */
   CompletionStage<DriverResult> call(DriverCall call);
 
-  /** Returns the directory at which {@link #mount} will put the volume. It may still be empty. */
+  /**
+   * Returns the directory at which {@link #mount} will put the volume. It may still be empty. Its
+   * parent is named after the volume's ID.
+   */
   CompletionStage<String> reserve(VolumeAssignment volume, boolean readOnly);
+
+  /** Whether one of the task's mounts binds a directory from {@link #reserve}. */
+  static boolean isClusterVolume(Task task, Mount mount) {
+    Path parent =
+        mount.getType() == Mount.Type.BIND ? Path.of(mount.getSource()).getParent() : null;
+    return parent != null
+        && task.getClusterVolumesList().stream()
+            .anyMatch(volume -> parent.endsWith(volume.getId()));
+  }
 
   /**
    * Stages and publishes the volume. Fails with an {@code EngineException}, which is "away" if the

@@ -8,7 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.csi.internal.Capabilities;
 import dev.swarm.csi.internal.ControllerGrpc;
+import dev.swarm.csi.internal.ControllerPublishVolumeRequest;
+import dev.swarm.csi.internal.ControllerPublishVolumeResponse;
 import dev.swarm.csi.internal.ControllerUnpublishVolumeRequest;
+import dev.swarm.csi.internal.CreateVolumeRequest;
+import dev.swarm.csi.internal.CreateVolumeResponse;
+import dev.swarm.csi.internal.DeleteVolumeRequest;
 import dev.swarm.csi.internal.Empty;
 import dev.swarm.csi.internal.NodeGetInfoResponse;
 import dev.swarm.csi.internal.NodeGrpc;
@@ -44,6 +49,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Calls a plugin over its socket. The plugin answers, but mounts nothing. */
 class PluginCsiHostTest {
@@ -59,6 +66,7 @@ class PluginCsiHostTest {
       new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
   private volatile boolean enabled = true;
   private volatile Status staging = Status.OK;
+  private volatile Status attaching = Status.OK;
   private Path published;
   private Server server;
   private PluginCsiHost host;
@@ -145,6 +153,40 @@ class PluginCsiHostTest {
   }
 
   @Test
+  void creationNamesTheDiskAndTakesAnInternalErrorAsARefusal() throws InterruptedException {
+    DriverCall.Builder create = DriverCall.newBuilder().setKind(DriverCall.Kind.CREATE);
+    create.getSpecBuilder().setDriver(VOLUME.getDriver()).setDiskName("data-1");
+    assertEquals(DriverResult.Failure.REFUSED, await(host.call(create.build())).getFailure());
+    assertEquals(List.of("create data-1"), calls);
+
+    server.shutdownNow().awaitTermination();
+    assertEquals(
+        DriverResult.Failure.UNKNOWN_OUTCOME, await(host.call(create.build())).getFailure());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "OK, NO_FAILURE, attach i-2;detach i-2;delete",
+    "NOT_FOUND, NO_FAILURE, attach i-2;delete",
+    "FAILED_PRECONDITION, CONFLICT, attach i-2",
+    "INTERNAL, REFUSED, attach i-2"
+  })
+  void deletionFollowsATrialAttach(Status.Code answer, DriverResult.Failure result, String made) {
+    attaching = answer.toStatus();
+    assertEquals(result, call(DriverCall.Kind.DELETE, "i-2").getFailure());
+    assertEquals(made, String.join(";", calls));
+  }
+
+  @Test
+  void readOnlyPublicationOfAnEarlierReleaseIsUndoneFirst() throws IOException {
+    Files.createDirectories(published.resolve("v1/ro"));
+    await(host.mount(VOLUME, false, Map.of()));
+    assertEquals(
+        List.of("stage /data/v1/staging", "unpublish /data/v1/ro", "publish /data/v1/rw false"),
+        calls);
+  }
+
+  @Test
   void refusalFailsTheTaskWithoutItsSecret() {
     staging = Status.PERMISSION_DENIED.withDescription("bad token hunter2");
     EngineException failure = mountFailure();
@@ -198,6 +240,37 @@ class PluginCsiHostTest {
   }
 
   private final class ControllerService extends ControllerGrpc.ControllerImplBase {
+    @Override
+    public void controllerGetCapabilities(Empty request, StreamObserver<Capabilities> answer) {
+      Capabilities.Builder creates = Capabilities.newBuilder();
+      creates.addCapabilitiesBuilder().getRpcBuilder().setType(1);
+      reply(creates.build(), answer);
+    }
+
+    @Override
+    public void createVolume(
+        CreateVolumeRequest request, StreamObserver<CreateVolumeResponse> answer) {
+      calls.add("create " + request.getName());
+      answer.onError(Status.INTERNAL.withDescription("volume limit exceeded").asRuntimeException());
+    }
+
+    @Override
+    public void deleteVolume(DeleteVolumeRequest request, StreamObserver<Empty> answer) {
+      done("delete", answer);
+    }
+
+    @Override
+    public void controllerPublishVolume(
+        ControllerPublishVolumeRequest request,
+        StreamObserver<ControllerPublishVolumeResponse> answer) {
+      calls.add("attach " + request.getNodeId());
+      if (attaching.isOk()) {
+        reply(ControllerPublishVolumeResponse.getDefaultInstance(), answer);
+      } else {
+        answer.onError(attaching.asRuntimeException());
+      }
+    }
+
     @Override
     public void controllerUnpublishVolume(
         ControllerUnpublishVolumeRequest request, StreamObserver<Empty> answer) {

@@ -4,6 +4,7 @@ import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.ListFilters;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.csi.internal.ClusterVolumes;
+import dev.swarm.core.csi.internal.Disks;
 import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.ClusterVolume;
 import dev.swarm.core.model.Meta;
@@ -15,6 +16,7 @@ import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.spec.internal.PluginName;
 import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Drill;
 import dev.swarm.core.store.OrchestrationPause;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
@@ -58,10 +60,12 @@ public final class ClusterVolumeControl {
               if (wrong.isPresent()) {
                 return Verdict.reject(wrong.get());
               }
+              VolumeSpec.Builder spec = withSecretNames(draft, asked).toBuilder();
+              if (!draft.has(ClusterFeature.DATA_SAFETY)) {
+                spec.clearDiskName();
+              }
               return stored(
-                  ClusterVolumeState.newBuilder()
-                      .setId(context.ids().next())
-                      .setSpec(withSecretNames(draft, asked)),
+                  ClusterVolumeState.newBuilder().setId(context.ids().next()).setSpec(spec),
                   made -> CreateVolumeResponse.newBuilder().setVolume(made).build());
             });
   }
@@ -91,7 +95,23 @@ public final class ClusterVolumeControl {
             ClusterVolumes.controllers(state, spec).isEmpty(),
             "no connected manager has the CSI plugin %s: install and enable it on the managers, and on the nodes that will mount the volume"
                 .formatted(spec.getDriver().getName()))
+        .or(() -> admitDisk(state, spec))
         .or(() -> Checks.each(spec.getSecretsList(), secret -> admit(state, secret)));
+  }
+
+  /** Two volumes with one disk would admit two writers, and delete each other's data. */
+  private static Optional<Rejection> admitDisk(Snapshot state, VolumeSpec spec) {
+    String disk = Disks.name(spec);
+    if (!state.has(ClusterFeature.DATA_SAFETY) && !disk.equals(spec.getAnnotations().getName())) {
+      return Optional.of(
+          Refuse.precondition(ClusterFeature.DATA_SAFETY.refusal("name a cluster volume's disk")));
+    }
+    return Disks.holder(state, spec)
+        .map(
+            holder ->
+                Refuse.precondition(
+                    "disk %s already belongs to cluster volume %s: mount that volume instead"
+                        .formatted(disk, holder.name())));
   }
 
   /** The leader calls no driver while orchestration is paused. */
@@ -163,7 +183,10 @@ public final class ClusterVolumeControl {
     return fixed.build();
   }
 
-  /** Marks a volume for deletion by its driver or, with {@code force}, only forgets it. */
+  /**
+   * Marks a volume for deletion by its driver. With {@code force}, and in a drill, whose disks
+   * belong to the original swarm, only forgets the volume.
+   */
   public static Decision<RemoveVolumeResponse> remove(RemoveVolumeRequest request) {
     return (draft, context) -> {
       ClusterVolume volume = find(draft, request.getVolumeId()).orElse(null);
@@ -185,8 +208,15 @@ public final class ClusterVolumeControl {
                 "volume is still in use: %s mounts cluster volume %s"
                     .formatted(user.get(), volume.name())));
       }
+      boolean forgets = request.getForce() || Drill.isOn(draft);
+      if (!forgets && volume.state().getInUseElsewhere()) {
+        return Verdict.reject(
+            Refuse.precondition(
+                "cannot remove cluster volume %s: %s"
+                    .formatted(volume.name(), Disks.inUseElsewhere(volume.name()))));
+      }
       Change change =
-          request.getForce()
+          forgets
               ? ClusterVolumes.remove(volume)
               : ClusterVolumes.put(volume.state().toBuilder().setPendingDelete(true));
       return Verdict.accept(List.of(change), unused -> RemoveVolumeResponse.getDefaultInstance());
@@ -301,6 +331,7 @@ public final class ClusterVolumeControl {
             .setMeta(ToWire.meta(volume.meta()))
             .setSpec(state.getSpec())
             .setPendingDelete(state.getPendingDelete())
+            .setInUseElsewhere(state.getInUseElsewhere())
             .setError(state.getError());
     if (state.hasInfo()) {
       shown.setVolumeInfo(state.getInfo());

@@ -23,6 +23,7 @@ final class ClusterVolumeSpecValidator {
     CapacityRange size = spec.getCapacityRange();
     return Checks.size(spec, SPEC_BYTES_MAX, "spec of the cluster volume")
         .or(() -> name("name", spec.getAnnotations().getName()))
+        .or(() -> spec.getDiskName().isEmpty() ? Checks.OK : name("disk name", spec.getDiskName()))
         .or(() -> spec.getGroup().isEmpty() ? Checks.OK : name("group", spec.getGroup()))
         .or(
             () ->
