@@ -114,7 +114,7 @@ public final class BackupCatalog {
     if (!saved.getLacksEarlierData()) {
       return false;
     }
-    return EmptiedPaths.isEmpty(saved)
+    return EmptiedData.isEmpty(saved)
         || Volumes.withData(state, saved.getName()).stream()
             .noneMatch(copy -> isSameCopy(saved, BackupCoverage.describe(state, copy)))
         || Volumes.named(state, saved.getName()).stream().anyMatch(NodeVolume::isUnresolved)

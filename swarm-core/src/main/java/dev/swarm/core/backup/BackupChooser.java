@@ -498,7 +498,11 @@ final class BackupChooser {
             > 1;
   }
 
-  /** Returns the snapshot of {@code other} from the backup of {@code first}, or else its last. */
+  /**
+   * Returns the snapshot of {@code other} from the backup of {@code first}, or else its last. An
+   * emptied path without a label gets its own last good snapshot, so that a cleared log directory
+   * does not take its database back.
+   */
   Optional<VolumeBackup> savedWith(VolumeBackup first, NodeVolume other) {
     VolumeBackup copy = BackupCoverage.describe(state, other);
     List<Entry> others = entriesOf(other.name());
@@ -512,7 +516,8 @@ final class BackupChooser {
                     .filter(one -> one.isIn(same.backup)))
         .map(Entry::saved)
         .findFirst()
-        .or(() -> lastOf(other));
+        .or(() -> lastOf(other))
+        .map(saved -> saved.getByDefault() ? goodBefore(saved).orElse(saved) : saved);
   }
 
   /** Returns the entries that have a snapshot, oldest first. */

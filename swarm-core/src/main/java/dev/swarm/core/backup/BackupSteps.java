@@ -194,14 +194,14 @@ public record BackupSteps(String id, Phase phase) {
       if (sameRepository && !volume.getError().isEmpty()) {
         BackupCatalog.lastOf(volume, older).ifPresent(last -> copySnapshot(last, saved));
       }
-      if (EmptiedPaths.isEmptied(draft, volume, work.getRun().getForgetVolumesList())) {
+      if (EmptiedData.isEmptied(draft, volume, work.getRun().getForgetVolumesList())) {
         saved.setLacksEarlierData(true);
         note(
             operation,
             "Warning: %s; %s."
                 .formatted(
-                    EmptiedPaths.describe(volume.getName(), volume.getNodeName()),
-                    EmptiedPaths.remedy(volume.getName())));
+                    EmptiedData.describe(volume.getName(), volume.getNodeName()),
+                    EmptiedData.remedy(volume.getName())));
       }
       if (forgetsEarlier && volume.getMode() == Mode.STOP) {
         saved.setMode(Mode.PAUSE);

@@ -79,7 +79,11 @@ final class PreferredBackups {
   }
 
   private Optional<VolumeBackup> earlier(BackupChooser backups, NodeVolume copy) {
-    return repeated(backups, copy).or(() -> backups.lastOf(copy).flatMap(backups::goodBefore));
+    Optional<VolumeBackup> repeated = repeated(backups, copy);
+    if (repeated.isPresent()) {
+      return repeated;
+    }
+    return backups.lastOf(copy).filter(last -> !last.getByDefault()).flatMap(backups::goodBefore);
   }
 
   private Optional<VolumeBackup> repeated(BackupChooser backups, NodeVolume copy) {

@@ -88,7 +88,7 @@ final class RestoredCopies {
               node,
               mark,
               restore.getBackup().getLacksEarlierData()
-                  && !EmptiedPaths.isEmpty(restore.getBackup())));
+                  && !EmptiedData.isEmpty(restore.getBackup())));
     } else {
       source.ifPresent(copy -> changes.addAll(removeWriters(state, copy)));
     }

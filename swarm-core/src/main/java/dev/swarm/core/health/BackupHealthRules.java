@@ -3,7 +3,7 @@ package dev.swarm.core.health;
 import dev.swarm.core.backup.BackupCatalog;
 import dev.swarm.core.backup.BackupGaps;
 import dev.swarm.core.backup.BackupReport;
-import dev.swarm.core.backup.EmptiedPaths;
+import dev.swarm.core.backup.EmptiedData;
 import dev.swarm.core.backup.Gap;
 import dev.swarm.core.backup.PathConflicts;
 import dev.swarm.core.spec.HostData;
@@ -94,15 +94,15 @@ final class BackupHealthRules {
 
   /** Reports one problem for each name, because alerts identify a problem by its kind and name. */
   private static void checkVolumes(Snapshot state, ProblemList problems) {
-    Map<String, List<VolumeBackup>> emptied = byName(EmptiedPaths.inLastBackup(state));
+    Map<String, List<VolumeBackup>> emptied = byName(EmptiedData.inLastBackup(state));
     emptied.forEach(
         (path, copies) ->
             problems.add(
                 ProblemKind.VOLUME_BACKUP_FAILED,
                 path,
-                EmptiedPaths.describe(path, nodeNames(copies)),
+                EmptiedData.describe(path, nodeNames(copies)),
                 "; ",
-                EmptiedPaths.remedy(path)));
+                EmptiedData.remedy(path)));
 
     Map<String, List<VolumeBackup>> failed = byName(BackupReport.failures(state));
     failed.keySet().removeAll(emptied.keySet());

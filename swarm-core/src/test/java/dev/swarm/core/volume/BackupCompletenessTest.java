@@ -17,19 +17,24 @@ import dev.swarm.core.health.Diagnoses;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.spec.BackupPathsLabel;
+import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.v1.BackupOperation;
 import dev.swarm.v1.BackupOperation.Phase;
 import dev.swarm.v1.ContinueRestoreRequest;
 import dev.swarm.v1.PathCheck;
 import dev.swarm.v1.PathCheck.Result;
+import dev.swarm.v1.RestoreVolumeRequest;
 import dev.swarm.v1.RunBackupRequest;
 import dev.swarm.v1.VolumeBackup;
 import dev.swarm.v1.VolumeBackup.Mode;
+import dev.swarm.v1.VolumeRestore;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.NodeSpec.Availability;
 import docker.swarmkit.v1.ServiceSpec;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -63,6 +68,37 @@ class BackupCompletenessTest extends BackupScenario {
       strings = {"/etc/nginx", "/var/log/app", "/tmp/x", "/var/lib", "/var/lib/swarm", "/run/a"})
   void systemPathIsNotSavedAndNeedsNoDecision(String path) {
     assertCompleteWithoutPaths(mounting(APP, path));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void emptiedPathWithoutALabelDoesNotTakeItsVolumeBack(boolean wholeSwarm)
+      throws RejectedException {
+    start(mounting(writing(APP, "wal"), PATH));
+    contents.setFiles(4);
+    enable();
+    backUpFinding(Result.FITS);
+    Instant good = cluster.now();
+    pass(Duration.ofDays(1));
+    emptyVolumes.add(PATH);
+    backUpFinding(Result.FITS);
+    Instant last = cluster.now();
+
+    if (wholeSwarm) {
+      loseAll(ContinueRestoreRequest.newBuilder().setNodes(1));
+      node("z");
+      replaceNodes();
+    } else {
+      lose(a);
+      accept(CONTROL.restoreVolume(RestoreVolumeRequest.newBuilder().setName("wal").build()));
+    }
+
+    Map<String, Instant> restored = new HashMap<>();
+    for (VolumeRestore restore : operation().getWork().getRestoresList()) {
+      restored.put(restore.getName(), Durations.toJava(restore.getBackup().getTakenAt()));
+    }
+    assertEquals(last, restored.get("wal"));
+    assertEquals(good, restored.get(PATH));
   }
 
   @Test

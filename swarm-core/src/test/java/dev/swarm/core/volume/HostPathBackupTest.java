@@ -188,7 +188,7 @@ class HostPathBackupTest extends BackupScenario {
   }
 
   @Test
-  void restoreOfTheSwarmUsesAnEmptiedPathsLastBackupWithFiles() throws RejectedException {
+  void restoreOfTheSwarmUsesAnEmptiedDataLastBackupWithFiles() throws RejectedException {
     start(Way.BIND_MOUNT.saved());
     contents.setFiles(4);
     enable();

@@ -15,11 +15,11 @@ import java.util.Optional;
  * when a disk is not mounted. No mark shows this. Their snapshots count as lacking the earlier data
  * until they have files again, or the operator accepts the loss.
  */
-public final class EmptiedPaths {
+public final class EmptiedData {
   /** Each snapshot has one file besides those of its volume or path. */
   private static final int FILES_IF_EMPTY = 1;
 
-  private EmptiedPaths() {}
+  private EmptiedData() {}
 
   /** Whether a new snapshot is that of an emptied volume or path. */
   static boolean isEmptied(Snapshot state, VolumeBackup saved, List<String> forgotten) {
