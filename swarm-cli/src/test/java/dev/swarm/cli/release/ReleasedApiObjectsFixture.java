@@ -37,7 +37,7 @@ record ReleasedApiObjectsFixture(Map<String, Map<String, JsonNode>> kinds, JsonN
       Pattern.compile(
           "swarm/adopt/(Advice|HoldEndsAt)|nodes/\\w+/drain/Tasks/\\d+/Message"
               + "|services/\\w+/moves/Active/\\d+/Status"
-              + "|swarm/backups/NotCovered"
+              + "|swarm/backups(\\?volume=\\w+)?/NotCovered"
               + "|stacks/\\w+/deploy/(Progress/Message|Services)"
               + "|swarm/volumes/\\w+/move/(Message|SentBytes|TotalBytes)");
 

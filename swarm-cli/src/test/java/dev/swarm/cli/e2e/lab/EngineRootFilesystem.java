@@ -36,9 +36,9 @@ enum EngineRootFilesystem {
 
   /**
    * A script that runs a command in the root filesystem, sharing the host's /proc, /sys, /dev, /run
-   * and /tmp. It uses pivot_root, because a process that enters a container would escape a chroot.
-   * An engine with live restore needs its earlier mounts, so it joins the mount namespace of the
-   * running containers' shims.
+   * and /tmp, and a file system at /srv. It uses pivot_root, because a process that enters a
+   * container would escape a chroot. An engine with live restore needs its earlier mounts, so it
+   * joins the mount namespace of the running containers' shims.
    */
   private static final String ENTER =
       """
@@ -48,6 +48,7 @@ enum EngineRootFilesystem {
       esac
       mount --bind "$root" "$root" && cd "$root" || exit 1
       for dir in proc sys dev run tmp; do mount --rbind /$dir $dir || exit 1; done
+      if mountpoint -q /srv; then mount --rbind /srv srv || exit 1; fi
       for dir in $scratch; do mount -t tmpfs tmpfs $dir || exit 1; done
       mount --bind /etc/resolv.conf etc/resolv.conf || exit 1
       pivot_root . mnt && cd / && mount --make-rprivate /mnt && umount -l /mnt && exec "$@"

@@ -69,7 +69,7 @@ final class HostPathRestoreIT {
 
   @AutoClose private final TestEnvironment lab = TestEnvironment.open("host-path-restore");
 
-  /** Each host has its own file system here. The checkout may be in a system path, such as /tmp. */
+  /** Each host has its own file system here. Backups would skip the lab's directory in /tmp. */
   private final Path srv = Path.of("/srv");
 
   @ParameterizedTest
@@ -90,7 +90,7 @@ final class HostPathRestoreIT {
     shell(
         old,
         "swarm service create -q --no-resolve-image --name plain --init --mount target=/anonymous"
-            + " busybox sleep 9999");
+            + " --replicas 2 busybox sleep 9999");
     sql(old, "create table rows as select generate_series(1, 50000)");
     write(old, "good");
 
