@@ -391,7 +391,7 @@ class VolumeClientsTest {
     assertEquals(List.of("db.1"), volumes.exportLiveTo("pg", out).getWritersList());
     assertArrayEquals(archive, out.toByteArray());
     assertRequest(VolumeFrame.class, "export_request { volume { name: \"pg\" } live: true }");
-    volumes.exportTo("pg", out);
+    var _ = volumes.exportTo("pg", out);
     assertRequest(VolumeFrame.class, "export_request { volume { name: \"pg\" } }");
 
     volumes.onNode("b").importFrom("pg", new ByteArrayInputStream(archive));
