@@ -37,9 +37,8 @@ record HostMounts(Path table, Path uuidLinks) {
     Path path = Path.of(name);
     try {
       path = HostFiles.withoutLinks(path);
-      if (Files.isDirectory(path)) {
-        Files.newDirectoryStream(path).close();
-      }
+      // Only a lookup inside a mount point triggers its mount.
+      var unused = Files.exists(path.resolve("."));
     } catch (IOException e) {
       LOG.debug("cannot open host path {}", name, e);
     }

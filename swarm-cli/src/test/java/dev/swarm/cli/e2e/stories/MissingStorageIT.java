@@ -2,6 +2,7 @@ package dev.swarm.cli.e2e.stories;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.swarm.cli.e2e.lab.EngineKind;
 import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
@@ -65,6 +66,7 @@ final class MissingStorageIT {
     Path disk = manager.disk().resolve("mnt");
     String mount = "mount -o loop ../disk.img " + disk;
     manager.daemon().with(DockerEngine.PREFER_OFFLINE_IMAGE, "1");
+    manager.engine().of(EngineKind.STOCK); // it sees the host's later mounts
     SwarmDriver swarm = SwarmSetup.start(manager);
     ComposeFixture.write(project, ON_DISK.formatted(disk));
     shell.run("truncate -s 32M ../disk.img; mkfs.ext4 -q ../disk.img; mkdir " + disk).ok();
@@ -104,7 +106,7 @@ final class MissingStorageIT {
     ComposeFixture.write(project, EXTERNAL);
 
     lab.journal().step("the stacks of both clients wait");
-    shell.run("sed /^name:/d compose.yaml >stack.yaml").ok();
+    shell.run("sed 's/^name:.*/version: \"3.8\"/' compose.yaml >stack.yaml").ok();
     shell.run("swarm stack deploy --detach --resolve-image=never -c stack.yaml stack").ok();
     manager
         .daemon()
