@@ -661,9 +661,7 @@ public final class Dispatcher implements CommitListener {
       statuses.merge(id, status, TaskStatus::after);
       news |= NodeDecisions.changesStatus(task, status);
     }
-    if (request.hasVolumes()
-        && (request.getVolumes().getMarksCount() > 0
-            || snapshot.volumeIndex().byNode().contains(node))) {
+    if (request.hasVolumes() && InventoryControl.mayChange(snapshot, node, request.getVolumes())) {
       return control
           .submit(InventoryControl.record(node, request.getVolumes()))
           .thenCombine(

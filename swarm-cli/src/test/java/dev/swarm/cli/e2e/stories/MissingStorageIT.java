@@ -91,6 +91,7 @@ final class MissingStorageIT {
     lab.journal().step("the operator releases one path");
     rebootWithoutTheDisk();
     awaitOutput("swarm service ps --no-trunc shop_db", "waiting for the file system");
+    shell.run("mkdir " + disk + "/db").ok(); // Docker Engine 20.10 does not create it
     shell.expect(0, "without its earlier file system", "swarm volume resolve " + disk + "/db");
     swarm.awaitReplicas("shop_db", 1);
     awaitOutput("swarm health", "host path %s/bound is no longer mounted".formatted(disk));

@@ -62,6 +62,13 @@ public final class InventoryControl {
     };
   }
 
+  /** Whether a report is worth a decision. Most nodes of a large swarm have no volumes. */
+  public static boolean mayChange(Snapshot snapshot, NodeId node, VolumeInventory inventory) {
+    return inventory.getMarksCount() > 0
+        || snapshot.volumeIndex().byNode().contains(node)
+        || !UnmarkedVolumeChanges.of(snapshot, node, inventory).isEmpty();
+  }
+
   private static List<Change> changes(
       Snapshot draft, NodeId node, VolumeInventory inventory, Decision.Context context) {
     List<Change> all =
