@@ -2,6 +2,7 @@ package dev.swarm.cli.e2e.stories;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.swarm.cli.e2e.lab.EngineKind;
 import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
@@ -65,6 +66,7 @@ final class MissingStorageIT {
     Path disk = manager.disk().resolve("mnt");
     String mount = "mount -o loop ../disk.img " + disk;
     manager.daemon().with(DockerEngine.PREFER_OFFLINE_IMAGE, "1");
+    manager.engine().of(EngineKind.STOCK); // it sees the host's later mounts
     SwarmDriver swarm = SwarmSetup.start(manager);
     ComposeFixture.write(project, ON_DISK.formatted(disk));
     shell.run("truncate -s 32M ../disk.img; mkfs.ext4 -q ../disk.img; mkdir " + disk).ok();
@@ -89,6 +91,7 @@ final class MissingStorageIT {
     lab.journal().step("the operator releases one path");
     rebootWithoutTheDisk();
     awaitOutput("swarm service ps --no-trunc shop_db", "waiting for the file system");
+    shell.run("mkdir " + disk + "/db").ok(); // Docker Engine 20.10 does not create it
     shell.expect(0, "without its earlier file system", "swarm volume resolve " + disk + "/db");
     swarm.awaitReplicas("shop_db", 1);
     awaitOutput("swarm health", "host path %s/bound is no longer mounted".formatted(disk));
@@ -104,7 +107,7 @@ final class MissingStorageIT {
     ComposeFixture.write(project, EXTERNAL);
 
     lab.journal().step("the stacks of both clients wait");
-    shell.run("sed /^name:/d compose.yaml >stack.yaml").ok();
+    shell.run("sed 's/^name:.*/version: \"3.8\"/' compose.yaml >stack.yaml").ok();
     shell.run("swarm stack deploy --detach --resolve-image=never -c stack.yaml stack").ok();
     manager
         .daemon()
