@@ -57,7 +57,10 @@ class VolumeExporterTest {
 
   private void export(boolean expectsWriters) throws IOException {
     NodeVolumes volumes =
-        new NodeVolumes(engine, new NodeMarks(new MarkFiles(engine), new Random(1)));
+        new NodeVolumes(
+            engine,
+            new NodeMarks(new MarkFiles(engine), new Random(1)),
+            TestGuards.withoutRecords());
     new VolumeExporter(volumes, Optional.of(engine), new SystemClock(), Thread::startVirtualThread)
         .export(
             VolumeInvitation.newBuilder()
