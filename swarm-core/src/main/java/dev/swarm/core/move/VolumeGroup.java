@@ -28,6 +28,8 @@ import dev.swarm.core.store.OrchestrationPause;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.VolumeUsers;
 import dev.swarm.core.volume.ExternalVolumes;
+import dev.swarm.core.volume.HostPathLimits;
+import dev.swarm.core.volume.HostPathRule;
 import dev.swarm.core.volume.MoveObstacles;
 import dev.swarm.core.volume.VolumeRule;
 import dev.swarm.core.volume.Volumes;
@@ -128,15 +130,14 @@ public final class VolumeGroup {
   }
 
   private List<Replica> wanted() {
+    return mounting().filter(replica -> willRun(service(replica), replica.slot())).toList();
+  }
+
+  /** Returns the replicas of existing services that mount a volume, even if they are stopped. */
+  private Stream<Replica> mounting() {
     return replicas.stream()
-        .filter(
-            replica ->
-                snapshot
-                    .serviceNamed(replica.service())
-                    .filter(service -> volumes.stream().anyMatch(name -> mounts(replica, name)))
-                    .filter(service -> willRun(service, replica.slot()))
-                    .isPresent())
-        .toList();
+        .filter(replica -> snapshot.serviceNamed(replica.service()).isPresent())
+        .filter(replica -> volumes.stream().anyMatch(name -> mounts(replica, name)));
   }
 
   private boolean willRun(Service service, Slot slot) {
@@ -198,11 +199,26 @@ public final class VolumeGroup {
     Node node = snapshot.nodes().find(destination).orElseThrow();
     return clusterVolumeObstacle(node)
         .or(() -> externalVolumeObstacle(node))
-        .or(() -> misfit(node));
+        .or(() -> misfit(node))
+        .or(() -> hostPathObstacle(node));
+  }
+
+  /** A stopped service could not start again, because its data would be on two nodes. */
+  private Optional<String> hostPathObstacle(Node node) {
+    for (Service service : mounting().map(this::service).toList()) {
+      HostPathLimits paths = new HostPathRule(snapshot, service).limits(service.spec().getTask());
+      for (HostPathLimits.Limit limit : paths.limits()) {
+        if (limit.homes().contains(source) && !limit.allows(node.id())) {
+          return Optional.of(
+              "service %s also needs node %s".formatted(service.name(), limit.describe(snapshot)));
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   private Optional<String> externalVolumeObstacle(Node node) {
-    return wanted().stream()
+    return mounting()
         .flatMap(
             one ->
                 new ExternalVolumes(snapshot, service(one))

@@ -4,6 +4,7 @@ import static dev.swarm.core.stage.ServiceSpecFixtures.bind;
 import static dev.swarm.core.stage.ServiceSpecFixtures.constraint;
 import static dev.swarm.core.stage.ServiceSpecFixtures.global;
 import static dev.swarm.core.stage.ServiceSpecFixtures.label;
+import static dev.swarm.core.stage.ServiceSpecFixtures.replicas;
 import static dev.swarm.core.stage.ServiceSpecFixtures.replicated;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -28,6 +29,7 @@ import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.TaskId;
+import dev.swarm.core.move.VolumeControl;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.spec.BackupPathsLabel;
 import dev.swarm.core.spec.Durations;
@@ -520,6 +522,19 @@ class HostPathBackupTest extends BackupScenario {
     assertContains("may have newer data on node b", allNotes());
     accept(PathConflicts.resolve(PATH, b));
     assertRunOn(b, "pg");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"BIND_MOUNT", "PROJECT"})
+  void volumeOfAStoppedServiceDoesNotMoveAwayFromItsHostPath(Way way) {
+    ServiceSpec spec = writing(way.spec(), "wal");
+    start(spec);
+    cluster.submit(replicas(spec, 0));
+    pass(Duration.ofMinutes(1));
+
+    assertContains(
+        "service pg also needs node a, which has host path " + PATH,
+        refusal(new VolumeControl("wal", a).move(b)));
   }
 
   @Test
