@@ -84,7 +84,7 @@ public final class DrillRestore {
     return "This is a drill: the swarm has no alert receivers, starts no scheduled runs and orders"
         + " no certificates. Its services have their real secrets, "
         + (plan.getDrillBlocksOutbound()
-            ? "so the containers on its machines cannot connect to other machines."
+            ? "so its tasks cannot connect to other machines."
             : "and can reach and change external systems.");
   }
 

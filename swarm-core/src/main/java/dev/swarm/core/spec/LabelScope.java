@@ -36,6 +36,7 @@ public enum LabelScope {
                   StackLabel.FORMER_KEY,
                   UpgradePin.LABEL,
                   "dev.swarm.backup.helper",
+                  "dev.swarm.volume-holder",
                   "dev.swarm.bootstrap-peer",
                   "dev.swarm.held-name",
                   "dev.swarm.network.driver",

@@ -66,7 +66,7 @@ class ResponseFilterTest {
       RootCA.ca_key RootCA.join_tokens RootCA.last_forced_rotation RootRotation.ca_key
       RootRotation.cross_signed_ca_cert SecretSpec.data ServiceProgress.failed_task_id
       Task.cluster_volumes TaskSpec.resource_references TaskStatus.applied_at TaskStatus.applied_by
-      Task.log_limit_bytes VolumeCopy.last_write ProjectState.checkouts
+      Task.blocks_outbound Task.log_limit_bytes VolumeCopy.last_write ProjectState.checkouts
       VolumeAccessMode.MountVolume.mount_flags VolumeInfo.volume_context
       VolumePublishStatus.publish_context
       """;

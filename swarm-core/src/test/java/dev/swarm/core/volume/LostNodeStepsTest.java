@@ -42,8 +42,8 @@ class LostNodeStepsTest extends BackupScenario {
   @ParameterizedTest
   @EnumSource
   void unsavedHostPathIsNamedAsGivenUp(Way way) {
-    start(way.spec());
     enable();
+    start(way.spec());
     lose(a);
 
     assertTrue(remedy().matches(".*gives up its copy of [^:]*host path " + PATH + ".*"), remedy());
