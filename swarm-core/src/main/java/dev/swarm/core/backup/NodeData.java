@@ -64,7 +64,7 @@ public record NodeData(
                 .filter(copy -> PathCoverage.boundPath(state, copy).isEmpty())
                 .map(NodeVolume::name),
             paths.stream()
-                .filter(copy -> copy.node().equals(node) && (copy.isSaved() || copy.isAwaited()))
+                .filter(copy -> copy.node().equals(node) && (copy.isSaved() || copy.needed()))
                 .map(PathCopy::path))
         .distinct()
         .sorted()

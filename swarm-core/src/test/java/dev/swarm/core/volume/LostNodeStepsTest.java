@@ -1,6 +1,7 @@
 package dev.swarm.core.volume;
 
 import static dev.swarm.core.stage.ServiceSpecFixtures.global;
+import static dev.swarm.core.stage.ServiceSpecFixtures.label;
 import static dev.swarm.core.stage.ServiceSpecFixtures.volume;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.swarm.core.control.volume.HostPathSurvey;
 import dev.swarm.core.health.Diagnoses;
 import dev.swarm.core.health.ProblemKind;
+import dev.swarm.core.spec.BackupPathsLabel;
 import dev.swarm.core.volume.HostPathBackupTest.Way;
 import dev.swarm.v1.HostPathContent;
 import dev.swarm.v1.HostPathsResponse;
@@ -47,6 +49,16 @@ class LostNodeStepsTest extends BackupScenario {
     lose(a);
 
     assertTrue(remedy().matches(".*gives up its copy of [^:]*host path " + PATH + ".*"), remedy());
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void hostPathThatIsExcludedFromBackupsIsNamedAsGivenUp(Way way) {
+    start(label(way.spec(), BackupPathsLabel.KEY, PATH + "=off"));
+    enable();
+    lose(a);
+
+    assertContains("gives up its copy of host path " + PATH, remedy());
   }
 
   @Test
