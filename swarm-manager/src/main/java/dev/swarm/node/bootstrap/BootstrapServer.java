@@ -16,9 +16,11 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,6 +44,7 @@ final class BootstrapServer implements Closeable {
   private final RandomGenerator random;
   private final ServerSocket socket;
   private final Semaphore calls = new Semaphore(CALLS_MAX);
+  private final CountDownLatch stoppedAccepting = new CountDownLatch(1);
   private final RemoteLog remoteLog = new RemoteLog();
 
   private BootstrapServer(
@@ -92,6 +95,8 @@ final class BootstrapServer implements Closeable {
     } catch (InterruptedException | RejectedExecutionException e) {
       LOG.debug(
           "stopped accepting bootstrap connections: the bootstrap server is shutting down", e);
+    } finally {
+      stoppedAccepting.countDown();
     }
   }
 
@@ -104,8 +109,10 @@ final class BootstrapServer implements Closeable {
         call.close();
       }
     } catch (IOException e) {
-      LOG.debug("cannot accept a connection on the bootstrap port", e);
-      pause.pause(AFTER_FAILURE); // file descriptors may be exhausted
+      if (!socket.isClosed()) {
+        LOG.debug("cannot accept a connection on the bootstrap port", e);
+        pause.pause(AFTER_FAILURE); // file descriptors may be exhausted
+      }
     }
   }
 
@@ -169,12 +176,18 @@ final class BootstrapServer implements Closeable {
         .build();
   }
 
+  /** Frees the port. The kernel keeps it bound until the thread in {@code accept} has returned. */
   @Override
   public void close() {
     try {
       socket.close();
+      if (!stoppedAccepting.await(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)) {
+        LOG.debug("the bootstrap socket is closed, but its thread has not stopped yet");
+      }
     } catch (IOException e) {
       LOG.debug("error while closing the bootstrap socket", e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
   }
 }
