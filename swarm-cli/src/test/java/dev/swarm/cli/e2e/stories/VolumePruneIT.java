@@ -68,17 +68,22 @@ final class VolumePruneIT {
     ComposeFixture.write(shell.directory(), SHOP);
     shell.run("swarm update --task-history-limit 0; swarm compose up --wait").ok();
 
-    lab.journal().step("the holder does not run beside the tasks, and returns after a prune");
-    awaitHolder("created");
-    shell.run("docker container prune -f").ok();
-    awaitHolder("created");
+    lab.journal().step("the holder returns after a stop and after a removal");
+    awaitHolder("running");
+    shell.run("docker stop $(docker ps -q --filter name=swarm-volume-holder)").ok();
+    awaitHolder("running");
+    shell.run("docker rm -f $(docker ps -q --filter name=swarm-volume-holder)").ok();
+    awaitHolder("running");
+
+    lab.journal().step("the engine of a running project restarts without the daemon");
+    pruneAfterRestartWithoutDaemon("shop_data");
+    shell.run("swarm compose up --wait").ok();
 
     lab.journal().step("a stopped project");
+    shell.run("swarm compose exec -T db touch /data/mark").ok();
     shell.run("swarm compose stop -t0\n" + PRUNE).ok();
     assertEquals("shop_data", volumes());
-    shell.run("swarm compose start").ok();
-    assertEquals("row\nrow\n", shell.run("swarm compose exec -T db cat /data/rows").ok());
-    awaitHolder("created");
+    shell.run("swarm compose start; swarm compose exec -T db test -e /data/mark").ok();
 
     lab.journal().step("an anonymous volume of a service without replicas");
     shell
@@ -96,15 +101,8 @@ final class VolumePruneIT {
     shell.run("swarm compose stop -t0; swarm service scale cache=0\n" + PRUNE).ok();
     assertEquals(both, volumes());
 
-    lab.journal().step("the engine restarts while the daemon is stopped");
-    node.daemon().stop();
-    node.engine().stop();
-    node.engine().start();
-    awaitHolder("running");
-    shell.run(PRUNE).ok();
-    assertEquals(both, volumes());
-    node.daemon().start();
-    SwarmDriver.of(node).awaitReady(node);
+    lab.journal().step("the engine of a stopped project restarts without the daemon");
+    pruneAfterRestartWithoutDaemon(both);
 
     lab.journal().step("Swarm's own commands delete held volumes");
     shell.run("swarm service rm cache").ok();
@@ -128,6 +126,17 @@ final class VolumePruneIT {
     shell.run("swarm leave --force").ok();
     assertNoHolder();
     assertEquals("shop_data", volumes());
+  }
+
+  private void pruneAfterRestartWithoutDaemon(String expectedVolumes) {
+    node.daemon().stop();
+    node.engine().stop();
+    node.engine().start();
+    awaitHolder("running");
+    shell.run(PRUNE).ok();
+    assertEquals(expectedVolumes, volumes());
+    node.daemon().start();
+    SwarmDriver.of(node).awaitReady(node);
   }
 
   private String volumes() {

@@ -5,7 +5,6 @@ import dev.swarm.core.port.Reason;
 import dev.swarm.worker.engine.internal.VolumeHolder;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -21,12 +20,12 @@ import org.slf4j.LoggerFactory;
  * new holder is ready before the old one is removed.
  *
  * <p>{@code docker system prune --volumes} first removes all containers that do not run. The holder
- * therefore runs while one of its volumes has no other running container.
+ * therefore always runs, and the engine starts it after a reboot, even without this daemon.
  */
 final class DockerVolumeHolder implements VolumeHolder, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DockerVolumeHolder.class);
   private static final String EVENTS =
-      "{\"type\":[\"container\",\"volume\"],\"event\":[\"create\",\"destroy\",\"mount\",\"unmount\"]}";
+      "{\"type\":[\"container\",\"volume\"],\"event\":[\"create\",\"die\",\"destroy\"]}";
 
   /** A failed start causes events, which must not cause further starts without end. */
   private static final int FAILED_STARTS_MAX = 3;
@@ -39,7 +38,6 @@ final class DockerVolumeHolder implements VolumeHolder, AutoCloseable {
   private volatile Set<String> wanted = Set.of();
   private volatile Set<String> held = Set.of();
   private volatile String holderId = "";
-  private volatile String replacedId = "";
 
   // Guarded by the lock.
   private final List<String> beingRemoved = new ArrayList<>();
@@ -94,29 +92,26 @@ final class DockerVolumeHolder implements VolumeHolder, AutoCloseable {
 
   private void changed(JsonNode event) {
     String subject = event.at("/Actor/ID").asText();
-    String container = event.at("/Actor/Attributes/container").asText();
-    boolean needsRepair =
-        switch (event.path("Type").asText() + " " + event.path("Action").asText()) {
-          case "container destroy" -> subject.equals(holderId);
-          case "volume create" -> wanted.contains(subject) && !held.contains(subject);
-          case "volume mount" -> wanted.contains(subject) && !container.equals(holderId);
-          case "volume unmount" -> wanted.contains(subject) && !container.equals(replacedId);
-          default -> false;
-        };
-    if (needsRepair) {
-      awaitListed(container);
-      repair();
+    switch (event.path("Type").asText() + " " + event.path("Action").asText()) {
+      case "container die", "container destroy" -> {
+        if (subject.equals(holderId)) {
+          awaitListed(subject);
+          repair();
+        }
+      }
+      case "volume create" -> {
+        if (wanted.contains(subject) && !held.contains(subject)) {
+          repair();
+        }
+      }
+      default -> {}
     }
   }
 
-  /**
-   * The engine lists a new state only after the start or the exit. An inspection waits for that.
-   */
+  /** The engine lists the new state only after the exit. An inspection waits for that. */
   private void awaitListed(String container) {
     try {
-      if (!container.isEmpty()) {
-        var unused = api.find("/containers/" + EngineApi.escape(container) + "/json");
-      }
+      var unused = api.find("/containers/" + EngineApi.escape(container) + "/json");
     } catch (ApiException e) {
       LOG.debug("cannot inspect container {}: {}", container, Reason.of(e));
     }
@@ -156,26 +151,17 @@ final class DockerVolumeHolder implements VolumeHolder, AutoCloseable {
       return;
     }
 
-    if (present.stream().anyMatch(HolderContainer::hasEnded)) {
-      failedStarts++;
-    }
-    boolean runs = !volumesOfOtherRunningContainers().containsAll(volumes);
+    // An engine that shuts down stops the holder, and would not start a replacement after the boot.
     HolderContainer holder =
         present.stream()
-            .filter(one -> one.volumes().equals(volumes))
-            .filter(one -> !one.hasEnded() && (runs || !one.isRunning()))
+            .filter(one -> one.volumes().equals(volumes) && !one.isBeingRemoved())
             .findFirst()
             .orElseGet(() -> HolderContainer.create(api, volumes));
     holderId = holder.id();
-    if (runs && !holder.isRunning() && failedStarts < FAILED_STARTS_MAX) {
+    if (holder.needsStart() && failedStarts < FAILED_STARTS_MAX) {
       start(holder);
     }
-    for (HolderContainer old : present) {
-      if (!old.equals(holder)) {
-        replacedId = old.id();
-        old.remove(api);
-      }
-    }
+    present.stream().filter(old -> !old.equals(holder)).forEach(old -> old.remove(api));
   }
 
   /** A holder that cannot start still protects its volumes from {@code docker volume prune}. */
@@ -202,16 +188,6 @@ final class DockerVolumeHolder implements VolumeHolder, AutoCloseable {
         .filter(volume -> volume.path("Options").isEmpty())
         .map(volume -> volume.path("Name").asText())
         .collect(Collectors.toSet());
-  }
-
-  private Set<String> volumesOfOtherRunningContainers() {
-    Set<String> volumes = new HashSet<>();
-    for (JsonNode container : api.get("/containers/json")) {
-      if (!HolderContainer.isHolder(container)) {
-        volumes.addAll(HolderContainer.volumesOf(container));
-      }
-    }
-    return volumes;
   }
 
   private static Set<String> volumesOf(List<HolderContainer> holders) {

@@ -38,7 +38,7 @@ record HolderContainer(String id, String state, Set<String> volumes) {
         && listed.at("/Names/0").asText().startsWith("/" + IMAGE + "-");
   }
 
-  static Set<String> volumesOf(JsonNode listed) {
+  private static Set<String> volumesOf(JsonNode listed) {
     return listed
         .path("Mounts")
         .valueStream()
@@ -98,12 +98,15 @@ record HolderContainer(String id, String state, Set<String> volumes) {
     return request;
   }
 
-  boolean isRunning() {
-    return state.equals("running") || state.equals("paused");
+  /**
+   * The engine itself starts a holder that is "restarting". Podman also has the state "stopped".
+   */
+  boolean needsStart() {
+    return Set.of("created", "exited", "stopped").contains(state);
   }
 
-  boolean hasEnded() {
-    return !isRunning() && !state.equals("created");
+  boolean isBeingRemoved() {
+    return state.equals("removing") || state.equals("dead");
   }
 
   void start(EngineApi api) {

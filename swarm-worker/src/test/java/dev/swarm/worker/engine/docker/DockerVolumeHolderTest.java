@@ -25,10 +25,6 @@ class DockerVolumeHolderTest {
       """
       {"Volumes": [{"Name": "db"}, {"Name": "files"}, {"Name": "nfs", "Options": {"type": "nfs"}}]}
       """;
-  private static final String RUNNING =
-      """
-      [{"Names": ["/db.1"], "Mounts": [{"Type": "volume", "Name": "db"}]}]
-      """;
 
   private final FakeDocker docker;
   private final EngineApi api;
@@ -55,8 +51,6 @@ class DockerVolumeHolderTest {
       return Reply.ok(VOLUMES);
     } else if (request.is("GET", "/containers/json?all")) {
       return Reply.ok(holders.values().toString());
-    } else if (request.is("GET", "/containers/json")) {
-      return Reply.ok(RUNNING);
     } else if (request.is("POST", "/containers/create")) {
       return create(request.target().replaceAll(".*=", ""), request.body());
     } else if (request.is("POST", "/containers/") && !canStart) {
@@ -89,18 +83,29 @@ class DockerVolumeHolderTest {
   }
 
   @Test
-  void holderRunsOnlyWhileAVolumeHasNoRunningContainer() {
+  void oneRunningHolderHasExactlyTheListedVolumes() {
     holder.hold(List.of("db"));
-    assertHolders("created [db]");
+    assertHolders("running [db]");
 
     holder.hold(List.of("db", "files"));
     assertHolders("running [db, files]");
 
     holder.hold(List.of("db"));
-    assertHolders("created [db]");
+    assertHolders("running [db]");
 
     holder.hold(List.of());
     assertHolders();
+  }
+
+  @Test
+  void engineThatShutsDownKeepsTheHolderThatItWillStartAgain() {
+    holder.hold(List.of("db"));
+    holders.values().forEach(listed -> listed.put("State", "exited"));
+    canStart = false;
+
+    holder.hold(List.of("db"));
+
+    assertHolders("exited [db]");
   }
 
   @Test
