@@ -474,6 +474,7 @@ public final class Worker implements AutoCloseable {
   }
 
   private NodeDescription describe(EngineOffer offer) {
+    loop.execute(() -> tasks.engineDown(offer.isAway()));
     String name = hostname.get();
     if (!name.isEmpty()) {
       describedHostname = name;

@@ -44,6 +44,12 @@ record FaultGenerator(Choices choose) {
         String host = choose.host();
         yield random.oneIn(2) ? "disk snapshot " + host : fault("revert-disk", host, 1000, 20_000);
       }
+      case ENGINE_OUTAGES ->
+          fault(
+              choose.of("stop-engine", "stop-engine --live-restore", "hang-engine"),
+              choose.host(),
+              2000,
+              90_000);
       case LOST_QUORUMS -> "swarm init --force-new-cluster " + choose.manager();
       default -> throw new IllegalArgumentException(kind + " has no generator");
     };

@@ -86,6 +86,8 @@ final class FaultInjector {
       case "power-off" -> stop(host, host::crash, length);
       case "shut-down" -> stop(host, host::shutDown, length);
       case "restart-engine" -> host.engine().restart();
+      case "stop-engine" -> host.engineConnection().stopFor(length, line.has("live-restore"));
+      case "hang-engine" -> host.engineConnection().hangFor(length);
       case "disable-plugins" -> host.engine().disablePlugins(length);
       case "pause" -> host.stall(length);
       case "starve" -> CpuStarvationInjector.begin(simulation, random, host::stall);

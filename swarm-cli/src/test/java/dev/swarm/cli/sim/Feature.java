@@ -83,6 +83,7 @@ enum Feature {
   COPIED_DISKS,
   REVERTED_DISKS,
   LOST_QUORUMS,
+  ENGINE_OUTAGES,
   /** The first three hosts are the managers' nodes, and fail with them. */
   MANAGER_MACHINES,
 
@@ -125,9 +126,13 @@ enum Feature {
     if (SimRandom.of(seed + 5).split().percent(40)) {
       enabled.add(HOST_PATHS);
     }
+    if (faults > 0 && SimRandom.of(seed + 9).split().percent(20)) {
+      enabled.add(ENGINE_OUTAGES);
+    }
     for (Feature feature :
         EnumSet.complementOf(
-            EnumSet.of(ALERTS, BACKUPS, PROXY, HOST_PATHS, DEFAULTS, APPLICATIONS))) {
+            EnumSet.of(
+                ALERTS, BACKUPS, PROXY, HOST_PATHS, DEFAULTS, APPLICATIONS, ENGINE_OUTAGES))) {
       if (feature.compareTo(MANAGER_MACHINES) > 0) {
         break;
       }

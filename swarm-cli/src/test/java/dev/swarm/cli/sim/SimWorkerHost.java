@@ -35,6 +35,7 @@ final class SimWorkerHost {
   private NodeId nodeId;
   private SimDisk disk;
   private SimEngine engine;
+  private SimEngineConnection engineConnection;
   private SimDataPlane dataPlane;
   private boolean retired;
   private final List<SimAgentLink> links = new ArrayList<>();
@@ -63,6 +64,7 @@ final class SimWorkerHost {
     knownManagers = simulation.addresses();
     disk = new SimDisk(simulation, simRandom.split(), this::stall);
     engine = new SimEngine(simulation, this, simRandom.split());
+    engineConnection = new SimEngineConnection(simulation, engine);
     dataPlane = new SimDataPlane(simulation, this, simRandom.split());
   }
 
@@ -86,6 +88,10 @@ final class SimWorkerHost {
 
   void setDataPathAddress(String address) {
     dataPathAddress = address;
+  }
+
+  SimEngineConnection engineConnection() {
+    return engineConnection;
   }
 
   SimEngine engine() {
@@ -230,7 +236,7 @@ final class SimWorkerHost {
         Worker.builder()
             .nodeId(nodeId::value)
             .hostname(toString())
-            .engine(simulation.has(Feature.APPLICATIONS) ? startApplication() : engine)
+            .engine(simulation.has(Feature.APPLICATIONS) ? startApplication() : engineConnection)
             .killTimer(engine::setKillTimer)
             .disk(disk)
             .eventLoop(started)
@@ -352,6 +358,7 @@ final class SimWorkerHost {
     knownManagers = simulation.addresses();
     disk = new SimDisk(simulation, simRandom.split(), this::stall);
     engine = new SimEngine(simulation, this, simRandom.split());
+    engineConnection = new SimEngineConnection(simulation, engine);
     dataPlane = new SimDataPlane(simulation, this, simRandom.split());
     image.ifPresent(engine::load);
     start();

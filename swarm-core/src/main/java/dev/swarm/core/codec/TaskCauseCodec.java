@@ -8,6 +8,9 @@ import java.util.Optional;
 
 /** Converts the reason why a task was created or stopped ({@link Cause}) to and from protobuf. */
 final class TaskCauseCodec {
+  /** Only users see the difference from a Down node, so the kind is one that all levels have. */
+  private static final String ENGINE = "engine";
+
   private TaskCauseCodec() {}
 
   static Optional<dev.swarm.log.v1.Cause> encode(Cause cause) {
@@ -19,6 +22,8 @@ final class TaskCauseCodec {
           case Cause.Plain plain -> of(Kind.valueOf(plain.name()), NodeId.NONE, 0, "");
           case Cause.NodeDown(NodeId node, Instant since) ->
               of(Kind.NODE_DOWN, node, since.toEpochMilli(), "");
+          case Cause.EngineDown(NodeId node, Instant since) ->
+              of(Kind.NODE_DOWN, node, since.toEpochMilli(), ENGINE);
           case Cause.MassFailure(NodeId node, Instant since) ->
               of(Kind.MASS_FAILURE, node, since.toEpochMilli(), "");
           case Cause.NodeRemoved(NodeId node) -> of(Kind.NODE_REMOVED, node, 0, "");
@@ -48,7 +53,10 @@ final class TaskCauseCodec {
     NodeId node = new NodeId(wire.getNodeId());
     long number = wire.getNumber();
     return switch (wire.getKind()) {
-      case NODE_DOWN -> new Cause.NodeDown(node, Instant.ofEpochMilli(number));
+      case NODE_DOWN ->
+          wire.getText().equals(ENGINE)
+              ? new Cause.EngineDown(node, Instant.ofEpochMilli(number))
+              : new Cause.NodeDown(node, Instant.ofEpochMilli(number));
       case MASS_FAILURE -> new Cause.MassFailure(node, Instant.ofEpochMilli(number));
       case NODE_REMOVED -> new Cause.NodeRemoved(node);
       case DRAINED -> new Cause.Drained(node);

@@ -8,6 +8,7 @@ import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskPhrase;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.store.EngineOutage;
 import dev.swarm.core.store.SlotAttempts;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoppingTasks;
@@ -82,7 +83,7 @@ final class ReplicaSlotHealth {
     for (Task task : tasks) {
       if (task.isRunnable()
           && task.state() == TaskState.RUNNING
-          && !state.down().contains(task.node())) {
+          && !EngineOutage.isDownOrHidden(state, task)) {
         return true;
       }
     }
@@ -158,7 +159,11 @@ final class ReplicaSlotHealth {
   }
 
   private Optional<Instant> downSince(Task task) {
-    return state.nodes().find(task.node()).filter(Node::isDown).map(node -> node.status().since());
+    return state
+        .nodes()
+        .find(task.node())
+        .filter(node -> node.isDown() || EngineOutage.hides(node, task))
+        .map(node -> node.status().since());
   }
 
   boolean isCrashLooping() {
@@ -221,7 +226,10 @@ final class ReplicaSlotHealth {
    */
   String reason() {
     if (current.flatMap(this::downSince).isPresent()) {
-      return TaskPhrase.NODE_DOWN.text();
+      NodeId node = current.orElseThrow().node();
+      return state.down().contains(node)
+          ? TaskPhrase.NODE_DOWN.text()
+          : TaskPhrase.AWAITS_ENGINE.text(state.nodeName(node));
     }
     for (Task task : tasks.reversed()) {
       if (!task.status().err().isEmpty()) {

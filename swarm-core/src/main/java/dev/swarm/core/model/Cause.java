@@ -22,7 +22,8 @@ public sealed interface Cause {
   String words(Function<NodeId, String> nodeName);
 
   /**
-   * Whether the task's node went Down or was removed. Users see such a cause as the task's error.
+   * Whether the task's node or engine failed, or its node was removed. Users see such a cause as
+   * the task's error.
    */
   default boolean isTrouble() {
     return false;
@@ -96,6 +97,19 @@ public sealed interface Cause {
     public String words(Function<NodeId, String> nodeName) {
       return TaskPhrase.NODE_DOWN_SINCE.text(at(since) + ": " + nodeName.apply(node))
           + ", together with several other nodes; the node did not return within the grace period";
+    }
+
+    @Override
+    public boolean isTrouble() {
+      return true;
+    }
+  }
+
+  /** The container engine of the task's node does not respond. */
+  record EngineDown(NodeId node, Instant since) implements Cause {
+    @Override
+    public String words(Function<NodeId, String> nodeName) {
+      return TaskPhrase.ENGINE_DOWN_SINCE.text(at(since) + ": " + nodeName.apply(node));
     }
 
     @Override

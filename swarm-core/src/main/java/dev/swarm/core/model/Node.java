@@ -106,7 +106,7 @@ public record Node(
    *
    * @param message the reason for the state, for users
    * @param addr the source address of the node's connection, without a port
-   * @param since when the node entered this state
+   * @param since when the node entered this state, or last lost or regained its engine
    * @param holdUntil until when rescheduling is delayed because many nodes went Down together;
    *     otherwise {@link Instant#EPOCH}
    */

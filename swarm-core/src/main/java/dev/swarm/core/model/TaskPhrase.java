@@ -35,6 +35,8 @@ public enum TaskPhrase {
   OUTGROWN("assigned node no longer has the resources the task reserves"),
   NODE_DOWN("the task's node is down"),
   NODE_DOWN_SINCE("node down since {text}"),
+  ENGINE_DOWN_SINCE("engine down since {text}"),
+  AWAITS_ENGINE("state unknown: the container engine of node {word} does not respond"),
   NODE_REMOVED("node removed: {text}"),
   AWAITS_NODE("node down: waiting for {text}"),
   NODE_IS_DOWN("node {word} is down"),

@@ -11,6 +11,7 @@ import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.EmbeddedService;
 import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.core.store.Change;
+import dev.swarm.core.store.EngineOutage;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.UpdateRules;
 import dev.swarm.core.volume.AnonymousVolumeRule;
@@ -50,7 +51,7 @@ public record Canaries(Snapshot snapshot, Service service) {
   private Optional<Task> running(Slot slot) {
     return snapshot.tasksIn(service.id(), slot).stream()
         .filter(task -> task.isRunnable() && task.state() == TaskState.RUNNING)
-        .filter(task -> !snapshot.down().contains(task.node()))
+        .filter(task -> !EngineOutage.isDownOrHidden(snapshot, task))
         .findFirst();
   }
 

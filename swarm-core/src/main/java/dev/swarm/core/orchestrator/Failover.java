@@ -11,6 +11,7 @@ import dev.swarm.core.plan.Command;
 import dev.swarm.core.plan.Plan;
 import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.spec.Storage;
+import dev.swarm.core.store.EngineOutage;
 import dev.swarm.core.store.ReplacementPolicy;
 import dev.swarm.core.store.SlotAttempts;
 import dev.swarm.core.store.Snapshot;
@@ -130,7 +131,7 @@ final class Failover {
   }
 
   private boolean isReachable(Task task) {
-    return task.occupiesNode() && !snapshot.down().contains(task.node());
+    return task.occupiesNode() && !EngineOutage.isDownOrReleased(snapshot, task);
   }
 
   private TaskReplacementVerdict verdict(Task task) {

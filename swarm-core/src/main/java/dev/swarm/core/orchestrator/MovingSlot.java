@@ -5,6 +5,7 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.store.EngineOutage;
 import dev.swarm.core.store.Snapshot;
 import java.util.List;
 import java.util.Optional;
@@ -15,7 +16,7 @@ import java.util.Optional;
  * @param old the task to replace, until it ends or is marked for shutdown
  * @param replacement the slot's newest other task that should run and has not ended
  * @param newest the slot's newest task in any state
- * @param replacementLost whether the replacement's node is Down
+ * @param replacementLost whether the replacement's node or engine is down
  */
 record MovingSlot(
     Slot slot,
@@ -39,7 +40,7 @@ record MovingSlot(
         replacement = task;
       }
     }
-    boolean lost = replacement != null && snapshot.down().contains(replacement.node());
+    boolean lost = replacement != null && EngineOutage.isDownOrReleased(snapshot, replacement);
     return new MovingSlot(
         slot,
         move,

@@ -66,6 +66,7 @@ public final class NodeWaits {
     snapshot.onDownNodes().stream()
         .flatMap(tasks -> tasks.stream())
         .flatMap(id -> snapshot.tasks().find(id).stream())
+        .filter(task -> snapshot.down().contains(task.node()))
         .flatMap(task -> of(snapshot, task, now).stream())
         .forEach(wait -> waits.merge(wait, wait, Wait::plus));
     snapshot.down().keys().stream()

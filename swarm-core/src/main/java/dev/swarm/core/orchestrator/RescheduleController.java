@@ -11,6 +11,7 @@ import dev.swarm.core.plan.Plan;
 import dev.swarm.core.scheduler.PlacementChanges;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Delta.Changed;
+import dev.swarm.core.store.EngineOutage;
 import dev.swarm.core.store.Snapshot;
 import java.time.Instant;
 import java.util.function.Consumer;
@@ -61,7 +62,7 @@ public final class RescheduleController implements Controller<RescheduleKey> {
       }
     }
     for (Changed<Task> changed : delta.tasks()) {
-      if (!changed.latest().isRunnable() || now.down().contains(changed.latest().node())) {
+      if (!changed.latest().isRunnable() || EngineOutage.isDownOrReleased(now, changed.latest())) {
         ifAffected.accept(changed.latest().serviceId());
       }
     }

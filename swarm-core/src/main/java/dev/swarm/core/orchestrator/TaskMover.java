@@ -17,6 +17,7 @@ import dev.swarm.core.scheduler.Scheduler;
 import dev.swarm.core.spec.Storage;
 import dev.swarm.core.spec.UpdatePolicy;
 import dev.swarm.core.store.Change;
+import dev.swarm.core.store.EngineOutage;
 import dev.swarm.core.store.MoveIndex;
 import dev.swarm.core.store.ReplacementPolicy;
 import dev.swarm.core.store.Snapshot;
@@ -175,7 +176,7 @@ final class TaskMover {
   private boolean isObsolete(MovingSlot moving, Task old) {
     return moving.move().isDrain()
         ? drain(moving).isEmpty()
-        : snapshot.down().contains(old.node()) || isDueForUpdate(old);
+        : EngineOutage.isDownOrReleased(snapshot, old) || isDueForUpdate(old);
   }
 
   private boolean isDueForUpdate(Task task) {

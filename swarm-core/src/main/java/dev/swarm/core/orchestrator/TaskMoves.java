@@ -10,6 +10,7 @@ import dev.swarm.core.model.TaskPhrase;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.plan.Command;
 import dev.swarm.core.store.Change;
+import dev.swarm.core.store.EngineOutage;
 import dev.swarm.core.store.MoveIndex;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoppingTasks;
@@ -152,7 +153,7 @@ public final class TaskMoves {
                 .tasks()
                 .find(move.task())
                 .filter(old -> !StoppingTasks.isDraining(old))
-                .filter(old -> old.occupiesNode() && !snapshot.down().contains(old.node()))
+                .filter(old -> old.occupiesNode() && !EngineOutage.isDownOrReleased(snapshot, old))
                 .isPresent()
             && moving.old().isEmpty();
     if (moving.replacementRuns()

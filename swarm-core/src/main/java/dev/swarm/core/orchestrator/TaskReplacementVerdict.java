@@ -15,6 +15,7 @@ import dev.swarm.core.placement.PlacementRuleEnforcer;
 import dev.swarm.core.spec.ImagePlatforms;
 import dev.swarm.core.spec.OnDisconnect;
 import dev.swarm.core.spec.TaskPolicy;
+import dev.swarm.core.store.EngineOutage;
 import dev.swarm.core.store.ReplacementPolicy;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.SoleWriters;
@@ -38,8 +39,8 @@ sealed interface TaskReplacementVerdict {
   record Held(Instant until) implements TaskReplacementVerdict {}
 
   /**
-   * The task's node is Down and the reschedule delay has passed. The task is not shut down until a
-   * replacement runs on another node; see {@link Failover}.
+   * The task's node is Down or has an {@link EngineOutage}, and the reschedule delay has passed.
+   * The task is not shut down until a replacement runs on another node; see {@link Failover}.
    */
   record StrandedOnDownNode(Cause why) implements TaskReplacementVerdict {}
 
@@ -123,7 +124,19 @@ sealed interface TaskReplacementVerdict {
     if (broken.isPresent()) {
       return new Evicted(new Cause.ConstraintUnmet(node.id(), broken.get()));
     }
+    if (EngineOutage.releases(node, task)) {
+      return withoutEngine(snapshot, task, service, node, now);
+    }
     return node.isDown() ? down(snapshot, task, service, node, now) : FIT;
+  }
+
+  private static TaskReplacementVerdict withoutEngine(
+      Snapshot snapshot, Task task, Service service, Node node, Instant now) {
+    Instant since = node.status().since();
+    Instant until = VolumeRule.delay(snapshot, service, task).endsAt(since);
+    return until.isAfter(since) && now.isBefore(until)
+        ? new Held(until)
+        : new StrandedOnDownNode(new Cause.EngineDown(node.id(), since));
   }
 
   private static TaskReplacementVerdict down(

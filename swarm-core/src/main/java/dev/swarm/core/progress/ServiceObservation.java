@@ -12,6 +12,7 @@ import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
 import dev.swarm.core.placement.Filters;
 import dev.swarm.core.spec.Storage;
+import dev.swarm.core.store.EngineOutage;
 import dev.swarm.core.store.StoppingTasks;
 import dev.swarm.core.text.Printable;
 import dev.swarm.core.text.StatusWarnings;
@@ -65,7 +66,9 @@ record ServiceObservation(
     return !node.description().equals(NodeDescription.getDefaultInstance());
   }
 
-  /** Whether the task runs, or is about to, on a node that it must leave. */
+  /**
+   * Whether the task runs, or is about to, on a node that it must leave, or that lacks its engine.
+   */
   boolean isStranded(Task task) {
     // After a failed move, a task keeps running on its drained node.
     boolean staysWithData =
@@ -77,7 +80,11 @@ record ServiceObservation(
                 .flatMap(Node::drain)
                 .filter(Drain::moveVolumes)
                 .isPresent();
-    return task.occupiesNode() && !isAvailable(task.node()) && !staysWithData;
+    return isHidden(task) || (task.occupiesNode() && !isAvailable(task.node()) && !staysWithData);
+  }
+
+  private boolean isHidden(Task task) {
+    return nodes.apply(task.node()).filter(node -> EngineOutage.hides(node, task)).isPresent();
   }
 
   static boolean hasFailed(Task task) {
@@ -95,6 +102,7 @@ record ServiceObservation(
         .filter(task -> !StoppingTasks.isDraining(task))
         .filter(task -> !task.state().isBefore(TaskState.STARTING))
         .filter(task -> nodes.apply(task.node()).filter(Node::isReady).isPresent())
+        .filter(task -> !EngineOutage.releases(nodes.apply(task.node()).orElse(null), task))
         .toList();
   }
 
@@ -139,6 +147,9 @@ record ServiceObservation(
   }
 
   String whyStranded(Task task) {
+    if (isHidden(task)) {
+      return TaskPhrase.AWAITS_ENGINE.text(nodeName(task.node()));
+    }
     return nodes
         .apply(task.node())
         .map(

@@ -14,6 +14,7 @@ import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.schedule.JobRuns;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Change;
+import dev.swarm.core.store.EngineOutage;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.UpdateRules;
 import dev.swarm.v1.MovePlan;
@@ -96,7 +97,7 @@ public final class ServiceRestarter {
         .sorted()
         .flatMap(
             slot -> snapshot.tasksIn(service.id(), slot).stream().filter(Task::isRunnable).limit(1))
-        .filter(task -> task.occupiesNode() && !snapshot.down().contains(task.node()))
+        .filter(task -> task.occupiesNode() && !EngineOutage.isDownOrHidden(snapshot, task))
         // A task that waits for its restart delay has not started, so a move cannot restart it.
         .filter(
             task -> !task.isHeld() || snapshot.slot(service.id(), task.slot()).move().isPresent())

@@ -163,7 +163,7 @@ public final class ReplacementPolicy {
       if (node != null && node.id().equals(held.node())) {
         return Instant.MAX; // two tasks of one slot never overlap on one node
       }
-      if (node != null && stopping.occupiesNode()) {
+      if (node != null && stopping.occupiesNode() && !EngineOutage.releases(node, stopping)) {
         Instant free =
             fencedUntil(stopping, node)
                 .orElseGet(

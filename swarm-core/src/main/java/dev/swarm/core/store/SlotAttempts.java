@@ -9,11 +9,15 @@ import java.util.List;
 public final class SlotAttempts {
   private SlotAttempts() {}
 
-  /** Whether the task should run, and was created because another task's node was Down. */
+  /**
+   * Whether the task should run, and was created because another task's node or engine was down.
+   */
   public static boolean isStandIn(Task task) {
     Cause cause = task.attempt().cause();
     return task.isRunnable()
-        && (cause instanceof Cause.NodeDown || cause instanceof Cause.MassFailure);
+        && (cause instanceof Cause.NodeDown
+            || cause instanceof Cause.MassFailure
+            || cause instanceof Cause.EngineDown);
   }
 
   /**

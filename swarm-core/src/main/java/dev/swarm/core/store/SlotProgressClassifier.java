@@ -56,7 +56,8 @@ final class SlotProgressClassifier {
         failure = task;
       } else if (task.isRunnable() && !service.template().isCurrent(task)) {
         old.add(task);
-        unreachable |= down.contains(task.node());
+        unreachable |=
+            down.contains(task.node()) || EngineOutage.releases(nodes.apply(task.node()), task);
       } else if (task.isRunnable() && !task.state().isTerminal()) {
         replacement = task;
       }

@@ -39,7 +39,8 @@ import java.util.stream.Stream;
  * @param rotation the allocation cursors for subnets, VXLAN IDs and ports
  * @param massDownAt the time of the latest mass failure among Down nodes ({@link MassDown}), or
  *     {@link Instant#MIN}
- * @param onDownNodes runnable replicas that are assigned to a Down node
+ * @param onDownNodes runnable replicas that are assigned to a Down node, or that an {@link
+ *     EngineOutage} hides
  * @param volumeNodes the node that last held each slot's node-local volume, at feature level 6, or
  *     its writable host paths, from level 8 only; see {@link VolumeNodes}
  * @param gossipOnly Docker Engine nodes with overlay support, which learn endpoints only from

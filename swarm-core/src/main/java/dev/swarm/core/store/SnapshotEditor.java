@@ -490,6 +490,7 @@ final class SnapshotEditor {
       down.remove(made.id());
     }
     if (made.isDown() != (old != null && old.isDown())
+        || made.lacksItsEngine() != (old != null && old.lacksItsEngine())
         || (old == null
             ? !made.isActive()
             : made.spec().getAvailability() != old.spec().getAvailability())) {
@@ -522,10 +523,10 @@ final class SnapshotEditor {
       if (old.isDown()) {
         down.remove(id);
       }
-      if (old.isDown() || !old.isActive()) {
+      tasks.tasksOn(id).put(null);
+      if (old.isDown() || old.lacksItsEngine() || !old.isActive()) {
         tasks.nodeStateChanged(id);
       }
-      tasks.tasksOn(id).put(null);
       addresses.node(old, null);
       gossipOnly.remove(id);
       withoutGossip.remove(id);

@@ -92,18 +92,22 @@ final class TaskIndex {
     return onDownNodes.build();
   }
 
-  /** Reindexes the tasks of a node that became, or ceased to be, Down or active. */
+  /** Reindexes the tasks of a node that became, or ceased to be, Down, active or without engine. */
   void nodeStateChanged(NodeId node) {
     for (TaskId id : tasksOn(node).tasks.build().keys()) {
       Task task = tasks.get(id);
       if (task != null) {
-        indexOnDownNode(task, down.contains(node));
+        indexOnDownNode(task, isDownOrHidden(task));
         Service service = services.get(task.serviceId());
         if (service != null && service.isUpdating()) {
           tasksOf(service.id()).stale.add(task.slot());
         }
       }
     }
+  }
+
+  private boolean isDownOrHidden(Task task) {
+    return down.contains(task.node()) || EngineOutage.hides(node(task.node()), task);
   }
 
   private void indexOnDownNode(Task task, boolean onDownNode) {
@@ -239,7 +243,7 @@ final class TaskIndex {
     indexByService(before, after);
     indexByNode(before, after);
     Task either = after != null ? after : Objects.requireNonNull(before);
-    if (down.contains(either.node())) {
+    if (isDownOrHidden(either) || (before != null && isDownOrHidden(before))) {
       indexOnDownNode(either, after != null);
     }
     addresses.task(before, after);

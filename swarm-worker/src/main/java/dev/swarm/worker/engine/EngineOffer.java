@@ -42,6 +42,14 @@ public record EngineOffer(Platform platform, Resources resources, EngineDescript
     return new EngineOffer(platform, resources, extended.build());
   }
 
+  /** Whether this offer was made by {@link #away}. */
+  public boolean isAway() {
+    return engine.getPluginsList().stream()
+        .anyMatch(
+            plugin ->
+                plugin.getType().equals(RUNTIME) && plugin.getName().equals(Node.ENGINE_AWAY));
+  }
+
   /**
    * Returns a copy that tells the managers that the engine is unreachable, by listing {@code
    * engine-away} as its only runtime.

@@ -55,7 +55,7 @@ final class TaskRunner {
   private static final Duration AWAY_RETRY_MAX = Duration.ofSeconds(2);
 
   /** An engine reports an earlier exit, or its own absence, within this time of being asked. */
-  private static final Duration CONFIRMED_AFTER = Duration.ofSeconds(1);
+  static final Duration CONFIRMED_AFTER = Duration.ofSeconds(1);
 
   private static final int STOPS_BEFORE_REMOVAL = 2;
   private static final String BEGUN_AGAIN =

@@ -1,6 +1,7 @@
 package dev.swarm.worker.task;
 
 import dev.swarm.core.model.TaskPhrase;
+import dev.swarm.core.port.Cancellable;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.Disk;
 import dev.swarm.core.port.EventLoop;
@@ -75,6 +76,9 @@ public final class TaskSet {
   private boolean restored;
   private boolean wasAway;
   private boolean watchesLimits;
+  private boolean engineDown;
+  private boolean doubtsEngine;
+  private Cancellable endOfDoubt = () -> {};
   private boolean closed;
 
   public TaskSet(
@@ -431,9 +435,39 @@ public final class TaskSet {
 
   public void reportAll() {
     for (TaskRunner runner : List.copyOf(runners.values())) {
-      if (runner.isReportable()) {
-        listener.status(runner.task(), runner.status());
-      }
+      report(runner);
+    }
+  }
+
+  private void report(TaskRunner runner) {
+    boolean isGuess =
+        doubtsEngine
+            && runner.task().getSpec().hasContainer()
+            && runner.status().getState() == TaskState.RUNNING;
+    if (runner.isReportable() && !isGuess) {
+      listener.status(runner.task(), runner.status());
+    }
+  }
+
+  /**
+   * Records whether the container engine is down. No container is reported as running until the
+   * engine has returned, and has had the time to report the exits that it missed.
+   */
+  public void engineDown(boolean down) {
+    if (down == engineDown) {
+      return;
+    }
+    engineDown = down;
+    doubtsEngine = true;
+    endOfDoubt.cancel();
+    if (!down) {
+      endOfDoubt =
+          loop.schedule(
+              TaskRunner.CONFIRMED_AFTER,
+              () -> {
+                doubtsEngine = false;
+                reportAll();
+              });
     }
   }
 
@@ -504,13 +538,7 @@ public final class TaskSet {
       watchdog.update(runners.values());
     }
     taskRecordStore.save(
-        runner.task().getId(),
-        () -> Optional.of(runner.record()),
-        () -> {
-          if (runner.isReportable()) {
-            listener.status(runner.task(), runner.status());
-          }
-        });
+        runner.task().getId(), () -> Optional.of(runner.record()), () -> report(runner));
   }
 
   private void gone(TaskRunner runner) {

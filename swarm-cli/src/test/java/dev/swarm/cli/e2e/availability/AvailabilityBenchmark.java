@@ -74,7 +74,7 @@ final class AvailabilityBenchmark {
         swarm.fastOutage(),
         docker.fastOutage().plus(RESOLUTION));
     log.atMost(fault + ", tasks killed", (double) swarm.killed(), (double) docker.killed());
-    log.atMost(fault + ", job starts", swarm.jobStarts(), fault == Fault.POWER_LOSS ? 2 : 1);
+    log.atMost(fault + ", job starts", swarm.jobStarts(), fault.endsContainers() ? 2 : 1);
     if (fault == Fault.POWER_LOSS) {
       log.atLeast(fault + ", restarts of the lost job", swarm.jobStarts() - 1, 1);
       log.measurement(

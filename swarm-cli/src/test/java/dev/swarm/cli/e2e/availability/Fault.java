@@ -15,6 +15,7 @@ enum Fault {
   PAUSE_6S,
   DAEMON_CRASH,
   DAEMON_UPGRADE,
+  ENGINE_STOP_60S,
   POWER_LOSS;
 
   /** The {@code RestartSec} of Docker's systemd unit. */
@@ -32,8 +33,20 @@ enum Fault {
           restart(cluster, cluster.swarm() ? worker.daemon()::kill : worker.engine()::kill);
       case DAEMON_UPGRADE ->
           restart(cluster, cluster.swarm() ? worker.daemon()::stop : worker.engine()::stop);
+      case ENGINE_STOP_60S -> stopEngine(worker, 60);
       case POWER_LOSS -> worker.powerOff();
     }
+  }
+
+  /** Whether the fault ends the worker's containers in both clusters. */
+  boolean endsContainers() {
+    return this == ENGINE_STOP_60S || this == POWER_LOSS;
+  }
+
+  private static void stopEngine(Host host, int seconds) {
+    host.engine().stop();
+    Poller.pause(Duration.ofSeconds(seconds));
+    host.engine().startAgain();
   }
 
   private static void partition(Host host, int seconds) {

@@ -111,9 +111,10 @@ public final class NodeDecisions {
         return Verdict.reject(Rejection.notFound(AgentLink.UNKNOWN_NODE));
       }
       Node node = known == null ? NodeAdmission.worker(id) : known;
-      Instant since = node.isReady() ? node.status().since() : context.now();
-      Node ready =
-          RootRotations.reminded(readyAs(node.withDescription(description), addr, since), draft);
+      Node described = node.withDescription(description);
+      boolean continues = node.isReady() && node.lacksItsEngine() == described.lacksItsEngine();
+      Instant since = continues ? node.status().since() : context.now();
+      Node ready = RootRotations.reminded(readyAs(described, addr, since), draft);
       boolean same =
           node.isReady()
               && node.status().addr().equals(addr)

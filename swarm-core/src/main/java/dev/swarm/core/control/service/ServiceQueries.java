@@ -11,6 +11,7 @@ import dev.swarm.core.model.TaskState;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.schedule.JobRuns;
 import dev.swarm.core.spec.ServiceMode;
+import dev.swarm.core.store.EngineOutage;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.Table;
 import dev.swarm.core.wire.ToWire;
@@ -96,23 +97,24 @@ public final class ServiceQueries {
   public static ServiceStatus status(Snapshot snapshot, ServiceId id) {
     Optional<Service> service = snapshot.services().find(id);
     if (service.isEmpty()) {
-      return status(id, 0, running(wanted(snapshot, id)));
+      return status(id, 0, running(snapshot, wanted(snapshot, id)));
     }
     return switch (service.get().mode()) {
       case ServiceMode.Replicated(int replicas) ->
           status(id, replicas + service.get().canaries().size(), runningReplicas(snapshot, id));
       case ServiceMode.Global() -> {
         List<Task> wanted = wanted(snapshot, id);
-        yield status(id, wanted.size(), running(wanted));
+        yield status(id, wanted.size(), running(snapshot, wanted));
       }
       case ServiceMode.ReplicatedJob job ->
           jobStatus(
+              snapshot,
               id,
               JobRuns.isIdle(snapshot, service.get()) ? 0 : job.concurrent(),
               ofPresentRun(service.get(), wanted(snapshot, id)));
       case ServiceMode.GlobalJob() -> {
         List<Task> now = ofPresentRun(service.get(), wanted(snapshot, id));
-        yield jobStatus(id, now.size() - completed(now), now);
+        yield jobStatus(snapshot, id, now.size() - completed(now), now);
       }
     };
   }
@@ -140,11 +142,12 @@ public final class ServiceQueries {
    * Counts the tasks of a job's current run. For a global job, {@code desired} excludes completed
    * tasks, because clients add those to the total.
    */
-  private static ServiceStatus jobStatus(ServiceId job, long desired, List<Task> now) {
+  private static ServiceStatus jobStatus(
+      Snapshot snapshot, ServiceId job, long desired, List<Task> now) {
     return ServiceStatus.newBuilder()
         .setServiceId(job.value())
         .setDesiredTasks(desired)
-        .setRunningTasks(running(now))
+        .setRunningTasks(running(snapshot, now))
         .setCompletedTasks(completed(now))
         .build();
   }
@@ -159,16 +162,20 @@ public final class ServiceQueries {
     return tasks.stream().filter(task -> task.state() == TaskState.COMPLETE).count();
   }
 
-  private static long running(List<Task> tasks) {
-    return tasks.stream().filter(task -> task.state() == TaskState.RUNNING).count();
+  private static long running(Snapshot snapshot, List<Task> tasks) {
+    return tasks.stream()
+        .filter(task -> task.state() == TaskState.RUNNING)
+        .filter(task -> !EngineOutage.isDownOrHidden(snapshot, task))
+        .count();
   }
 
-  /** Counts the running replicas from the indexes, excluding those on Down nodes. */
+  /** Counts the running replicas from the indexes, excluding those whose node or engine is down. */
   private static long runningReplicas(Snapshot snapshot, ServiceId id) {
-    List<Task> unreachable =
+    long unreachable =
         snapshot.onDownNodes().getOrDefault(id, Table.empty()).stream()
             .flatMap(task -> snapshot.tasks().find(task).stream())
-            .toList();
-    return snapshot.tasksOf(id).running() - running(unreachable);
+            .filter(task -> task.state() == TaskState.RUNNING)
+            .count();
+    return snapshot.tasksOf(id).running() - unreachable;
   }
 }

@@ -14,6 +14,7 @@ import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskPhrase;
 import dev.swarm.core.model.WireMarker;
 import dev.swarm.core.spec.Storage;
+import dev.swarm.core.store.EngineOutage;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoppingTasks;
 import dev.swarm.core.volume.DataWaits;
@@ -93,9 +94,12 @@ public final class TaskViews {
             + snapshot.nodeName(left);
   }
 
-  /** Explains why a task on a Down node has not been replaced. */
+  /** Explains why a task whose node or engine is down has not been replaced. */
   private static Optional<String> nodeWait(Task task, Snapshot snapshot) {
     Node node = snapshot.nodes().get(task.node());
+    if (task.isRunnable() && EngineOutage.hides(node, task)) {
+      return Optional.of(TaskPhrase.AWAITS_ENGINE.text(snapshot.nodeName(task.node())));
+    }
     if (node == null || !node.isDown() || !task.isRunnable() || !task.occupiesNode()) {
       return Optional.empty();
     }

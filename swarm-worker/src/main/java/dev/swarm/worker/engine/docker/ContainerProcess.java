@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The host process of a command in a container. Docker Engine has no call that stops such a
+ * The host process of a container, or of a command in one. Docker Engine has no call that stops a
  * command, and leaves it running when its client disconnects.
  */
 final class ContainerProcess {

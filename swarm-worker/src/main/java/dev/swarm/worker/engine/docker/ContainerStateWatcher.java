@@ -1,10 +1,13 @@
 package dev.swarm.worker.engine.docker;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.core.model.Interruption;
 import dev.swarm.worker.engine.EngineException;
+import docker.swarmkit.v1.Task;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -19,7 +22,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Waits for containers to reach a state, using one shared stream of engine events. An event only
  * triggers an inspection, and a reconnect inspects all watched containers. Engines differ in the
- * events they send, so the containers are also polled. Thread-safe.
+ * events they send, so the containers are also polled. While the engine is down, the poll checks
+ * the containers' processes instead. Thread-safe.
  */
 final class ContainerStateWatcher implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ContainerStateWatcher.class);
@@ -31,6 +35,7 @@ final class ContainerStateWatcher implements AutoCloseable {
           + "\"event\":[\"die\",\"destroy\",\"health_status\",\"restart\"]}";
 
   private final TaskContainerClient containers;
+  private final EngineAvailability presence;
   private final InterruptionDetector interruptions;
   private final Executor executor;
   private final BiConsumer<String, String> restarted;
@@ -48,14 +53,28 @@ final class ContainerStateWatcher implements AutoCloseable {
     private final String containerId;
     private final Predicate<InspectedContainer> reached;
     private final Runnable meanwhile;
+    private final boolean needsExitCode;
     private final CompletableFuture<InspectedContainer> future = new CompletableFuture<>();
     // Engines report health differently in container lists, so such containers are inspected.
     private volatile boolean hasHealth;
+    private volatile Optional<ContainerProcess> process = Optional.empty();
 
-    Waiter(String containerId, Predicate<InspectedContainer> reached, Runnable meanwhile) {
+    Waiter(
+        String containerId,
+        Predicate<InspectedContainer> reached,
+        Runnable meanwhile,
+        boolean needsExitCode) {
+      this.needsExitCode = needsExitCode;
       this.containerId = containerId;
       this.reached = reached;
       this.meanwhile = meanwhile;
+    }
+
+    void saw(InspectedContainer container) {
+      hasHealth = container.hasHealth();
+      if (!needsExitCode && process.filter(ContainerProcess::isAlive).isEmpty()) {
+        process = container.process();
+      }
     }
   }
 
@@ -70,6 +89,7 @@ final class ContainerStateWatcher implements AutoCloseable {
       BiConsumer<String, String> restarted) {
     this.restarted = restarted;
     this.containers = containers;
+    this.presence = presence;
     this.interruptions = new InterruptionDetector(api);
     this.executor = executor;
     events =
@@ -112,6 +132,10 @@ final class ContainerStateWatcher implements AutoCloseable {
     if (waiters.isEmpty()) {
       return;
     }
+    if (presence.isAway()) {
+      endWaitsForGoneProcesses();
+      return;
+    }
     Map<String, String> states;
     try {
       states =
@@ -131,26 +155,36 @@ final class ContainerStateWatcher implements AutoCloseable {
     }
   }
 
+  private void endWaitsForGoneProcesses() {
+    for (Waiter waiter : waiters) {
+      if (waiter.process.filter(known -> !known.isAlive()).isPresent() && waiters.remove(waiter)) {
+        waiter.future.completeExceptionally(
+            new EngineException(Interruption.ENGINE_SHUTDOWN.error()));
+      }
+    }
+  }
+
   /**
    * Completes with the container's state once the state satisfies {@code reached}. Fails with an
-   * {@link EngineException} if the container no longer exists.
+   * {@link EngineException} if the container no longer exists, or if its process ends while the
+   * engine is down. A job's container waits for the engine instead, which has its exit code.
    */
   CompletableFuture<InspectedContainer> until(
-      String containerId, Predicate<InspectedContainer> reached) {
-    return until(containerId, reached, () -> {});
+      Task task, String containerId, Predicate<InspectedContainer> reached) {
+    return until(task, containerId, reached, () -> {});
   }
 
   /** Also runs {@code meanwhile}, which may block, after each inspection that ends no wait. */
   CompletableFuture<InspectedContainer> until(
-      String containerId, Predicate<InspectedContainer> reached, Runnable meanwhile) {
-    Waiter waiter = new Waiter(containerId, reached, meanwhile);
+      Task task, String containerId, Predicate<InspectedContainer> reached, Runnable meanwhile) {
+    Waiter waiter = new Waiter(containerId, reached, meanwhile, task.hasJobIteration());
     waiters.add(waiter);
     // The wait for an exit follows the wait for the start, and needs no second inspection.
     InspectedContainer known = running.remove(containerId);
     if (known == null || reached.test(known)) {
       checkSoon(waiter);
     } else {
-      waiter.hasHealth = known.hasHealth();
+      waiter.saw(known);
     }
     return waiter.future;
   }
@@ -163,7 +197,7 @@ final class ContainerStateWatcher implements AutoCloseable {
     Map<String, InspectedContainer> sinceLastEvent = running;
     try {
       InspectedContainer inspectedContainer = containers.inspect(waiter.containerId);
-      waiter.hasHealth = inspectedContainer.hasHealth();
+      waiter.saw(inspectedContainer);
       if (waiter.reached.test(inspectedContainer)) {
         if (inspectedContainer.isRunning()) {
           sinceLastEvent.put(waiter.containerId, inspectedContainer);

@@ -447,7 +447,7 @@ public final class DockerEngine implements Engine {
     TaskHandle taskHandle = handles.computeIfAbsent(task.getId(), id -> new TaskHandle());
     CompletableFuture<InspectedContainer> settled =
         async(() -> startNow(task, taskHandle))
-            .thenCompose(id -> watch.until(id, c -> !c.isRunning() || c.isSettled()));
+            .thenCompose(id -> watch.until(task, id, c -> !c.isRunning() || c.isSettled()));
     return engineCallRunner.then(
         settled, inspectedContainer -> started(task, inspectedContainer, taskHandle.warnings));
   }
@@ -573,6 +573,7 @@ public final class DockerEngine implements Engine {
             .thenCompose(
                 id ->
                     watch.until(
+                        task,
                         id,
                         c -> !c.isRunning() || (c.isUnhealthy() && !keepsUnhealthy(task)),
                         () -> directNetworks.restore(task)))

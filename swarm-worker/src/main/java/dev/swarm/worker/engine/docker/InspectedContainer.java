@@ -47,6 +47,13 @@ record InspectedContainer(JsonNode inspected, Optional<Interruption> interruptio
     return state().path("Running").asBoolean();
   }
 
+  /** Returns the container's first process, if it runs and this daemon can see it. */
+  Optional<ContainerProcess> process() {
+    return isRunning()
+        ? ContainerProcess.find(state().path("Pid").asLong(), id())
+        : Optional.empty();
+  }
+
   /** Whether the container was never started. */
   boolean isNew() {
     return state().path("Status").asText().equals("created");

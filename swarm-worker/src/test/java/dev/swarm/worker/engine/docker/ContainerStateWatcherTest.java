@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.sim.VirtualTime;
 import dev.swarm.worker.engine.docker.FakeDocker.Reply;
+import docker.swarmkit.v1.Task;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -33,7 +34,11 @@ class ContainerStateWatcherTest {
       docker.answer = request -> Optional.of(Reply.ok(CONTAINER.formatted(true)));
       AtomicInteger runs = new AtomicInteger();
       CompletableFuture<InspectedContainer> exit =
-          watcher.until("c1", container -> !container.isRunning(), runs::incrementAndGet);
+          watcher.until(
+              Task.getDefaultInstance(),
+              "c1",
+              container -> !container.isRunning(),
+              runs::incrementAndGet);
       watcher.checkAll();
       assertEquals(2, runs.get());
 

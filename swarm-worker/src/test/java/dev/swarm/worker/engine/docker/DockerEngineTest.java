@@ -237,8 +237,8 @@ class DockerEngineTest {
                 new EngineAvailability(clock),
                 Runnable::run,
                 (task, container) -> {})) {
-      done(watcher.until("c1", InspectedContainer::isRunning));
-      assertFalse(watcher.until("c1", container -> !container.isRunning()).isDone());
+      done(watcher.until(task(), "c1", InspectedContainer::isRunning));
+      assertFalse(watcher.until(task(), "c1", container -> !container.isRunning()).isDone());
       assertEquals(1, asked("GET", "/containers/c1/json"));
     }
     done(engine.start(task()));
