@@ -42,8 +42,7 @@
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
-    <!-- The compiler keeps newer syntax and APIs out of the libraries. swarm-cli overrides this. -->
-    <maven.compiler.release>21</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <!-- Only swarm-cli has end-to-end tests, and overrides this. -->
     <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
     <skipTests>false</skipTests>
@@ -730,7 +729,7 @@
                 <compilerArgs combine.children="append">
                   <!-- Every warning is an error. Excepted: what swarmkit and Netty call old and the wire needs;
                        annotations that a library was compiled with and does not bring; resources that
-                       are only held, which Java 21 cannot leave unnamed. -->
+                       are only held. -->
                   <arg>-Xlint:all,-processing,-classfile,-deprecation,-try</arg>
                   <arg>-Werror</arg>
                   <arg>-XDcompilePolicy=simple</arg>

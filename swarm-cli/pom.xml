@@ -14,7 +14,6 @@
 
   <properties>
     <module.name>swarm.cli</module.name>
-    <maven.compiler.release>25</maven.compiler.release>
     <failsafe.failIfNoSpecifiedTests>true</failsafe.failIfNoSpecifiedTests>
     <!-- Only the libraries are published. -->
     <maven.deploy.skip>true</maven.deploy.skip>

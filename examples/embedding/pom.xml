@@ -17,7 +17,7 @@
 
   <properties>
     <swarm.version>0.5.0</swarm.version>
-    <maven.compiler.release>21</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
 

@@ -28,7 +28,6 @@ final class RuntimeImage {
           "java.security.sasl",
           "java.sql",
           "java.xml",
-          "jdk.crypto.ec",
           "jdk.jfr",
           "jdk.management",
           "jdk.naming.dns",

@@ -1,7 +1,7 @@
 package dev.swarm.testing;
 
-import dev.swarm.core.net.IpLiteral;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.ServerSocket;
 
 /**
@@ -38,7 +38,7 @@ public final class FreePorts {
   }
 
   private static boolean isFree(int port) {
-    try (ServerSocket ignored = new ServerSocket(port, 1, IpLiteral.of("127.0.0.1"))) {
+    try (ServerSocket ignored = new ServerSocket(port, 1, InetAddress.ofLiteral("127.0.0.1"))) {
       return true;
     } catch (IOException inUse) {
       return false;

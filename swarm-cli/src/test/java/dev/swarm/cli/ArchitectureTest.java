@@ -31,8 +31,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.random.RandomGenerator;
-import java.util.random.RandomGeneratorFactory;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -637,20 +635,7 @@ class ArchitectureTest {
         .should()
         .accessTargetWhere(
             target(nameMatching("orTimeout|completeOnTimeout|delayedExecutor|systemScheduler")))
-        .because("its thread keeps the library's class loader: use Timeouts")
-        .check(imported);
-  }
-
-  @Test
-  void noClassLooksUpARandomGeneratorByName() {
-    noClasses()
-        .should()
-        .dependOnClassesThat(type(RandomGeneratorFactory.class))
-        .orShould()
-        .callMethod(RandomGenerator.class, "getDefault")
-        .orShould()
-        .callMethod(RandomGenerator.class, "of", String.class)
-        .because("a Java 21 JRE lacks the module jdk.random")
+        .because("it needs the common pool: use Timeouts")
         .check(imported);
   }
 

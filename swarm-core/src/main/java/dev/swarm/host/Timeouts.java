@@ -9,9 +9,8 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces the timeouts of {@link CompletableFuture}. On Java 21, their thread never ends, and
- * keeps the class loader of its first user. On Java 25, they need the common pool. This timer's
- * thread ends when it is idle.
+ * Replaces the timeouts of {@link CompletableFuture}. They need the common pool, which an
+ * application can occupy. This timer's thread ends when it is idle.
  */
 public final class Timeouts {
   private static final int IDLE_SECONDS_MAX = 5;

@@ -12,7 +12,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.swarm.core.adopt.LostChange;
 import dev.swarm.core.adopt.RevertPreview;
 import dev.swarm.core.net.HostPort;
-import dev.swarm.core.net.IpLiteral;
 import dev.swarm.node.adopt.AdoptRequest;
 import dev.swarm.node.adopt.Adoption;
 import dev.swarm.node.adopt.AdoptionStatus.Phase;
@@ -32,6 +31,7 @@ import docker.swarmkit.v1.Service;
 import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.TaskState;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -212,7 +212,7 @@ class AdoptionRevertTest {
     assertEquals(List.of(), tasksOf(own));
     assertEquals(List.of(TASK_ID), tasksOf(engine));
     int port = HostPort.exact(nodes.address("manager1")).port();
-    new ServerSocket(port, 1, IpLiteral.of("127.0.0.1")).close();
+    new ServerSocket(port, 1, InetAddress.ofLiteral("127.0.0.1")).close();
     assertThrows(ConflictException.class, () -> manager.adoption().revert(""));
   }
 

@@ -11,7 +11,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import dev.swarm.core.adopt.AdoptionReport;
 import dev.swarm.core.net.HostPort;
-import dev.swarm.core.net.IpLiteral;
 import dev.swarm.node.adopt.AdoptRequest;
 import dev.swarm.node.adopt.Adoption;
 import dev.swarm.node.adopt.AdoptionPreview;
@@ -35,6 +34,7 @@ import docker.swarmkit.v1.Service;
 import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.TaskState;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -389,7 +389,7 @@ class AdoptionTest {
     Files.delete(setAside);
 
     int port = HostPort.exact(nodes.address("old")).port();
-    try (ServerSocket ignored = new ServerSocket(port, 1, IpLiteral.of("127.0.0.1"))) {
+    try (ServerSocket ignored = new ServerSocket(port, 1, InetAddress.ofLiteral("127.0.0.1"))) {
       assertRefused(node, request, ConflictException.class, "cannot listen on");
     }
 

@@ -25,9 +25,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs nodes in isolated class loaders, on only the modules that the guide lists for jlink. */
 class ClassLoaderTest {
-  private static final Path JDK_21 =
-      Path.of(System.getenv().getOrDefault("JDK21_HOME", "/opt/jdk21/lib/jvm"));
-
   /** Keeps the heap dump of a failure. */
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path directory;
@@ -38,19 +35,10 @@ class ClassLoaderTest {
   }
 
   @Test
-  void onJava21EveryUndeployReleasesItsLoader() throws Exception {
-    assumeTrue(Files.isDirectory(JDK_21), "needs JDK 21: set JDK21_HOME");
-    assertReleased(JDK_21, ContextLoader.values());
-  }
-
-  @Test
-  void onTheBuildsJavaAnUndeployReleasesItsLoader() throws Exception {
-    assertReleased(Path.of(System.getProperty("java.home")), ContextLoader.APPLICATION);
-  }
-
-  private void assertReleased(Path javaHome, ContextLoader... deploys) throws Exception {
+  void everyUndeployReleasesItsLoader() throws Exception {
+    ContextLoader[] deploys = ContextLoader.values();
     List<String> command = new ArrayList<>();
-    command.add(javaHome.resolve("bin/java").toString());
+    command.add(System.getProperty("java.home") + "/bin/java");
     command.addAll(List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
     // The JDK's method handles for records refer softly to the classes that they last met.
     command.add("-XX:SoftRefLRUPolicyMSPerMB=0");

@@ -1,8 +1,8 @@
 package dev.swarm.core.constraint;
 
 import dev.swarm.core.PublicApi;
-import dev.swarm.core.net.IpLiteral;
 import docker.swarmkit.v1.NodeRole;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -234,8 +234,9 @@ public record Constraint(String key, boolean equal, String value, Order order) {
   private boolean ipMatches(String address) {
     try {
       int slash = value.indexOf('/');
-      byte[] actual = IpLiteral.of(address).getAddress();
-      byte[] wanted = IpLiteral.of(slash < 0 ? value : value.substring(0, slash)).getAddress();
+      byte[] actual = InetAddress.ofLiteral(address).getAddress();
+      byte[] wanted =
+          InetAddress.ofLiteral(slash < 0 ? value : value.substring(0, slash)).getAddress();
       int bits = slash < 0 ? wanted.length * 8 : Integer.parseInt(value.substring(slash + 1));
       return actual.length == wanted.length && samePrefix(actual, wanted, bits);
     } catch (IllegalArgumentException notAnAddress) {

@@ -59,6 +59,6 @@ public sealed interface IpAddress permits Ipv4, Ipv6 {
   }
 
   default InetAddress toInetAddress() {
-    return IpLiteral.of(toString());
+    return InetAddress.ofLiteral(toString());
   }
 }

@@ -1,12 +1,12 @@
 package dev.swarm.host.image;
 
-import dev.swarm.core.net.IpLiteral;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -92,7 +92,7 @@ public final class LoopbackHttpServer implements Closeable {
   private final Set<Socket> connections = ConcurrentHashMap.newKeySet();
 
   public LoopbackHttpServer() throws IOException {
-    listener = new ServerSocket(0, CONNECTIONS_MAX, IpLiteral.of(HOST));
+    listener = new ServerSocket(0, CONNECTIONS_MAX, InetAddress.ofLiteral(HOST));
   }
 
   /** Starts to serve. {@code executor} must give each task its own thread. */

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.google.protobuf.ByteString;
 import dev.swarm.core.model.PushedImage;
-import dev.swarm.core.net.IpLiteral;
 import java.io.EOFException;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.util.List;
@@ -49,7 +49,7 @@ class SelectiveExportTest implements SelectiveExport.Pusher {
   }
 
   private String call(int port, String method, String path, String body) throws IOException {
-    try (Socket socket = new Socket(IpLiteral.of("127.0.0.1"), port)) {
+    try (Socket socket = new Socket(InetAddress.ofLiteral("127.0.0.1"), port)) {
       int length = body.length() + (body.equals("layer") ? lostBytes : 0);
       ByteString.copyFromUtf8(
               "%s /v2/swarm-push/%s HTTP/1.1\r\nContent-Length: %d\r\n\r\n%s"

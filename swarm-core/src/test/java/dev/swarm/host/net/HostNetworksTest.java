@@ -2,7 +2,7 @@ package dev.swarm.host.net;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.swarm.core.net.IpLiteral;
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
@@ -16,7 +16,7 @@ class HostNetworksTest {
   }
 
   private static String hex(String address) {
-    byte[] bytes = IpLiteral.of(address).getAddress();
+    byte[] bytes = InetAddress.ofLiteral(address).getAddress();
     return "%08X".formatted(ByteBuffer.wrap(bytes).order(ByteOrder.nativeOrder()).getInt());
   }
 

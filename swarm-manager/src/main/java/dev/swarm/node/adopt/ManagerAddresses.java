@@ -1,7 +1,6 @@
 package dev.swarm.node.adopt;
 
 import dev.swarm.core.net.HostPort;
-import dev.swarm.core.net.IpLiteral;
 import dev.swarm.core.net.Subnet;
 import dev.swarm.core.port.Reason;
 import dev.swarm.manager.adopt.docker.DockerDirectory.Settings;
@@ -139,7 +138,7 @@ record ManagerAddresses(
 
   static boolean isLocal(String host) {
     try {
-      InetAddress address = IpLiteral.of(host);
+      InetAddress address = InetAddress.ofLiteral(host);
       return address.isLoopbackAddress() || NetworkInterface.getByInetAddress(address) != null;
     } catch (IllegalArgumentException | SocketException e) {
       return false;

@@ -1,4 +1,4 @@
-/** Calls the C library. This is the only part of Swarm's libraries that needs Java 25. */
+/** Calls the C library. */
 @NullMarked
 package dev.swarm.worker.libc;
 

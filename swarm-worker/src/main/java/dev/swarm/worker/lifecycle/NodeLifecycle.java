@@ -69,7 +69,6 @@ public final class NodeLifecycle implements AutoCloseable {
   /** Locks the data directory and starts any overlay networking. Call {@link #resume} next. */
   public NodeLifecycle(NodeConfig config, ManagerRole.Factory managers) throws IOException {
     LibraryCheck.run();
-    NodeRuntime.requireSupported(config.docker);
     Clock clock = new SystemClock();
     SecureRandom random = new SecureRandom();
     defaults = config.addresses;

@@ -50,22 +50,22 @@ public final class NamespaceSockets {
     if (Thread.currentThread().isVirtual()) {
       throw new IllegalStateException("a virtual thread cannot enter a network namespace");
     }
-    CLibrary libc = CLibrary.require("enter a network namespace");
-    int back = open(libc, OWN);
+    int back = open(OWN);
     try {
-      int target = open(libc, namespace);
+      int target = open(namespace);
       try {
-        check(libc.call("setns", target, NETWORK), "enter network namespace", namespace);
+        check(CLibrary.call("setns", target, NETWORK), "enter network namespace", namespace);
       } finally {
-        check(libc.call("close", target), "close the network namespace file", namespace);
+        check(CLibrary.call("close", target), "close the network namespace file", namespace);
       }
       try {
         return opening.open();
       } finally {
-        check(libc.call("setns", back, NETWORK), "return to the daemon's network namespace", OWN);
+        check(
+            CLibrary.call("setns", back, NETWORK), "return to the daemon's network namespace", OWN);
       }
     } finally {
-      check(libc.call("close", back), "close the network namespace file", OWN);
+      check(CLibrary.call("close", back), "close the network namespace file", OWN);
     }
   }
 
@@ -122,8 +122,8 @@ public final class NamespaceSockets {
     return Files.readAttributes(namespace, BasicFileAttributes.class).fileKey();
   }
 
-  private static int open(CLibrary libc, Path path) throws IOException {
-    int descriptor = libc.call("open", path.toString(), READ_ONLY | CLOSE_ON_EXEC);
+  private static int open(Path path) throws IOException {
+    int descriptor = CLibrary.call("open", path.toString(), READ_ONLY | CLOSE_ON_EXEC);
     check(descriptor, "open", path);
     return descriptor;
   }

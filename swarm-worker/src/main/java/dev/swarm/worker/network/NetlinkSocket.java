@@ -35,11 +35,10 @@ final class NetlinkSocket implements AutoCloseable {
   private static final int EIO = 5;
   private static final int EAGAIN = 11;
 
-  private final CLibrary libc = CLibrary.require("open a netlink socket");
   private final int descriptor;
 
   private NetlinkSocket(int protocol) throws IOException {
-    descriptor = libc.call("socket", AF_NETLINK, SOCK_RAW_NONBLOCK_CLOEXEC, protocol);
+    descriptor = CLibrary.call("socket", AF_NETLINK, SOCK_RAW_NONBLOCK_CLOEXEC, protocol);
     if (descriptor < 0) {
       throw new IOException("cannot open a netlink socket");
     }
@@ -54,8 +53,8 @@ final class NetlinkSocket implements AutoCloseable {
   }
 
   /** Returns the index of a device in this thread's network namespace, or 0. */
-  static int deviceIndex(String name) throws IOException {
-    return CLibrary.require("find a network device").call("if_nametoindex", name);
+  static int deviceIndex(String name) {
+    return CLibrary.call("if_nametoindex", name);
   }
 
   /** Sends a request that asks for an acknowledgement, and returns 0 or the first errno. */
@@ -137,7 +136,7 @@ final class NetlinkSocket implements AutoCloseable {
   private NetlinkSocket bind(int groups) throws IOException {
     // struct sockaddr_nl
     byte[] address = allocate(12).putShort(0, (short) AF_NETLINK).putInt(8, groups).array();
-    if (libc.call("bind", descriptor, address, address.length) < 0) {
+    if (CLibrary.call("bind", descriptor, address, address.length) < 0) {
       close();
       throw new IOException("cannot subscribe to the kernel's network events");
     }
@@ -180,7 +179,7 @@ final class NetlinkSocket implements AutoCloseable {
   private boolean poll(int timeoutMillis) {
     // struct pollfd, asking for POLLIN
     byte[] request = allocate(8).putInt(descriptor).putShort((short) 1).array();
-    return libc.call("poll", request, 1, timeoutMillis) != 0;
+    return CLibrary.call("poll", request, 1, timeoutMillis) != 0;
   }
 
   /**
@@ -216,18 +215,18 @@ final class NetlinkSocket implements AutoCloseable {
   }
 
   private boolean write(byte[] message) {
-    return libc.call("write", descriptor, message, message.length) == message.length;
+    return CLibrary.call("write", descriptor, message, message.length) == message.length;
   }
 
   private int read(ByteBuffer into) {
     byte[] bytes = new byte[into.capacity()];
-    int length = libc.call("read", descriptor, bytes, bytes.length);
+    int length = CLibrary.call("read", descriptor, bytes, bytes.length);
     into.put(0, bytes);
     return length;
   }
 
   @Override
   public void close() {
-    var unused = libc.call("close", descriptor);
+    var unused = CLibrary.call("close", descriptor);
   }
 }

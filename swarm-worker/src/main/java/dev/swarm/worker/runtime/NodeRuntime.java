@@ -21,7 +21,6 @@ import dev.swarm.worker.engine.docker.DockerEngine;
 import dev.swarm.worker.engine.docker.NodeCredentials;
 import dev.swarm.worker.engine.internal.CsiHost;
 import dev.swarm.worker.identity.NodeDirectory;
-import dev.swarm.worker.libc.CLibrary;
 import dev.swarm.worker.secret.SecretFiles;
 import docker.swarmkit.v1.PluginDescription;
 import java.io.IOException;
@@ -90,13 +89,6 @@ public final class NodeRuntime implements AutoCloseable {
     } catch (IOException | RuntimeException e) {
       close();
       throw e;
-    }
-  }
-
-  /** Fails if this JVM cannot provide a requested feature. Changes nothing. */
-  public static void requireSupported(DockerRuntime docker) throws IOException {
-    if (docker.pluginDirectory().isPresent() || docker.inheritedPlugin().isPresent()) {
-      CLibrary.require("provide overlay networks");
     }
   }
 

@@ -2,7 +2,6 @@ package dev.swarm.worker.address;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.swarm.core.net.IpLiteral;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.stream.Stream;
@@ -10,7 +9,8 @@ import org.junit.jupiter.api.Test;
 
 class NodeAddressesTest {
   private static List<String> preferred(String... addresses) {
-    return NodeAddresses.preferIpv4(Stream.of(addresses).map(IpLiteral::of).toList()).stream()
+    return NodeAddresses.preferIpv4(Stream.of(addresses).map(InetAddress::ofLiteral).toList())
+        .stream()
         .map(InetAddress::getHostAddress)
         .toList();
   }

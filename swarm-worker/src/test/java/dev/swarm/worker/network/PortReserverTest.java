@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.swarm.core.net.IpLiteral;
 import dev.swarm.core.network.Ipv4;
 import dev.swarm.core.network.PublishedPort;
 import dev.swarm.core.network.PublishedPort.Transport;
 import java.io.IOException;
 import java.net.BindException;
+import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +35,7 @@ final class PortReserverTest {
   }
 
   private static ServerSocket listen(String address, int port) throws IOException {
-    return new ServerSocket(port, 1, IpLiteral.of(address));
+    return new ServerSocket(port, 1, InetAddress.ofLiteral(address));
   }
 
   @Test

@@ -52,7 +52,7 @@ final class BootCopy implements AutoCloseable {
             "--swarm.bootstrap-listen=" + peer,
             "--swarm.peers="
                 + peers.stream().map(copy -> copy.peer).collect(Collectors.joining(",")));
-    ProcessBuilder builder = new ProcessBuilder(JavaCommand.onJava21(command));
+    ProcessBuilder builder = new ProcessBuilder(JavaCommand.onJre(command));
     builder.environment().put("SWARM_SECRET", "a secret of at least 32 characters");
     builder.environment().put("BILLING_KEY", key);
     builder.redirectErrorStream(true);

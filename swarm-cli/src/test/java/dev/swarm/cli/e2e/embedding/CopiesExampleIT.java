@@ -1,7 +1,6 @@
 package dev.swarm.cli.e2e.embedding;
 
 import dev.swarm.cli.e2e.lab.FullSuiteOnly;
-import dev.swarm.cli.e2e.lab.NeedsJdk21;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,7 +12,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the tests of {@code examples/embedding/copies}, which limit each recovery to 30 s. */
-@NeedsJdk21
 @Tag("alone")
 final class CopiesExampleIT {
   @TempDir Path directory;

@@ -3,7 +3,6 @@ package dev.swarm.cli.e2e.embedding;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.e2e.lab.ExternalCommands;
-import dev.swarm.cli.e2e.lab.NeedsJdk21;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.manager.Manager;
 import dev.swarm.worker.Worker;
@@ -23,9 +22,8 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 
 /**
- * Builds a copy of {@code examples/embedding} with Maven and JDK 21. Its temporary local repository
- * contains this build's artifacts, and links to the real local repository for third-party artifacts
- * only.
+ * Builds a copy of {@code examples/embedding} with Maven. Its temporary local repository contains
+ * this build's artifacts, and links to the real local repository for third-party artifacts only.
  */
 final class ExampleProject {
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
@@ -99,10 +97,6 @@ final class ExampleProject {
     List<String> maven =
         new ArrayList<>(List.of("mvn", "-B", "-q", "-Dmaven.repo.local=" + repository));
     maven.addAll(List.of("-f", "" + project));
-    // Maven itself stays on this JDK, whose trust store suits the machine's repositories.
-    maven.add("-Dmaven.compiler.fork=true");
-    maven.add("-Dmaven.compiler.executable=" + NeedsJdk21.HOME + "/bin/javac");
-    maven.add("-Djvm=" + NeedsJdk21.HOME + "/bin/java");
     maven.add("-DargLine=" + SHORT_LIVED_JVM + " " + JavaCommand.JRE_MODULES);
     maven.addAll(arguments);
     ExternalCommands.run(
@@ -123,7 +117,7 @@ final class ExampleProject {
   }
 
   List<String> command(String module, String... mainClassAndArguments) throws IOException {
-    return JavaCommand.onJava21(JavaCommand.command(classPath(module), mainClassAndArguments));
+    return JavaCommand.onJre(JavaCommand.command(classPath(module), mainClassAndArguments));
   }
 
   /** Adds the Spring Boot example of release 0.3.0, which has its own node, on this build. */

@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.e2e.lab.ExternalCommands;
 import dev.swarm.cli.e2e.lab.FullSuiteOnly;
-import dev.swarm.cli.e2e.lab.NeedsJdk21;
 import dev.swarm.cli.e2e.lab.Poller;
 import dev.swarm.node.SwarmNode;
 import dev.swarm.node.client.SwarmClient;
@@ -36,9 +35,8 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The documented examples, built as a separate Maven project and run on JDK 21. */
+/** The documented examples, built as a separate Maven project. */
 @Execution(ExecutionMode.CONCURRENT)
-@NeedsJdk21
 final class ExampleProjectIT {
   private static final Duration LIMIT = Duration.ofMinutes(3);
   private static final String NATIVE_FEATURES = "src/test/resources/embedding/NativeFeatures.java";
@@ -74,7 +72,7 @@ final class ExampleProjectIT {
     String address = address();
     Path jar = project.built("cluster", "cluster-1-shaded.jar");
     assertWorkerIsDrained(
-        JavaCommand.onJava21(JavaCommand.jar(jar, "" + data, address)), data, address);
+        JavaCommand.onJre(JavaCommand.jar(jar, "" + data, address)), data, address);
   }
 
   @Test
@@ -86,23 +84,8 @@ final class ExampleProjectIT {
   }
 
   @Test
-  void nativeFeaturesAskForJava25AndCreateNothing(@TempDir Path data) throws IOException {
-    List<String> command = project.command("cluster", NATIVE_FEATURES, "" + data);
-    String reason = ": this needs Java 25 or later, but the node runs on Java 21";
-    assertEquals(
-        List.of(
-            "inodes known: false",
-            "cannot access a volume's files" + reason,
-            "cannot provide overlay networks" + reason),
-        ExternalCommands.run(command, Map.of(), LIMIT).ok().lines().toList());
-    try (Stream<Path> files = Files.list(data)) {
-      assertEquals(List.of(), files.toList());
-    }
-  }
-
-  @Test
   @FullSuiteOnly
-  void nativeFeaturesWorkFromAShadedJarOnJava25(@TempDir Path data) throws IOException {
+  void nativeFeaturesWorkFromAShadedJar(@TempDir Path data) throws IOException {
     Files.createFile(data.resolve("file"));
     Path jar = project.built("cluster", "cluster-1-shaded.jar");
     List<String> command = JavaCommand.command("" + jar, NATIVE_FEATURES, "" + data);
@@ -126,7 +109,7 @@ final class ExampleProjectIT {
             "--swarm.address=" + address(),
             "--swarm.directory=" + directory.resolve("node"));
     Process boot =
-        new ProcessBuilder(JavaCommand.onJava21(command))
+        new ProcessBuilder(JavaCommand.onJre(command))
             .redirectErrorStream(true)
             .redirectOutput(log.toFile())
             .start();
@@ -226,7 +209,7 @@ final class ExampleProjectIT {
     try (SwarmNode manager = SwarmNode.builder(directory.resolve("m")).listen(address).start()) {
       manager.init(address);
       SwarmClient swarm = manager.client().withTimeout(LIMIT);
-      ProcessBuilder builder = new ProcessBuilder(JavaCommand.onJava21(command));
+      ProcessBuilder builder = new ProcessBuilder(JavaCommand.onJre(command));
       builder.command().addAll(List.of("" + directory.resolve("w"), address));
       builder.environment().put("JOIN_TOKEN", swarm.joinTokens().worker());
       Process worker = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();

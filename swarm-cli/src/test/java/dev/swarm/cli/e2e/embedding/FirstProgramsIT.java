@@ -3,7 +3,6 @@ package dev.swarm.cli.e2e.embedding;
 import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
-import dev.swarm.cli.e2e.lab.NeedsJdk21;
 import dev.swarm.cli.e2e.lab.Poller;
 import dev.swarm.cli.e2e.lab.TestEnvironment;
 import java.io.IOException;
@@ -25,7 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the programs that open {@code docs/guides/embedding.md} on three hosts. */
 @FullSuiteOnly
 @NeedsHosts
-@NeedsJdk21
 final class FirstProgramsIT {
   private static final Duration LIMIT = Duration.ofMinutes(3);
 

@@ -1,15 +1,14 @@
 package dev.swarm.cli.e2e.embedding;
 
-import dev.swarm.cli.e2e.lab.NeedsJdk21;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Builds the {@code java} command line for test programs that embed a Swarm node. */
 final class JavaCommand {
-  /** Hides the modules that Temurin's Java 21 JRE lacks, and a few that it has. */
+  /** Hides the modules that Temurin's JRE lacks, and a few that it has. */
   static final String JRE_MODULES =
-      "--limit-modules=java.se,jdk.crypto.ec,jdk.httpserver,jdk.jfr,jdk.management,jdk.net,"
+      "--limit-modules=java.se,jdk.httpserver,jdk.jfr,jdk.management,jdk.net,"
           + "jdk.unsupported,jdk.zipfs";
 
   private JavaCommand() {}
@@ -27,12 +26,11 @@ final class JavaCommand {
   }
 
   /**
-   * Returns the same command for the oldest Java that the libraries support, with only a JRE's
-   * modules. A source file needs the compiler, and the limit would hide a module path's providers.
+   * Returns the same command with only a JRE's modules. A source file needs the compiler, and the
+   * limit would hide a module path's providers.
    */
-  static List<String> onJava21(List<String> command) {
+  static List<String> onJre(List<String> command) {
     List<String> words = new ArrayList<>(command);
-    words.set(0, NeedsJdk21.HOME + "/bin/java");
     if (words.stream().noneMatch(word -> word.equals("-p") || word.endsWith(".java"))) {
       words.add(1, JRE_MODULES);
     }

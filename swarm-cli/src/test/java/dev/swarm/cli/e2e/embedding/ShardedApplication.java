@@ -19,7 +19,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Collectors;
 
-/** One of several identical JVMs that divide 36 partitions among them. Must compile on Java 21. */
+/** One of several identical JVMs that divide 36 partitions among them. */
 final class ShardedApplication {
   static final String SCHEMA =
       """

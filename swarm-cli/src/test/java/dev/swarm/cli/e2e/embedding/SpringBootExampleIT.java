@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.swarm.cli.e2e.lab.FullSuiteOnly;
-import dev.swarm.cli.e2e.lab.NeedsJdk21;
 import dev.swarm.cli.e2e.lab.ScenarioLog;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,7 +24,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Operates copies of {@code examples/embedding/spring-boot} through their properties and Actuator.
  */
 @FullSuiteOnly
-@NeedsJdk21
 @Tag("alone")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 final class SpringBootExampleIT {

@@ -6,7 +6,6 @@ import dev.swarm.cli.e2e.lab.ExternalCommands;
 import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
-import dev.swarm.cli.e2e.lab.NeedsJdk21;
 import dev.swarm.cli.e2e.lab.NeedsRealPrograms;
 import dev.swarm.cli.e2e.lab.Poller;
 import dev.swarm.cli.e2e.lab.TestEnvironment;
@@ -31,12 +30,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/**
- * Copies of an application on Java 21 are scaled, damaged, moved and upgraded without an operator.
- */
+/** Copies of an application are scaled, damaged, moved and upgraded without an operator. */
 @FullSuiteOnly
 @NeedsHosts
-@NeedsJdk21
 @NeedsRealPrograms
 @Tag("alone")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
@@ -62,7 +58,7 @@ final class UnattendedCopiesIT {
   void copiesEndHealthyAndEvenAndNoShardRunsTwice() throws IOException {
     ExternalCommands.run(
             List.of(
-                NeedsJdk21.HOME + "/bin/javac",
+                System.getProperty("java.home") + "/bin/javac",
                 "-proc:none",
                 "-cp",
                 classPath,
@@ -164,7 +160,7 @@ final class UnattendedCopiesIT {
 
   private void start(int copy, int version) throws IOException {
     List<String> command =
-        JavaCommand.onJava21(
+        JavaCommand.onJre(
             JavaCommand.command(
                 classPath,
                 "-Djdk.net.hosts.file=" + names,

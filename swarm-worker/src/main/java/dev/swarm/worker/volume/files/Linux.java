@@ -30,7 +30,6 @@ final class Linux {
   static final int BUFFER_BYTES = 64 << 10;
 
   private static final int TEXT_BYTES = 4096;
-  private static final String OPERATION = "access a volume's files";
 
   /** A system call, with its numbers on x86-64 and arm64. */
   enum Call {
@@ -85,29 +84,23 @@ final class Linux {
     }
   }
 
-  private final CLibrary libc = CLibrary.require(OPERATION);
-
   /** Holds the structure or data of the current call. */
   final ByteBuffer buffer = allocate(BUFFER_BYTES);
 
-  final long bufferAddress = address(buffer);
+  final long bufferAddress = CLibrary.address(buffer);
   private final ByteBuffer texts = allocate(2 * TEXT_BYTES);
-  private final long textsAddress = address(texts);
+  private final long textsAddress = CLibrary.address(texts);
   private int textOffset;
 
   Linux() throws IOException {
     if (!System.getProperty("os.name").equals("Linux")
         || !(ARM64 || System.getProperty("os.arch").equals("amd64"))) {
-      throw new IOException("cannot " + OPERATION + ": this needs Linux on x86-64 or arm64");
+      throw new IOException("cannot access a volume's files: this needs Linux on x86-64 or arm64");
     }
   }
 
   static ByteBuffer allocate(int bytes) {
     return ByteBuffer.allocateDirect(bytes).order(ByteOrder.nativeOrder());
-  }
-
-  static long address(ByteBuffer direct) throws IOException {
-    return CLibrary.require(OPERATION).address(direct);
   }
 
   /** Returns the address of a C string. The last two strings are valid. */
@@ -132,7 +125,7 @@ final class Linux {
   long call(Call call, long a, long b, long c, long d, long e) {
     try {
       while (true) {
-        long result = libc.syscall(call.number, a, b, c, d, e);
+        long result = CLibrary.syscall(call.number, a, b, c, d, e);
         if (result != -EINTR || call == Call.CLOSE) {
           return result;
         }
@@ -146,7 +139,7 @@ final class Linux {
   Failure failure(String operation, String path, long result) {
     int errno = (int) -result;
     return new Failure(
-        "cannot " + operation + " " + Entry.quote(path) + ": " + libc.describe(errno), errno);
+        "cannot " + operation + " " + Entry.quote(path) + ": " + CLibrary.describe(errno), errno);
   }
 
   /** System calls ignore Java's interrupts, so each loop over files or blocks must call this. */

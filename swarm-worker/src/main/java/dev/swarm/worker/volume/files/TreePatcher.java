@@ -11,6 +11,7 @@ import dev.swarm.v1.FileChange;
 import dev.swarm.v1.FileState;
 import dev.swarm.v1.FileState.Kind;
 import dev.swarm.v1.FileSync;
+import dev.swarm.worker.libc.CLibrary;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -164,7 +165,7 @@ public final class TreePatcher implements AutoCloseable {
       int count = chunk.length;
       for (long at = 0; count == chunk.length; at += count) {
         Linux.checkInterrupt();
-        count = file.read(at, Linux.address(data), chunk.length);
+        count = file.read(at, CLibrary.address(data), chunk.length);
         digest.update(data.slice(0, count));
       }
     }
@@ -370,7 +371,7 @@ public final class TreePatcher implements AutoCloseable {
         Descriptor to = openRegular(parent, name, true)) {
       int count = chunk.length;
       for (long at = 0; count == chunk.length; at += count) {
-        count = from.read(at, Linux.address(data), chunk.length);
+        count = from.read(at, CLibrary.address(data), chunk.length);
         data.get(0, chunk, 0, count);
         to.write(at, chunk, count);
       }

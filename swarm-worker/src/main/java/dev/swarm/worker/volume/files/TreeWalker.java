@@ -3,6 +3,7 @@ package dev.swarm.worker.volume.files;
 import dev.swarm.host.tar.Entry;
 import dev.swarm.host.tar.Entry.Kind;
 import dev.swarm.host.tar.TarEncoder;
+import dev.swarm.worker.libc.CLibrary;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -61,7 +62,7 @@ final class TreeWalker {
   private final HardLinks hardLinks;
   private final StatusReader statuses;
   private final ByteBuffer data = Linux.allocate(READ_BYTES);
-  private final long dataAddress = Linux.address(data);
+  private final long dataAddress = CLibrary.address(data);
 
   private TreeWalker(
       Path scratchDirectory,

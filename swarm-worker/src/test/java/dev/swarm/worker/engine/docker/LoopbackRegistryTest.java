@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
 import dev.swarm.core.net.HostPort;
-import dev.swarm.core.net.IpLiteral;
 import dev.swarm.host.NodeThreads;
 import dev.swarm.host.image.LoopbackHttpServer;
 import dev.swarm.v1.BlobChunk;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.util.Base64;
 import java.util.Optional;
@@ -37,7 +37,8 @@ final class LoopbackRegistryTest {
   private String send(String request, String password) throws IOException {
     try (LoopbackHttpServer server = new LoopbackHttpServer();
         Socket socket =
-            new Socket(IpLiteral.of("127.0.0.1"), HostPort.exact(server.address()).port())) {
+            new Socket(
+                InetAddress.ofLiteral("127.0.0.1"), HostPort.exact(server.address()).port())) {
       server.start(registry, NodeThreads::start);
       socket
           .getOutputStream()

@@ -12,7 +12,6 @@ import dev.swarm.core.gossip.Message.Ack;
 import dev.swarm.core.gossip.Message.Exchange;
 import dev.swarm.core.gossip.Message.Ping;
 import dev.swarm.core.gossip.MessageCodec;
-import dev.swarm.core.net.IpLiteral;
 import dev.swarm.core.network.Ipv4;
 import dev.swarm.host.ThreadEventLoop;
 import dev.swarm.testing.FreePorts;
@@ -39,7 +38,7 @@ class GossipTransportTest {
 
   private final ThreadEventLoop loop = new ThreadEventLoop("test", error -> {});
   private final ExecutorService workers = Executors.newVirtualThreadPerTaskExecutor();
-  private final InetAddress host = IpLiteral.of("127.0.0.1");
+  private final InetAddress host = InetAddress.ofLiteral("127.0.0.1");
   private final MemberAddress address;
   private final GossipTransport port;
 

@@ -8,9 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.swarm.core.names.Answer;
 import dev.swarm.core.names.Question;
 import dev.swarm.core.names.Question.Kind;
-import dev.swarm.core.net.IpLiteral;
 import dev.swarm.core.network.Ipv4;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HexFormat;
@@ -43,7 +43,8 @@ class DnsEncodingTest {
     List<String> addresses = List.of("10.0.1.5", "192.168.200.255");
     for (String address : addresses) {
       Name name = expected.getQuestion().getName();
-      expected.addRecord(new ARecord(name, DClass.IN, 1, IpLiteral.of(address)), Section.ANSWER);
+      expected.addRecord(
+          new ARecord(name, DClass.IN, 1, InetAddress.ofLiteral(address)), Section.ANSWER);
     }
 
     Answer answer = new Answer.Addresses(addresses.stream().map(Ipv4::of).toList());
@@ -86,7 +87,7 @@ class DnsEncodingTest {
   void optRecordIsFoundAfterARecordWithACompressedName() {
     Message query = DnsMessages.parse(DnsMessages.query("web", Type.A));
     query.addRecord(
-        new ARecord(query.getQuestion().getName(), DClass.IN, 1, IpLiteral.of("10.0.1.5")),
+        new ARecord(query.getQuestion().getName(), DClass.IN, 1, InetAddress.ofLiteral("10.0.1.5")),
         Section.ADDITIONAL);
     query.addRecord(new OPTRecord(900, 0, 0), Section.ADDITIONAL);
 

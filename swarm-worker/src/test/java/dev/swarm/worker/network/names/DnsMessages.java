@@ -2,8 +2,8 @@ package dev.swarm.worker.network.names;
 
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
-import dev.swarm.core.net.IpLiteral;
 import java.io.IOException;
+import java.net.InetAddress;
 import org.xbill.DNS.ARecord;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Flags;
@@ -54,7 +54,8 @@ final class DnsMessages {
       answer.getHeader().setFlag(Flags.QR);
       answer.addRecord(question, Section.QUESTION);
       answer.addRecord(
-          new ARecord(question.getName(), DClass.IN, 77, IpLiteral.of(address)), Section.ANSWER);
+          new ARecord(question.getName(), DClass.IN, 77, InetAddress.ofLiteral(address)),
+          Section.ANSWER);
       return answer.toWire();
     } catch (IOException e) {
       throw new AssertionError(e);

@@ -14,22 +14,9 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
 import net.jqwik.api.Tag;
-import net.jqwik.api.lifecycle.AddLifecycleHook;
-import net.jqwik.api.lifecycle.LifecycleContext;
-import net.jqwik.api.lifecycle.SkipExecutionHook;
 
-@AddLifecycleHook(TreeCopyProperties.NeedsJava25.class)
 @Tag("root")
 class TreeCopyProperties {
-  static final class NeedsJava25 implements SkipExecutionHook {
-    @Override
-    public SkipResult shouldBeSkipped(LifecycleContext context) {
-      return Runtime.version().feature() < 25
-          ? SkipResult.skip("needs Java 25")
-          : SkipResult.doNotSkip();
-    }
-  }
-
   /** The characters after "a" sort on both sides of the slash. */
   private static final List<String> NAMES = List.of("a", "a.", "a0", "b", "c");
 
