@@ -65,45 +65,46 @@
     <test.class.order>balanced</test.class.order> <!-- see .ci/test-order -->
     <test.method.order>org.junit.jupiter.api.MethodOrderer$MethodName</test.method.order>
 
-    <grpc.version>1.85.1</grpc.version>
-    <protoc-gen-grpc-java.version>1.83.1</protoc-gen-grpc-java.version>
-    <protobuf.version>4.36.2</protobuf.version>
+    <grpc.version>1.86.0</grpc.version>
+    <protoc-gen-grpc-java.version>1.86.0</protoc-gen-grpc-java.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <!-- Generated code rejects an older runtime, so this is the minimum for applications. -->
     <protoc.version>4.28.3</protoc.version>
     <netty.version>4.2.22.Final</netty.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <corretto-crypto.version>2.5.0</corretto-crypto.version>
-    <gson.version>2.14.0</gson.version>
+    <gson.version>2.15.0</gson.version>
     <acme4j.version>4.0.0</acme4j.version>
-    <spotbugs.version>4.9.8</spotbugs.version>
+    <spotbugs.version>4.10.5</spotbugs.version>
     <caffeine.version>3.3.1</caffeine.version>
-    <kotlinx-collections.version>0.4.0</kotlinx-collections.version>
+    <kotlinx-collections.version>0.5.2</kotlinx-collections.version>
     <pcollections.version>5.0.0</pcollections.version>
-    <guava.version>33.6.0-android</guava.version>
-    <ratis-thirdparty.version>1.1.0</ratis-thirdparty.version>
-    <ratis.version>3.3.0</ratis.version>
+    <guava.version>33.8.0-android</guava.version>
+    <ratis-thirdparty.version>1.1.2</ratis-thirdparty.version>
+    <ratis.version>3.3.1</ratis.version>
     <jetty.version>12.1.16</jetty.version>
-    <jackson.version>2.22.4</jackson.version>
-    <snakeyaml-engine.version>2.10</snakeyaml-engine.version>
-    <immutables.version>2.11.7</immutables.version>
+    <jackson.version>2.23.1</jackson.version>
+    <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
+    <immutables.version>2.12.3</immutables.version>
     <docker-java.version>3.7.1</docker-java.version>
     <dnsjava.version>3.7.1</dnsjava.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
-    <micrometer.version>1.17.4</micrometer.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <!-- Not in dependencyManagement, because this BOM must not select an application's Spring. -->
-    <spring-boot.version>4.1.0</spring-boot.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
-    <spring.version>7.0.8</spring.version>
+    <spring.version>7.1.1</spring.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <errorprone.version>2.52.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <junit.version>6.1.3</junit.version>
+    <!-- Later versions restrict their use. -->
     <jqwik.version>1.9.3</jqwik.version>
-    <archunit.version>1.5.0</archunit.version>
-    <byte-buddy.version>1.18.3</byte-buddy.version>
+    <archunit.version>1.5.1</archunit.version>
+    <byte-buddy.version>1.18.18</byte-buddy.version>
     <jmh.version>1.37</jmh.version>
-    <google-java-format.version>1.36.0</google-java-format.version>
+    <google-java-format.version>2.0.0</google-java-format.version>
   </properties>
 
   <dependencyManagement>
@@ -384,6 +385,27 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.8.0</version>
+        <executions>
+          <execution>
+            <id>maven-version</id>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <configuration>
+              <rules>
+                <requireMavenVersion>
+                  <version>3.10</version>
+                  <message>Swarm needs Maven 3.10 or later. "./build exec mvn ..." installs it.</message>
+                </requireMavenVersion>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-toolchains-plugin</artifactId>
         <executions>
           <execution>
@@ -545,12 +567,12 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
           <configuration>
             <archive>
               <manifestEntries>
@@ -562,12 +584,12 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
           <configuration>
             <!-- Publishes nothing if any module fails to build. -->
             <deployAtEnd>true</deployAtEnd>
@@ -576,17 +598,17 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.9.0</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.2</version>
+          <version>3.8.1</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>build-helper-maven-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.9.1</version>
           <executions>
             <execution>
               <!-- Shared as source: a test jar would be missing in builds that skip test compilation. -->
@@ -628,7 +650,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-assembly-plugin</artifactId>
-          <version>3.7.1</version>
+          <version>3.8.0</version>
         </plugin>
         <plugin>
           <groupId>org.vafer</groupId>
@@ -638,12 +660,12 @@
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <version>3.10.3</version>
+          <version>5.1.14</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <includes>
               <include>**/*Test.java</include>
@@ -682,7 +704,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -843,7 +865,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.4.0</version>
+            <version>3.5.0</version>
             <executions>
               <execution>
                 <goals>
@@ -855,7 +877,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-antrun-plugin</artifactId>
-            <version>3.1.0</version>
+            <version>3.2.0</version>
             <executions>
               <execution>
                 <!-- Javadoc cannot select types by annotation, so it reads a filtered copy. -->
@@ -970,7 +992,6 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-enforcer-plugin</artifactId>
-            <version>3.5.0</version>
             <executions>
               <execution>
                 <goals>
@@ -990,7 +1011,7 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>flatten-maven-plugin</artifactId>
-            <version>1.7.0</version>
+            <version>1.10.2</version>
             <executions>
               <execution>
                 <phase>process-resources</phase>

@@ -26,7 +26,7 @@ class BuildScriptsTest {
 
   @BeforeEach
   void provideBasicPrograms() throws IOException {
-    for (String name : List.of("cp", "dirname", "grep", "id", "readlink", "sed", "uname")) {
+    for (String name : "cp dirname grep id mkdir mktemp mv readlink rm sed uname".split(" ")) {
       String real = ExternalCommands.run(List.of("sh", "-c", "command -v " + name)).line();
       Files.createSymbolicLink(programs.resolve(name), Path.of(real));
     }
@@ -37,7 +37,7 @@ class BuildScriptsTest {
 
   @Test
   void installedToolsAreUsedAndGetTheArguments() throws IOException {
-    maven("mvn", "3.8.7");
+    maven("mvn", "3.10.3");
     program("apt-get", "echo installs");
 
     assertEquals(List.of("-B", "verify", "-Dtest=A B"), buildTest().ok().lines().toList());
@@ -46,7 +46,7 @@ class BuildScriptsTest {
   @ParameterizedTest
   @ValueSource(strings = {"apt-get", "dnf", "brew", "micromamba"})
   void firstInstallerThatWorksGetsOnlyTheMissingTool(String installer) throws IOException {
-    maven("packaged", "3.9.9");
+    maven("packaged", "3.10.0");
     program("apt-get", "exit 100");
     program(installer, "case $* in *maven) cp \"$HOME/packaged\" \"$HOME/mvn\" ;; esac");
 
@@ -57,19 +57,38 @@ class BuildScriptsTest {
   }
 
   @Test
+  void olderMavenDownloadsTheRequiredOneOnce() throws IOException {
+    maven("downloaded", "3.10.3");
+    program(
+        "mvn",
+        """
+        case $* in
+          --version | *' --version') echo Apache Maven 3.9.9 ;;
+          *:unpack*apache-maven:3.10.3:*)
+            mkdir -p apache-maven-3.10.3/bin && cp "$HOME/downloaded" apache-maven-3.10.3/bin/mvn ;;
+        esac
+        """);
+
+    String first = buildTest().ok();
+
+    assertTrue(first.matches("(?s)Installing Maven 3.10.3 [^\n]*\n-B\nverify\n.*"), first);
+    assertEquals(List.of("-B", "verify", "-Dtest=A B"), buildTest().ok().lines().toList());
+  }
+
+  @Test
   void toolThatCannotBeInstalledIsNamed() throws IOException {
     maven("mvn", "3.6.3");
 
     CommandResult result = buildTest();
 
     assertEquals(1, result.code());
-    assertTrue(result.err().contains("missing:\n  Maven 3.8 or later\nInstall"), result.err());
+    assertTrue(result.err().contains("missing:\n  Maven 3.10 or later\nInstall"), result.err());
   }
 
   @Test
   void packageSkipsTheTestsAndPrintsThePackagesOfThisVersion(@TempDir Path checkout)
       throws IOException {
-    maven("mvn", "3.8.7");
+    maven("mvn", "3.10.3");
     Path script = Files.copy(Path.of("../build"), checkout.resolve("build"), COPY_ATTRIBUTES);
     Files.copy(Path.of("../pom.xml"), checkout.resolve("pom.xml"));
     Path target = Files.createDirectories(checkout.resolve("swarm-cli/target"));

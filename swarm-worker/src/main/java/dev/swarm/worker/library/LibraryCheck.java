@@ -38,7 +38,7 @@ public final class LibraryCheck {
       new Library(
           "gRPC",
           "io.grpc:grpc-bom",
-          "1.85.1",
+          "1.86.0",
           Map.of(
               "grpc-api", "io.grpc.Channel",
               "grpc-core", "io.grpc.internal.ObjectPool",

@@ -92,8 +92,8 @@ final class ExampleProject {
       addModule(project, module);
     }
     addReleasedBootExample(project);
-    addBoot3Variant(project, "spring-boot");
-    addBoot3Variant(project, "released-boot");
+    addBoot3Variant(project, "spring-boot", "4.2.1");
+    addBoot3Variant(project, "released-boot", "4.1.0");
     List<String> maven =
         new ArrayList<>(List.of("mvn", "-B", "-q", "-Dmaven.repo.local=" + repository));
     maven.addAll(List.of("-f", "" + project));
@@ -130,11 +130,11 @@ final class ExampleProject {
   }
 
   /** Adds a copy of a module on Spring Boot 3.5, with Netty's BOM as the guide says. */
-  private static void addBoot3Variant(Path project, String name) throws IOException {
+  private static void addBoot3Variant(Path project, String name, String bootVersion) throws IOException {
     Path module = project.resolve(name + "-3");
     copySources(project.resolve(name), module);
     editPom(module, "<artifactId>" + name + "<", "<artifactId>" + name + "-3<");
-    editPom(module, "<version>4.1.0<", "<version>3.5.16<");
+    editPom(module, "<version>" + bootVersion + "<", "<version>3.5.16<");
     editPom(module, "</properties>", "</properties>" + NETTY_BOM);
     addModule(project, name + "-3");
   }
