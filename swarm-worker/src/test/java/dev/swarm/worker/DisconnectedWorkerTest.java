@@ -81,6 +81,25 @@ final class DisconnectedWorkerTest {
   }
 
   @Test
+  void containerIsReportedAsRunningOnlyWhileItsEngineResponds() {
+    Task.Builder task = task("t1", TaskState.RUNNING, ALWAYS).toBuilder();
+    task.getSpecBuilder().getContainerBuilder().setImage("web");
+    manager.assign(task.build());
+    loop.passMillis(1000);
+    int before = manager.reports("t1").size();
+
+    engine.reportAway(true);
+    loseManager();
+    findManager();
+    assertEquals(before, manager.reports("t1").size(), "a new session repeats the known statuses");
+
+    engine.reportAway(false);
+    loop.passMillis(5000);
+    assertTrue(manager.reports("t1").size() > before);
+    assertEquals(TaskState.RUNNING, last("t1").getState());
+  }
+
+  @Test
   void crashedTaskIsRestartedLocallyWhileDisconnected() {
     run(ALWAYS);
     loseManager();

@@ -173,11 +173,12 @@ final class RandomChangeGenerator {
   }
 
   private static Cause cause(Random dice, NodeId node) {
-    return switch (dice.nextInt(5)) {
+    return switch (dice.nextInt(6)) {
       case 0 -> Cause.Plain.NONE;
       case 1 -> Cause.Plain.ASKED_FOR;
       case 2 -> new Cause.NodeDown(node, Instant.ofEpochMilli(dice.nextInt(1000)));
       case 3 -> new Cause.ConstraintUnmet(node, "node.labels.zone==a");
+      case 4 -> new Cause.EngineDown(node, Instant.ofEpochMilli(dice.nextInt(1000)));
       default -> new Cause.Exited(dice.nextInt(256));
     };
   }

@@ -60,6 +60,7 @@ public final class ScriptedEngine implements Engine {
   public final List<VolumeDescription> volumes = new ArrayList<>();
   private CompletableFuture<Exit> connection = new CompletableFuture<>();
   private Runnable changed = () -> {};
+  private boolean reportsAway;
   public long prepareMillis = 100;
   public int starts;
 
@@ -89,7 +90,7 @@ public final class ScriptedEngine implements Engine {
   public CompletionStage<EngineOffer> describe() {
     return away && describesWhileAway
         ? CompletableFuture.completedFuture(offer())
-        : after(1, this::offer);
+        : after(1, () -> reportsAway ? offer().away() : offer());
   }
 
   private EngineOffer offer() {
@@ -113,6 +114,12 @@ public final class ScriptedEngine implements Engine {
   @Override
   public void whenOfferChanges(Runnable changed) {
     this.changed = changed;
+  }
+
+  /** Changes only the description, like an engine that hangs: no pending call fails. */
+  public void reportAway(boolean down) {
+    reportsAway = down;
+    changed.run();
   }
 
   public void restartAs(String newVersion) {

@@ -130,7 +130,8 @@ final class ExampleProject {
   }
 
   /** Adds a copy of a module on Spring Boot 3.5, with Netty's BOM as the guide says. */
-  private static void addBoot3Variant(Path project, String name, String bootVersion) throws IOException {
+  private static void addBoot3Variant(Path project, String name, String bootVersion)
+      throws IOException {
     Path module = project.resolve(name + "-3");
     copySources(project.resolve(name), module);
     editPom(module, "<artifactId>" + name + "<", "<artifactId>" + name + "-3<");
