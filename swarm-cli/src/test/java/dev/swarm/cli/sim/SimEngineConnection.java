@@ -93,7 +93,13 @@ final class SimEngineConnection extends ForwardingEngine {
 
   @Override
   public CompletionStage<Unit> prepare(Task task, Dependencies dependencies) {
-    return call(() -> super.prepare(task, dependencies));
+    if (!hangs) {
+      return call(() -> super.prepare(task, dependencies));
+    }
+    // The engine checks the node's networks, which the daemon promises only for the time of its
+    // call.
+    CompletionStage<Unit> prepared = super.prepare(task, dependencies);
+    return call(() -> prepared);
   }
 
   @Override

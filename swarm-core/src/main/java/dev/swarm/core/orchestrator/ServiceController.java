@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The controller that scales services and runs their rolling updates and moves. */
@@ -109,9 +110,14 @@ public final class ServiceController implements Controller<ServiceKey> {
         .equals(changed.after().flatMap(DrainPolicy::of));
   }
 
+  /** Whether the node or its container engine went down or returned. */
   static boolean changesDown(Changed<Node> changed) {
-    return changed.before().filter(Node::isDown).isPresent()
-        != changed.after().filter(Node::isDown).isPresent();
+    return changes(changed, Node::isDown) || changes(changed, Node::lacksItsEngine);
+  }
+
+  private static boolean changes(Changed<Node> changed, Predicate<Node> condition) {
+    return changed.before().filter(condition).isPresent()
+        != changed.after().filter(condition).isPresent();
   }
 
   private static boolean changesAvailability(Changed<Node> changed) {

@@ -207,4 +207,19 @@ class EngineFailoverTest {
     assertEquals(TaskState.RUNNING, cluster.task(newest()).desired());
     assertNotEquals(a, cluster.task(newest()).node());
   }
+
+  @Test
+  void updateThatBeganDuringTheOutageContinuesWhenTheEngineReturns() {
+    register("container");
+    id = cluster.service(WEB);
+    cluster.run();
+    original = newest();
+    register(Node.ENGINE_AWAY);
+    cluster.update(id, image(WEB, "web:2"));
+    cluster.settle();
+
+    register("container");
+
+    assertNotEquals(original, newest());
+  }
 }
