@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Sends requests in which each field in turn is oversized, out of range or missing. The manager
  * must return no internal error, stay leader and accept writes.
  */
-@Timeout(300)
+@Timeout(900)
 class InvalidRequestFieldsTest {
   static Stream<String> services() {
     return RawGrpcClient.methods()

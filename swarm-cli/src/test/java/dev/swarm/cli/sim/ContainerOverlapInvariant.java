@@ -22,12 +22,20 @@ final class ContainerOverlapInvariant implements InvariantChecker.Invariant {
   /** Services that ever asked for start-first, whose tasks may overlap. */
   private final Set<String> startFirst = new HashSet<>();
 
+  /** A task that its node restarts without a manager has already run beside the other writers. */
+  private final Set<String> haveRun = new HashSet<>();
+
   ContainerOverlapInvariant(Simulation simulation) {
     this.simulation = simulation;
   }
 
   void continueAfter(ContainerOverlapInvariant earlier) {
     startFirst.addAll(earlier.startFirst);
+    haveRun.addAll(earlier.haveRun);
+  }
+
+  void started(Task task) {
+    haveRun.add(task.getId());
   }
 
   @Override
@@ -46,8 +54,8 @@ final class ContainerOverlapInvariant implements InvariantChecker.Invariant {
    * @param stopping the running containers that the engine has been asked to stop
    */
   void starting(Task task, SimWorkerHost host, List<Task> stopping) {
-
     stopping.stream()
+        .filter(_ -> !haveRun.contains(task.getId()))
         .filter(other -> !Collections.disjoint(written(task), written(other)))
         .forEach(other -> broken(task, host, other, SAME_VOLUME));
     if (!startFirst.contains(task.getServiceId())) {

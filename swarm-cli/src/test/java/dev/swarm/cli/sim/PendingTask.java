@@ -138,6 +138,13 @@ record PendingTask(Simulation simulation, Snapshot now, Task task) {
                 && !Mounts.isLeft(now, holder)));
   }
 
+  /** Also finds the data that came with a copied disk, where no task was ever assigned. */
+  private boolean hasPath(Node node) {
+    return engine(node)
+        .filter(engine -> SimHostPaths.written(task.template().spec()).anyMatch(engine::hasPath))
+        .isPresent();
+  }
+
   private boolean mayHavePath(NodeId node) {
     return simulation.invariants().hostPaths().assignedNodes(task).anyMatch(node::equals);
   }
@@ -197,7 +204,8 @@ record PendingTask(Simulation simulation, Snapshot now, Task task) {
           simulation.history().hasRun(task.serviceId().value(), node.name())
               || mayHavePath(node.id());
       case PATH_NOT_RESTORED -> waitsForLostPath();
-      case RIVAL_PATHS -> namedNodes().filter(one -> mayHavePath(one.id())).count() > 1;
+      case RIVAL_PATHS ->
+          namedNodes().filter(one -> mayHavePath(one.id()) || hasPath(one)).count() > 1;
       case PREVIOUS_TASK ->
           engine(node).stream()
               .flatMap(engine -> engine.running().stream())

@@ -556,6 +556,7 @@ final class SimEngine implements Engine {
               }
               container.phase = Phase.RUNNING;
               checkCapacity();
+              simulation.invariants().overlaps().started(task);
               container.observed =
                   simulation
                       .history()
