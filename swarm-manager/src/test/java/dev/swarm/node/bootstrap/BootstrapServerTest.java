@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class BootstrapServerTest {
   @Test
+  @SuppressWarnings("NullAway")
   void portIsFreeAsSoonAsTheServerIsClosed() throws IOException {
     var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePorts.port());
     Bootstrap options =

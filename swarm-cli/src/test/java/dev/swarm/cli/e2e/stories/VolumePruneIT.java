@@ -75,8 +75,8 @@ final class VolumePruneIT {
     shell.run("docker rm -f $(docker ps -q --filter name=swarm-volume-holder)").ok();
     awaitHolder("running");
 
-    lab.journal().step("the engine of a running project restarts without the daemon");
-    pruneAfterRestartWithoutDaemon("shop_data");
+    lab.journal().step("the host of a running project boots without the daemon");
+    pruneAfterBootWithoutDaemon("shop_data");
     shell.run("swarm compose up --wait").ok();
 
     lab.journal().step("a stopped project");
@@ -102,7 +102,7 @@ final class VolumePruneIT {
     assertEquals(both, volumes());
 
     lab.journal().step("the engine of a stopped project restarts without the daemon");
-    pruneAfterRestartWithoutDaemon(both);
+    pruneAfterBootWithoutDaemon(both);
 
     lab.journal().step("Swarm's own commands delete held volumes");
     shell.run("swarm service rm cache").ok();
@@ -128,9 +128,10 @@ final class VolumePruneIT {
     assertEquals("shop_data", volumes());
   }
 
-  private void pruneAfterRestartWithoutDaemon(String expectedVolumes) {
+  private void pruneAfterBootWithoutDaemon(String expectedVolumes) {
     node.daemon().stop();
-    node.engine().stop();
+    node.powerOff();
+    node.powerOn();
     node.engine().start();
     awaitHolder("running");
     shell.run(PRUNE).ok();
