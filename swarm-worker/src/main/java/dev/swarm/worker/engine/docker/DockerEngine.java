@@ -284,8 +284,14 @@ public final class DockerEngine implements Engine {
 
   @Override
   public CompletionStage<EngineOffer> describe() {
-    return Timeouts.failAfter(async(this::offer), DESCRIBE_SECONDS_MAX, TimeUnit.SECONDS)
-        .handle(this::described);
+    CompletableFuture<EngineOffer> described =
+        Timeouts.failAfter(async(this::offer), DESCRIBE_SECONDS_MAX, TimeUnit.SECONDS)
+            .handle(this::described);
+    if (!availability.isAway()) {
+      return described;
+    }
+    // The node has no session while it waits, and would go Down. A later answer ends the outage.
+    return Timeouts.completeAfter(described.copy(), awayOffer(), 500, TimeUnit.MILLISECONDS);
   }
 
   private CompletionStage<JsonNode> listVolumes() {
@@ -348,10 +354,14 @@ public final class DockerEngine implements Engine {
     if (error instanceof TimeoutException || (error != null && EngineCallRunner.isAway(error))) {
       availability.unanswered();
       if (availability.isAway()) {
-        return known.orElseGet(DockerEngine::unknown).away();
+        return awayOffer();
       }
     }
     throw error instanceof CompletionException known ? known : new CompletionException(error);
+  }
+
+  private EngineOffer awayOffer() {
+    return known.orElseGet(DockerEngine::unknown).away();
   }
 
   private static EngineOffer unknown() {
