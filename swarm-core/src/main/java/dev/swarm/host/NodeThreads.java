@@ -1,11 +1,14 @@
 package dev.swarm.host;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /**
  * Creates the threads for a node's blocking work. A JVM's virtual threads share a few carriers and
@@ -40,6 +43,21 @@ public final class NodeThreads {
   /** Runs {@code work} on a new platform thread, which may enter a namespace. */
   public static void startPlatform(Runnable work) {
     Thread.ofPlatform().daemon().name("swarm-background").start(work);
+  }
+
+  /**
+   * Waits for {@code work} on a platform thread. A virtual thread keeps its carrier while a file
+   * server hangs, so a few such calls would stop all virtual threads.
+   */
+  public static <T> T callOnPlatform(Supplier<T> work) {
+    if (!Thread.currentThread().isVirtual()) {
+      return work.get();
+    }
+    try {
+      return CompletableFuture.supplyAsync(work, NodeThreads::startPlatform).join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof RuntimeException failure ? failure : e;
+    }
   }
 
   /** Returns an executor that never queues work, and has no threads while it is idle. */

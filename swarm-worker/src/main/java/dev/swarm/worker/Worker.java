@@ -30,6 +30,7 @@ import dev.swarm.worker.engine.BootId;
 import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.EngineOffer;
 import dev.swarm.worker.engine.GuardedEngine;
+import dev.swarm.worker.engine.internal.MountWaits;
 import dev.swarm.worker.exec.ExecHandler;
 import dev.swarm.worker.logs.LogPublisher;
 import dev.swarm.worker.network.DataPlane;
@@ -187,10 +188,14 @@ public final class Worker implements AutoCloseable {
     clusterVolumes.ifPresent(present -> requests.register(DriverCalls.METHOD, present::call));
     Engine watched =
         volumes.watchAnonymousVolumes(new GuardedEngine(given, loop), loop, this::assignedTasks);
-    Engine guarded = volumes.guard(watched, loop);
+    MountWaits mountWaits = new MountWaits(loop, this::explain);
+    given.reportMountWaits(mountWaits);
+    Engine guarded = volumes.guard(watched, loop, mountWaits);
     Engine plain =
         new TemplatingEngine(
-            clusterVolumes.map(present -> present.guard(guarded, () -> assigned)).orElse(guarded),
+            clusterVolumes
+                .map(present -> present.guard(guarded, () -> assigned, mountWaits))
+                .orElse(guarded),
             () -> describedHostname);
     Supplier<String> nodeId = need(b.nodeId, "nodeId");
     networks =

@@ -108,6 +108,37 @@ final class DisconnectedWorkerTest {
   }
 
   @Test
+  void statusNamesAHangingMountUntilItAnswers() {
+    engine.hangingTask = "t1";
+    engine.healthMillis = 60_000;
+    manager.assign(task("t1", TaskState.RUNNING, ALWAYS));
+    loop.passMillis(11_000);
+    assertEquals("waiting for the mount of volume media", last("t1").getErr());
+
+    engine.fileServer.complete(null);
+    loop.passMillis(1000);
+    assertEquals(TaskState.STARTING, last("t1").getState());
+    assertEquals("", last("t1").getErr());
+  }
+
+  @Test
+  void taskThatHangsInItsMountDelaysNoNewTaskAfterALongDisconnect() {
+    engine.hangingTask = "t1";
+    manager.assign(task("t1", TaskState.RUNNING, ALWAYS));
+    loop.passMillis(11_000);
+    loseManager();
+    loop.passMillis(120_000);
+    manager.assign(task("t1", TaskState.SHUTDOWN, ALWAYS));
+    manager.assign(task("t2", TaskState.RUNNING, ALWAYS));
+
+    findManager();
+    loop.passMillis(10_000);
+
+    assertEquals(TaskState.RUNNING, last("t2").getState());
+    assertEquals("waiting for the mount of volume media", last("t1").getErr());
+  }
+
+  @Test
   void quickReconnectReportsFailureInsteadOfRestartingLocally() {
     run(ALWAYS);
     loseManager();

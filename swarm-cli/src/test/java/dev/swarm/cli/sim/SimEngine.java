@@ -12,6 +12,7 @@ import dev.swarm.worker.engine.Exit;
 import dev.swarm.worker.engine.LogOptions;
 import dev.swarm.worker.engine.Unit;
 import dev.swarm.worker.engine.internal.CsiHost;
+import dev.swarm.worker.engine.internal.MountWaits;
 import dev.swarm.worker.network.Places;
 import dev.swarm.worker.task.internal.KillTimer;
 import docker.swarmkit.v1.ContainerSpec;
@@ -69,6 +70,8 @@ final class SimEngine implements Engine {
   private UnaryOperator<EngineOffer> defect = UnaryOperator.identity();
   private boolean ignoresStops;
   private String prepareWaits = "";
+  private CompletableFuture<Void> fileServer = CompletableFuture.completedFuture(VOID);
+  private Optional<MountWaits> mountWaits = Optional.empty();
   private long killTimers;
 
   private enum Phase {
@@ -321,6 +324,18 @@ final class SimEngine implements Engine {
     prepareWaits = error;
   }
 
+  /** Makes the creation of each container with a mount hang. Returns the action that ends this. */
+  Runnable hangMounts() {
+    CompletableFuture<Void> hanging = new CompletableFuture<>();
+    fileServer = hanging;
+    return () -> hanging.complete(VOID);
+  }
+
+  @Override
+  public void reportMountWaits(MountWaits waits) {
+    mountWaits = Optional.of(waits);
+  }
+
   /** Makes the requests to stop a container hang, until {@link #killContainers}. */
   void ignoreStops() {
     ignoresStops = true;
@@ -491,6 +506,11 @@ final class SimEngine implements Engine {
     Instance known = containers.get(task.getId());
     if (known != null && known.phase != Phase.MAKING) {
       return CompletableFuture.completedStage(Unit.NONE);
+    }
+    if (!fileServer.isDone() && task.getSpec().getContainer().getMountsCount() > 0) {
+      String volume = task.getSpec().getContainer().getMounts(0).getSource();
+      MountWaits.Call call = mountWaits.orElseThrow().begin(task.getId(), "volume " + volume);
+      return fileServer.thenRun(() -> call.end(true)).thenCompose(_ -> prepare(task, dependencies));
     }
     if (!prepareWaits.isEmpty()) {
       return CompletableFuture.failedStage(EngineException.notYet(prepareWaits));

@@ -66,6 +66,21 @@ class VolumeRemedyTest extends SimRemedyScenario {
   }
 
   @Test
+  @Repairs(ProblemKind.MOUNT_STUCK)
+  void taskStartsWhenItsFileServerAnswers() {
+    simulate(
+        "--workers=1",
+        () -> {
+          Runnable repairServer = host(0).engine().hangMounts();
+          run(
+              "swarm service create --detach --name=web"
+                  + " --mount=source=media,target=/data,volume-opt=type=nfs web:0 serve\n"
+                  + "sleep 20s");
+          repair(remedy -> remedy.obey("check the file server", repairServer));
+        });
+  }
+
+  @Test
   @Repairs(ProblemKind.VOLUME_MOVE_FAILED)
   void repeatedDrainMovesTheVolume() {
     simulate(

@@ -107,6 +107,7 @@ public final class HealthRules {
                     "the leader skips it and retries automatically; other objects are not affected."
                         + " Please report this with the leader's daemon log"));
     FileSystemHealthRules.check(state, problems);
+    MountHealthRules.check(state, problems);
     checkServices(facts, problems);
     DeclarationHealthRules.check(state, facts.at(), problems);
     SocketHealthRules.check(state, problems);

@@ -37,6 +37,7 @@ public enum ProblemKind {
   TASKS_PENDING("TasksPending", "service", Severity.WARNING, 300),
   TASKS_WAITING("TasksWaiting", "service", Severity.WARNING, 300),
   TASK_STUCK("TaskStuck", "service", Severity.WARNING, 300),
+  MOUNT_STUCK("MountStuck", "service", Severity.WARNING, 120),
   UPDATE_PAUSED("UpdatePaused", "service", Severity.WARNING, 60),
   RUN_FAILED("RunFailed", "service", Severity.WARNING, 0),
   RUN_MISSED("RunMissed", "service", Severity.WARNING, 0),

@@ -75,6 +75,7 @@ public enum TaskPhrase {
           + " requires"),
   AWAITS_NETWORK("waiting for network {word} on this node"),
   AWAITS_FILE_SYSTEM(TaskReason.AwaitsFileSystem.BEFORE + "{text}"),
+  AWAITS_MOUNT(TaskReason.AwaitsMount.BEFORE + "{text}"),
   EXTERNAL_VOLUME_MISSING("external volume {word} does not exist on this node"),
   AWAITS_WRITER("waiting for task {word} to stop: that task writes to {text}"),
   AWAITS_LEFTOVER_PORTS(

@@ -110,6 +110,15 @@ public sealed interface TaskReason {
     }
   }
 
+  /**
+   * A call for the task does not return, probably because a file server or a plugin hangs.
+   *
+   * @param mounts such as {@code volume media or host path /mnt/nfs}
+   */
+  record AwaitsMount(String mounts) implements TaskReason {
+    static final String BEFORE = "waiting for the mount of ";
+  }
+
   /** Whether the error ends with a driver's own words, which not every user may read. */
   static boolean quotesDriver(String error) {
     return error.startsWith(DRIVER_ERROR_PREFIX);
@@ -147,6 +156,9 @@ public sealed interface TaskReason {
     }
     if (error.startsWith(AwaitsFileSystem.BEFORE)) {
       return AwaitsFileSystem.parse(error);
+    }
+    if (error.startsWith(AwaitsMount.BEFORE)) {
+      return new AwaitsMount(error.substring(AwaitsMount.BEFORE.length()));
     }
     if (error.equals(AWAITS_PROXY_ERROR)) {
       return Plain.AWAITS_PROXY;

@@ -3,6 +3,7 @@ package dev.swarm.worker.engine;
 import dev.swarm.core.PublicApi;
 import dev.swarm.v1.ExecStart;
 import dev.swarm.worker.engine.internal.CsiHost;
+import dev.swarm.worker.engine.internal.MountWaits;
 import docker.swarmkit.v1.LogMessage;
 import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.TaskSpec;
@@ -143,6 +144,14 @@ public interface Engine extends AutoCloseable {
   default Optional<CsiHost> csi() {
     return Optional.empty();
   }
+
+  /**
+   * Sets the receiver of the calls that may wait for a task's mounts.
+   *
+   * @hidden
+   */
+  @PublicApi.Excluded
+  default void reportMountWaits(MountWaits waits) {}
 
   /** Lists the IDs of this node's tasks that exist in the engine. Must complete within 30 s. */
   CompletionStage<List<String>> list();

@@ -2,6 +2,7 @@ package dev.swarm.worker.engine;
 
 import dev.swarm.v1.ExecStart;
 import dev.swarm.worker.engine.internal.CsiHost;
+import dev.swarm.worker.engine.internal.MountWaits;
 import docker.swarmkit.v1.EngineDescription;
 import docker.swarmkit.v1.LogMessage;
 import docker.swarmkit.v1.PluginDescription;
@@ -153,6 +154,11 @@ public final class Engines implements Engine {
   @Override
   public Optional<VolumeStore> volumes() {
     return engines.stream().flatMap(engine -> engine.volumes().stream()).findFirst();
+  }
+
+  @Override
+  public void reportMountWaits(MountWaits waits) {
+    engines.forEach(engine -> engine.reportMountWaits(waits));
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.swarm.worker.engine;
 
 import dev.swarm.v1.ExecStart;
 import dev.swarm.worker.engine.internal.CsiHost;
+import dev.swarm.worker.engine.internal.MountWaits;
 import docker.swarmkit.v1.LogMessage;
 import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.TaskSpec;
@@ -96,6 +97,11 @@ public abstract class ForwardingEngine implements Engine {
   @Override
   public Optional<VolumeStore> volumes() {
     return engine.volumes();
+  }
+
+  @Override
+  public void reportMountWaits(MountWaits waits) {
+    engine.reportMountWaits(waits);
   }
 
   @Override

@@ -3,6 +3,7 @@ package dev.swarm.worker.task;
 import com.google.protobuf.Timestamp;
 import dev.swarm.core.model.HealthCheckError;
 import dev.swarm.core.model.TaskPhrase;
+import dev.swarm.core.model.TaskReason;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.EventLoop;
 import dev.swarm.core.spec.Durations;
@@ -215,12 +216,26 @@ final class TaskRunner {
   }
 
   /**
-   * Shows {@code why}, such as a missing network, as the error of a task that is being prepared.
+   * Shows {@code why}, such as a missing network, as the error of a task that is being prepared,
+   * started or shut down. An empty text ends a wait for a mount.
    */
   void explain(String why) {
-    if (busy == Step.PREPARE && !closed && !why.equals(status.getErr())) {
+    boolean waits = busy == Step.PREPARE || busy == Step.START || (busy == Step.STOP && isEnding());
+    TaskReason shown = TaskReason.of(status.getErr());
+    // The managers react to a driver's error, which also names the volume.
+    boolean replaces =
+        why.isEmpty()
+            ? shown instanceof TaskReason.AwaitsMount
+            : shown != TaskReason.Plain.MOUNT_FAILED && !why.equals(status.getErr());
+    if (waits && replaces && !closed) {
       report(status.toBuilder().setErr(why));
     }
+  }
+
+  /** Whether the task has never run, because one of its mounts does not answer. */
+  boolean awaitsMount() {
+    return status.getStateValue() < TaskState.RUNNING_VALUE
+        && TaskReason.of(status.getErr()) instanceof TaskReason.AwaitsMount;
   }
 
   /**

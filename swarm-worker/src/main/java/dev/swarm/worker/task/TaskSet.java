@@ -185,7 +185,7 @@ public final class TaskSet {
   private void awaitStale() {
     runners.forEach(
         (id, runner) -> {
-          if (runner.isEnding() && !ProxyDrain.appliesTo(runner.task())) {
+          if (runner.isEnding() && !runner.awaitsMount() && !ProxyDrain.appliesTo(runner.task())) {
             stale.add(id);
           }
         });

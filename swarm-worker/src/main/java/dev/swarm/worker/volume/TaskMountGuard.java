@@ -7,6 +7,7 @@ import dev.swarm.core.spec.HostPathMount;
 import dev.swarm.core.spec.Storage;
 import dev.swarm.worker.engine.EngineException;
 import dev.swarm.worker.engine.VolumeStore;
+import dev.swarm.worker.engine.internal.MountWaits;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.Task;
 import java.io.IOException;
@@ -17,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Keeps the engine from creating an empty source in place of a mount's data. Blocks. */
-record TaskMountGuard(VolumeStore store, FileSystemGuard fileSystems) {
+record TaskMountGuard(VolumeStore store, FileSystemGuard fileSystems, MountWaits waits) {
   private static final Logger LOG = LoggerFactory.getLogger(TaskMountGuard.class);
 
   private interface PathCheck {
@@ -42,7 +43,16 @@ record TaskMountGuard(VolumeStore store, FileSystemGuard fileSystems) {
   }
 
   void beforeStart(Task task) {
-    forEachPath(task, fileSystems::beforeStart);
+    forEachPath(task, path -> beforeStart(task, path));
+  }
+
+  private void beforeStart(Task task, String path) throws IOException {
+    MountWaits.Call call = waits.begin(task.getId(), "host path " + path);
+    try {
+      fileSystems.beforeStart(path);
+    } finally {
+      call.end(true); // the file system has answered
+    }
   }
 
   void whileRunning(Task task) {

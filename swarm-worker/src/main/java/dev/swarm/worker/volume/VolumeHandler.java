@@ -27,6 +27,7 @@ import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.EngineException;
 import dev.swarm.worker.engine.VolumeStore;
 import dev.swarm.worker.engine.internal.AnonymousVolumeFinder;
+import dev.swarm.worker.engine.internal.MountWaits;
 import dev.swarm.worker.engine.internal.NameHolder;
 import dev.swarm.worker.engine.internal.VolumeHolder;
 import dev.swarm.worker.session.RequestHandlers;
@@ -127,9 +128,9 @@ public final class VolumeHandler {
   }
 
   /** Returns an engine that runs no task on a missing or superseded copy. */
-  public Engine guard(Engine engine, EventLoop loop) {
+  public Engine guard(Engine engine, EventLoop loop, MountWaits waits) {
     Optional<TaskMountGuard> mounts =
-        store.map(present -> new TaskMountGuard(present, fileSystems));
+        store.map(present -> new TaskMountGuard(present, fileSystems, waits));
     return marks
         .<Engine>map(
             present -> new VolumeGuardEngine(engine, present, mounts, threads, loop, this::scan))

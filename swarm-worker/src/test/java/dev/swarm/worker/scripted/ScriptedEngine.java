@@ -9,6 +9,7 @@ import dev.swarm.worker.engine.EngineOffer;
 import dev.swarm.worker.engine.Exit;
 import dev.swarm.worker.engine.LogOptions;
 import dev.swarm.worker.engine.Unit;
+import dev.swarm.worker.engine.internal.MountWaits;
 import docker.swarmkit.v1.ContainerStatus;
 import docker.swarmkit.v1.EngineDescription;
 import docker.swarmkit.v1.LogMessage;
@@ -22,6 +23,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -62,6 +64,12 @@ public final class ScriptedEngine implements Engine {
   private Runnable changed = () -> {};
   public long prepareMillis = 100;
   public int starts;
+
+  /** The task whose start and stop wait for {@link #fileServer}. */
+  public String hangingTask = "";
+
+  public final CompletableFuture<Void> fileServer = new CompletableFuture<>();
+  private Optional<MountWaits> mountWaits = Optional.empty();
 
   /** The peak number of running containers. */
   public long mostConcurrent;
@@ -140,7 +148,24 @@ public final class ScriptedEngine implements Engine {
   }
 
   @Override
+  public void reportMountWaits(MountWaits waits) {
+    mountWaits = Optional.of(waits);
+  }
+
+  private boolean hangs(Task task) {
+    return task.getId().equals(hangingTask) && !fileServer.isDone();
+  }
+
+  private CompletionStage<Void> awaitMount(Task task) {
+    MountWaits.Call call = mountWaits.orElseThrow().begin(task.getId(), "volume media");
+    return fileServer.thenRun(() -> call.end(true));
+  }
+
+  @Override
   public CompletionStage<Unit> start(Task task) {
+    if (hangs(task)) {
+      return awaitMount(task).thenCompose(unused -> start(task));
+    }
     calls++;
     int asked = stopsOf(task.getId());
     return after(
@@ -190,6 +215,9 @@ public final class ScriptedEngine implements Engine {
 
   @Override
   public CompletionStage<Unit> stop(Task task) {
+    if (hangs(task)) {
+      return awaitMount(task).thenCompose(unused -> stop(task));
+    }
     calls++;
     stops.merge(task.getId(), 1, Integer::sum);
     return after(

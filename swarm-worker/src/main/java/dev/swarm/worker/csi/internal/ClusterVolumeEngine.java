@@ -10,15 +10,18 @@ import dev.swarm.worker.engine.EngineException;
 import dev.swarm.worker.engine.ForwardingEngine;
 import dev.swarm.worker.engine.Unit;
 import dev.swarm.worker.engine.internal.CsiHost;
+import dev.swarm.worker.engine.internal.MountWaits;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.Secret;
 import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.VolumeAccessMode;
 import docker.swarmkit.v1.VolumeAssignment;
 import docker.swarmkit.v1.VolumeSecret;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -36,6 +39,7 @@ final class ClusterVolumeEngine extends ForwardingEngine {
   private final CsiHost host;
   private final EventLoop loop;
   private final Supplier<Dependencies> dependencies;
+  private final MountWaits waits;
 
   /** Each task's calls in progress. A stop removes them, so that no start follows the stop. */
   private final Map<String, CompletionStage<?>> pending = new ConcurrentHashMap<>();
@@ -52,12 +56,14 @@ final class ClusterVolumeEngine extends ForwardingEngine {
       NodeClusterVolumes volumes,
       CsiHost host,
       EventLoop loop,
-      Supplier<Dependencies> dependencies) {
+      Supplier<Dependencies> dependencies,
+      MountWaits waits) {
     super(engine);
     this.volumes = volumes;
     this.host = host;
     this.loop = loop;
     this.dependencies = dependencies;
+    this.waits = waits;
   }
 
   /** Does not mount, because the task's predecessor may still have the volumes. */
@@ -206,12 +212,22 @@ final class ClusterVolumeEngine extends ForwardingEngine {
       CompletionStage<List<Bound>> calls,
       Function<List<Bound>, CompletionStage<Unit>> next) {
     pending.put(task.getId(), calls);
+    MountWaits.Call call = waits.begin(task.getId(), Duration.ZERO, () -> unanswered(task));
+    var unused = calls.whenComplete((mounts, failure) -> call.end(failure == null));
     return calls.thenComposeAsync(
         mounts ->
             pending.remove(task.getId(), calls)
                 ? next.apply(mounts)
                 : CompletableFuture.failedStage(new EngineException("the task was stopped")),
         loop::execute);
+  }
+
+  /** Names the task's volumes that have a call in progress, which may be another task's. */
+  private Optional<String> unanswered(Task task) {
+    return task.getClusterVolumesList().stream()
+        .filter(volume -> volumes.isBusy(volume.getId()))
+        .map(volume -> "cluster volume " + volume.getName())
+        .findFirst();
   }
 
   @Override

@@ -8,6 +8,7 @@ import dev.swarm.v1.DriverResult;
 import dev.swarm.worker.engine.Dependencies;
 import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.internal.CsiHost;
+import dev.swarm.worker.engine.internal.MountWaits;
 import docker.swarmkit.v1.NodeCSIInfo;
 import docker.swarmkit.v1.VolumeAssignment;
 import java.time.Duration;
@@ -54,8 +55,8 @@ public final class NodeClusterVolumes {
   }
 
   /** Returns an engine that starts a task only on its mounted volumes. */
-  public Engine guard(Engine engine, Supplier<Dependencies> dependencies) {
-    return new ClusterVolumeEngine(engine, this, host, loop, dependencies);
+  public Engine guard(Engine engine, Supplier<Dependencies> dependencies, MountWaits waits) {
+    return new ClusterVolumeEngine(engine, this, host, loop, dependencies, waits);
   }
 
   /**
@@ -143,6 +144,10 @@ public final class NodeClusterVolumes {
                     "cannot unmount cluster volume {}: {}", volume.getName(), result.getError());
               }
             });
+  }
+
+  boolean isBusy(String key) {
+    return lastCalls.containsKey(key);
   }
 
   /** Makes a call on the event loop, after the earlier calls with the same key have ended. */

@@ -2,6 +2,7 @@ package dev.swarm.worker.engine.docker;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.core.port.Reason;
+import dev.swarm.host.NodeThreads;
 import dev.swarm.host.tar.TarHeader;
 import dev.swarm.host.tar.internal.TarMember;
 import dev.swarm.host.tar.internal.TarReader;
@@ -28,6 +29,15 @@ record ClusterVolumeOwner(EngineApi api) {
 
   /** Prepares the mounted volumes of a container that has yet to start. */
   void apply(Task task, String containerId) {
+    var unused =
+        NodeThreads.callOnPlatform(
+            () -> {
+              applyToEach(task, containerId);
+              return true;
+            });
+  }
+
+  private void applyToEach(Task task, String containerId) {
     for (Mount mount : task.getSpec().getContainer().getMountsList()) {
       if (mount.getReadonly() || !CsiHost.isClusterVolume(task, mount)) {
         continue;

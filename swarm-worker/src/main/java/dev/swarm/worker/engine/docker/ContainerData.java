@@ -24,6 +24,7 @@ final class ContainerData {
 
   private final EngineApi api;
   private final Map<String, Optional<String>> boundPaths = new HashMap<>();
+  private final Map<String, String> realPaths = new HashMap<>();
 
   ContainerData(EngineApi api) {
     this.api = api;
@@ -46,12 +47,8 @@ final class ContainerData {
         .isPresent();
   }
 
-  private static String realPathOrSelf(String path) {
-    try {
-      return Path.of(path).toRealPath().toString();
-    } catch (IOException | InvalidPathException e) {
-      return path;
-    }
+  private String realPathOrSelf(String path) {
+    return realPaths.computeIfAbsent(path, RealPaths.OF_HOST::resolve);
   }
 
   private Optional<String> boundPath(JsonNode mount) {

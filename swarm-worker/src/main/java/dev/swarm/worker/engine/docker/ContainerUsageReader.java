@@ -1,7 +1,7 @@
 package dev.swarm.worker.engine.docker;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.swarm.core.port.Clock;
+import dev.swarm.host.Timeouts;
 import dev.swarm.worker.engine.UsageReading;
 import docker.swarmkit.v1.Task;
 import java.time.Duration;
@@ -15,48 +15,69 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Reads the CPU and memory counters of task containers from Docker Engine.
+ * Reads the counters and the health of task containers from Docker Engine. A container that hangs,
+ * as in a mount, is left out.
  *
  * @param containerOf finds a task's container ID; may block
  */
 record ContainerUsageReader(
-    EngineApi api,
-    EngineCallRunner calls,
-    Clock clock,
-    Function<String, Optional<String>> containerOf) {
+    EngineApi api, EngineCallRunner calls, Function<String, Optional<String>> containerOf) {
   /** High, because Engine 20.10 answers each call only at its next one-second tick. */
   private static final int CONCURRENCY = 128;
 
-  /** No call starts after this time, so that a crowded node still reports most of its tasks. */
-  private static final Duration TIME_LIMIT = Duration.ofSeconds(2);
+  /** Leaves time for the two readings of a sample. */
+  private static final Duration USAGE_LIMIT = Duration.ofSeconds(3);
+
+  /** Shorter than the time that the leader waits. */
+  private static final Duration HEALTH_LIMIT = Duration.ofMillis(1500);
 
   CompletableFuture<Map<String, UsageReading>> read(List<Task> tasks) {
-    Queue<Task> waiting = new ConcurrentLinkedQueue<>(tasks);
-    Map<String, UsageReading> readings = new ConcurrentHashMap<>();
-    long deadline = clock.nanoTime() + TIME_LIMIT.toNanos();
-    CompletableFuture<?>[] readers = new CompletableFuture<?>[Math.min(CONCURRENCY, tasks.size())];
-    for (int i = 0; i < readers.length; i++) {
-      readers[i] = calls.run(() -> readAll(waiting, deadline, readings));
-    }
-    return CompletableFuture.allOf(readers).thenApply(unused -> readings);
+    return readEach(
+        tasks,
+        USAGE_LIMIT,
+        id ->
+            api.find("/containers/" + id + "/stats?stream=false&one-shot=true")
+                .flatMap(ContainerUsageReader::parse));
   }
 
-  private Map<String, UsageReading> readAll(
-      Queue<Task> waiting, long deadline, Map<String, UsageReading> readings) {
-    for (Task task = waiting.poll();
-        task != null && clock.nanoTime() - deadline < 0;
-        task = waiting.poll()) {
-      String id = task.getId();
-      containerOf
-          .apply(id)
-          .flatMap(found -> api.find("/containers/" + found + "/stats?stream=false&one-shot=true"))
-          .flatMap(ContainerUsageReader::parse)
-          .ifPresent(reading -> readings.put(id, reading));
+  CompletableFuture<Map<String, String>> health(List<Task> tasks) {
+    return readEach(
+        tasks,
+        HEALTH_LIMIT,
+        id ->
+            api.find("/containers/" + id + "/json")
+                .map(InspectedContainer::new)
+                .filter(InspectedContainer::hasHealth)
+                .map(InspectedContainer::health));
+  }
+
+  /** Returns the results that arrive within the limit, by task ID. */
+  private <T> CompletableFuture<Map<String, T>> readEach(
+      List<Task> tasks, Duration limit, Function<String, Optional<T>> ofContainer) {
+    Queue<Task> waiting = new ConcurrentLinkedQueue<>(tasks);
+    Map<String, T> results = new ConcurrentHashMap<>();
+    CompletableFuture<?>[] readers = new CompletableFuture<?>[Math.min(CONCURRENCY, tasks.size())];
+    for (int i = 0; i < readers.length; i++) {
+      readers[i] = calls.run(() -> readAll(waiting, ofContainer, results));
     }
-    return readings;
+    CompletableFuture<Map<String, T>> all =
+        CompletableFuture.allOf(readers).thenApply(unused -> results);
+    return Timeouts.completeAfter(all, results, limit.toMillis(), TimeUnit.MILLISECONDS)
+        .whenComplete((unused, error) -> waiting.clear())
+        .thenApply(Map::copyOf);
+  }
+
+  private <T> Map<String, T> readAll(
+      Queue<Task> waiting, Function<String, Optional<T>> ofContainer, Map<String, T> results) {
+    for (Task task = waiting.poll(); task != null; task = waiting.poll()) {
+      String id = task.getId();
+      containerOf.apply(id).flatMap(ofContainer).ifPresent(result -> results.put(id, result));
+    }
+    return results;
   }
 
   /** Returns empty for a container that is not running, whose reading has no valid time. */

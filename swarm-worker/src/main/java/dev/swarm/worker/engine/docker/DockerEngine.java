@@ -10,6 +10,7 @@ import dev.swarm.core.spec.ExecLabels;
 import dev.swarm.core.spec.Privilege;
 import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.spec.ProxyDrain;
+import dev.swarm.core.spec.StopGrace;
 import dev.swarm.host.NodeThreads;
 import dev.swarm.host.Timeouts;
 import dev.swarm.v1.ExecStart;
@@ -26,6 +27,7 @@ import dev.swarm.worker.engine.TaskCommand;
 import dev.swarm.worker.engine.Unit;
 import dev.swarm.worker.engine.UsageReading;
 import dev.swarm.worker.engine.VolumeStore;
+import dev.swarm.worker.engine.internal.MountWaits;
 import dev.swarm.worker.network.EngineSwarmMode;
 import dev.swarm.worker.network.Latecomers;
 import dev.swarm.worker.network.plugin.NetworkPlugin;
@@ -38,8 +40,8 @@ import docker.swarmkit.v1.LogMessage;
 import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.TaskSpec;
 import java.net.URI;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -77,6 +79,12 @@ public final class DockerEngine implements Engine {
   /** Shorter than the time that the leader gives an exec session to start. */
   private static final long START_SECONDS_MAX = 25;
 
+  /** How long a stop waits for the creation of a container, which may be filling a volume. */
+  private static final Duration CREATION_WAIT = Duration.ofMinutes(2);
+
+  /** The same if a mount may hang. The container never starts, so its replacement need not wait. */
+  private static final Duration REMOTE_CREATION_WAIT = Duration.ofSeconds(3);
+
   private final EngineApi api;
   private final VolumeDescriptions volumeDescriptions = new VolumeDescriptions(this::listVolumes);
   private final AtomicReference<@Nullable EngineEventReader> volumeEvents = new AtomicReference<>();
@@ -91,6 +99,7 @@ public final class DockerEngine implements Engine {
   private final ExecutorService executor;
   private final EngineCallRunner engineCallRunner;
   private final EngineAvailability availability;
+  private final RemoteMounts remoteMounts;
   private final TaskContainerClient containers;
   private final EngineNetworkManager networks;
   private final DirectNetworkAttacher directNetworks;
@@ -106,9 +115,10 @@ public final class DockerEngine implements Engine {
   private volatile EngineSwarmMode swarmMode = EngineSwarmMode.INACTIVE;
   private volatile Consumer<EngineSwarmMode> swarmModeListener = mode -> {};
 
-  /** The lock is held only for short calls, never while waiting for a pull or an exit. */
+  /** The locks order one task's calls. They are never held during a pull or a wait for an exit. */
   private static final class TaskHandle {
-    private final ReentrantLock lock = new ReentrantLock();
+    private final ReentrantLock creating = new ReentrantLock();
+    private final ReentrantLock starting = new ReentrantLock();
     private final CompletableFuture<Void> cancelled = new CompletableFuture<>();
     // The engine ends a followed log immediately if the container has not been started yet.
     private final CompletableFuture<Void> started = new CompletableFuture<>();
@@ -223,6 +233,10 @@ public final class DockerEngine implements Engine {
     this.executor = NodeThreads.executor("docker-engine");
     this.engineCallRunner = new EngineCallRunner(executor);
     this.availability = new EngineAvailability(clock);
+    this.remoteMounts =
+        new RemoteMounts(
+            () -> known.map(EngineOffer::engine).orElse(EngineDescription.getDefaultInstance()),
+            availability);
     this.containers = new TaskContainerClient(api);
     this.nameHolder = new DockerNameHolder(api, executor);
     this.volumeHolder = new DockerVolumeHolder(api, executor);
@@ -245,7 +259,7 @@ public final class DockerEngine implements Engine {
     this.inventory = new ImageInventory(api, disk, pulledImages, clock);
     this.puller =
         new ImagePuller(api, inventory, executor, clock, preferLocalImages, pulls, nodeCredentials);
-    this.usageReader = new ContainerUsageReader(api, engineCallRunner, clock, this::find);
+    this.usageReader = new ContainerUsageReader(api, engineCallRunner, this::find);
     watch.start();
   }
 
@@ -365,6 +379,15 @@ public final class DockerEngine implements Engine {
     availability.whenChanged(changed);
   }
 
+  /**
+   * @hidden
+   */
+  @Override
+  @PublicApi.Excluded
+  public void reportMountWaits(MountWaits waits) {
+    remoteMounts.reportTo(waits);
+  }
+
   @Override
   public CompletionStage<Unit> prepare(Task task, Dependencies dependencies) {
     TaskHandle taskHandle = handles.computeIfAbsent(task.getId(), id -> new TaskHandle());
@@ -382,6 +405,12 @@ public final class DockerEngine implements Engine {
     CompletableFuture<ResolvedTaskImages> pulled = puller.pull(task);
     CompletableFuture.anyOf(pulled, taskHandle.cancelled).join();
     ResolvedTaskImages images = pulled.getNow(ResolvedTaskImages.AS_SPECIFIED);
+    return remoteMounts.during(
+        task, Duration.ZERO, () -> prepareContainer(task, images, dependencies, taskHandle));
+  }
+
+  private Unit prepareContainer(
+      Task task, ResolvedTaskImages images, Dependencies dependencies, TaskHandle taskHandle) {
     List<String> warnings = new ArrayList<>(volumes.warnings(task.getSpec().getContainer()));
     warnings.addAll(networks.warnings(task));
     SecretMountPreparer.WrittenFiles writtenFiles = create(task, images, dependencies, taskHandle);
@@ -396,7 +425,7 @@ public final class DockerEngine implements Engine {
 
   private SecretMountPreparer.WrittenFiles create(
       Task task, ResolvedTaskImages images, Dependencies dependencies, TaskHandle taskHandle) {
-    taskHandle.lock.lock();
+    taskHandle.creating.lock();
     try {
       if (taskHandle.cancelled.isDone()) {
         throw new EngineException("the task was stopped before its container finished starting");
@@ -417,7 +446,7 @@ public final class DockerEngine implements Engine {
       }
       return writtenFiles;
     } finally {
-      taskHandle.lock.unlock();
+      taskHandle.creating.unlock();
     }
   }
 
@@ -468,11 +497,15 @@ public final class DockerEngine implements Engine {
         && !happens(taskHandle.attached, taskHandle, CLIENT_SECONDS_MAX)) {
       throw new EngineException("the container was not started, because no client attached to it");
     }
+    return remoteMounts.during(task, Duration.ZERO, () -> startContainer(task, taskHandle));
+  }
+
+  private String startContainer(Task task, TaskHandle taskHandle) {
     if (task.getClusterVolumesCount() > 0 && !taskHandle.cancelled.isDone()) {
       // Outside the lock, because a volume's file server may hang.
       new ClusterVolumeOwner(api).apply(task, need(task));
     }
-    taskHandle.lock.lock();
+    taskHandle.starting.lock();
     try {
       if (taskHandle.cancelled.isDone()) {
         throw new EngineException("the task was stopped before its container finished starting");
@@ -497,7 +530,7 @@ public final class DockerEngine implements Engine {
       directNetworks.attach(task, id);
       return id;
     } finally {
-      taskHandle.lock.unlock();
+      taskHandle.starting.unlock();
     }
   }
 
@@ -611,11 +644,14 @@ public final class DockerEngine implements Engine {
     handles.computeIfAbsent(task.getId(), id -> new TaskHandle()).cancelled.complete(null);
     return async(
         () -> {
-          Optional<String> id = findAfterPendingCalls(task.getId());
-          Unit unit = id.isEmpty() ? Unit.NONE : end(task, id.get());
+          Unit unit =
+              remoteMounts.during(
+                  task,
+                  StopGrace.of(task.getSpec()),
+                  () -> findAfterPendingCalls(task).map(id -> end(task, id)).orElse(Unit.NONE));
           noteEnded(task);
           networks.noteEnd(task.getId());
-          networks.removeUnused();
+          networks.removeUnused(task);
           return unit;
         });
   }
@@ -642,13 +678,22 @@ public final class DockerEngine implements Engine {
         : containers.end(task, containerId);
   }
 
-  private Optional<String> findAfterPendingCalls(String taskId) {
-    TaskHandle taskHandle = handles.computeIfAbsent(taskId, id -> new TaskHandle());
-    taskHandle.lock.lock();
+  /** A start is awaited without a limit, because the container runs once its mounts answer. */
+  private Optional<String> findAfterPendingCalls(Task task) {
+    TaskHandle taskHandle = handles.computeIfAbsent(task.getId(), id -> new TaskHandle());
+    Duration limit = remoteMounts.of(task).isPresent() ? REMOTE_CREATION_WAIT : CREATION_WAIT;
     try {
-      return find(taskId);
+      if (taskHandle.creating.tryLock(limit.toMillis(), TimeUnit.MILLISECONDS)) {
+        taskHandle.creating.unlock();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt(); // ends the engine calls that follow
+    }
+    taskHandle.starting.lock();
+    try {
+      return find(task.getId());
     } finally {
-      taskHandle.lock.unlock();
+      taskHandle.starting.unlock();
     }
   }
 
@@ -658,7 +703,8 @@ public final class DockerEngine implements Engine {
     return async(
         () -> {
           TaskHandle taskHandle = handles.computeIfAbsent(taskId, id -> new TaskHandle());
-          taskHandle.lock.lock();
+          taskHandle.creating.lock();
+          taskHandle.starting.lock();
           try {
             // In a conflict, the engine's own agent may run a task with this ID.
             if (swarmModeConflict().isEmpty()) {
@@ -668,7 +714,8 @@ public final class DockerEngine implements Engine {
             networks.noteEnd(taskId);
             networks.removeUnused();
           } finally {
-            taskHandle.lock.unlock();
+            taskHandle.starting.unlock();
+            taskHandle.creating.unlock();
           }
           handles.remove(taskId, taskHandle);
           return null;
@@ -706,17 +753,7 @@ public final class DockerEngine implements Engine {
 
   @Override
   public CompletionStage<Map<String, String>> health(List<Task> tasks) {
-    return async(
-        () -> {
-          Map<String, String> health = new HashMap<>();
-          for (Task task : tasks) {
-            find(task.getId())
-                .flatMap(containers::inspectIfExists)
-                .filter(InspectedContainer::hasHealth)
-                .ifPresent(container -> health.put(task.getId(), container.health()));
-          }
-          return health;
-        });
+    return usageReader.health(tasks);
   }
 
   @Override

@@ -43,9 +43,7 @@ record DockerVolumeStore(
 
   @Override
   public List<Volume> list() {
-    return api.get("/volumes")
-        .path("Volumes")
-        .valueStream()
+    return api.volumes().list().stream()
         .map(this::volume)
         .filter(volume -> !isAnonymous(volume) || isKept(volume))
         .toList();

@@ -42,6 +42,7 @@ public final class EngineApi implements AutoCloseable {
   private final Duration callTimeout;
   private final SocketActivationGuard activation;
   private final EngineSettings settings = new EngineSettings(() -> get("/info"));
+  private final VolumeLister volumes = new VolumeLister(this::get);
 
   /** Runs calls on separate threads, so that they can be interrupted after a timeout. */
   private final ExecutorService callers = NodeThreads.executor("docker-call");
@@ -67,6 +68,10 @@ public final class EngineApi implements AutoCloseable {
 
   EngineSettings settings() {
     return settings;
+  }
+
+  VolumeLister volumes() {
+    return volumes;
   }
 
   URI address() {
@@ -134,6 +139,10 @@ public final class EngineApi implements AutoCloseable {
 
   JsonNode postWithoutTimeout(String path) {
     return reply("POST", path, Map.of(), new byte[0]);
+  }
+
+  JsonNode postWithoutTimeout(String path, JsonNode body) {
+    return reply("POST", path, Map.of(), body.toString().getBytes(StandardCharsets.UTF_8));
   }
 
   public JsonNode delete(String path) {

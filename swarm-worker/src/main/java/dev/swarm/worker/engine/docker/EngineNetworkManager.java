@@ -25,18 +25,16 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReadWriteLock;
-import java.util.concurrent.locks.ReentrantLock;
-import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
  * Creates swarm networks in the local Docker Engine when a task needs them, and removes them when
  * unused. Overlay networks use this daemon's network plugin; others use the driver in their spec.
- * Thread-safe.
+ * Thread-safe. A call waits only for the creation or removal of a network that it needs.
  */
 final class EngineNetworkManager {
   private static final String NETWORK = dev.swarm.core.model.Network.ID_LABEL + "=";
@@ -54,15 +52,19 @@ final class EngineNetworkManager {
   private final EngineApi api;
   private final Supplier<String> nodeId;
   private final OwnAddresses addresses;
-  // Read-locked to create or join a network, and write-locked to remove unused networks.
-  private final ReadWriteLock use = new ReentrantReadWriteLock();
-  private final ReentrantLock making = new ReentrantLock();
+  // By network ID: held to create or remove the network, but not while a container joins it.
+  private final KeyedLocks changing = new KeyedLocks();
+  // By name: held to choose a name and create the network.
+  private final KeyedLocks naming = new KeyedLocks();
+  // The network IDs of each call of joining() that is in progress.
+  private final Map<Object, List<String>> joined = new ConcurrentHashMap<>();
   // By task ID: the local names of networks reserved for a container that is not connected yet.
   private final ConcurrentHashMap<String, Set<String>> reserved = new ConcurrentHashMap<>();
   // By task ID: the IDs of the networks of a container that is known to run.
   private final Map<String, List<String>> running = new ConcurrentHashMap<>();
-  // Whether networks may exist. Initially true, because an earlier daemon run may have left some.
-  private volatile boolean mayHaveNetworks = true;
+  private final AtomicLong creations = new AtomicLong();
+  // The number of creations when no network was left. An earlier daemon run may have left some.
+  private volatile long emptyAfter = -1;
   // This version never creates a legacy bridge, so the check ends once there is none.
   private volatile boolean mayHaveLegacyBridges = true;
 
@@ -73,22 +75,26 @@ final class EngineNetworkManager {
   }
 
   /**
-   * Creates the task's missing networks, then passes its attachments to {@code join}. No network is
-   * removed while {@code join} runs.
+   * Creates the task's missing networks, then passes its attachments to {@code join}. These
+   * networks are not removed while {@code join} runs, which takes as long as a file server hangs.
    */
   <T> T joining(Task task, Function<List<ContainerNetwork>, T> join) {
     if (!Places.of(task).isEmpty()) {
       var unused = migrateLegacyBridges();
     }
-    Lock lock = use.readLock();
-    lock.lock();
+    Object call = new Object();
+    joined.put(call, networkIds(task));
     try {
       return join.apply(
           withLocalSubnets(
               task, resolve(task, network -> ensure(network, needsFirstName(network, task)))));
     } finally {
-      lock.unlock();
+      joined.remove(call);
     }
+  }
+
+  private static List<String> networkIds(Task task) {
+    return task.getNetworksList().stream().map(each -> each.getNetwork().getId()).toList();
   }
 
   /**
@@ -254,18 +260,16 @@ final class EngineNetworkManager {
   /** Creates the network in the engine if it is missing, and returns its engine name. */
   private String ensure(Network network, boolean sortsFirst) {
     String name = (sortsFirst ? SORTS_FIRST : "") + network.getSpec().getAnnotations().getName();
-    making.lock();
     try {
-      return existing(network, sortsFirst)
-          .orElseGet(() -> make(network, unusedName(name, network)));
+      return changing.holding(
+          network.getId(),
+          () -> existing(network, sortsFirst).orElseGet(() -> make(network, name)));
     } catch (ApiException e) {
       if (e.isUnanswered()) {
         throw e;
       }
       throw new EngineException(
           "cannot create network %s on this node: %s".formatted(name, e.text()), e);
-    } finally {
-      making.unlock();
     }
   }
 
@@ -282,10 +286,22 @@ final class EngineNetworkManager {
     return name;
   }
 
-  private String make(Network network, String name) {
-    mayHaveNetworks = true;
-    api.post("/networks/create", request(network, name));
-    return name;
+  private String make(Network network, String wantedName) {
+    try {
+      return naming.holding(
+          wantedName,
+          () -> {
+            String name = unusedName(wantedName, network);
+            api.post("/networks/create", request(network, name));
+            return name;
+          });
+    } finally {
+      creations.incrementAndGet();
+    }
+  }
+
+  private static String swarmId(JsonNode network) {
+    return network.path("Labels").path(dev.swarm.core.model.Network.ID_LABEL).asText();
   }
 
   private static String name(JsonNode network) {
@@ -366,9 +382,7 @@ final class EngineNetworkManager {
     Map<String, String> names = new TreeMap<>();
     for (JsonNode network : find("label", NODE + nodeId.get())) {
       if (hasSwarmDriver(network) && container.isOn(name(network))) {
-        names.put(
-            network.path("Labels").path(dev.swarm.core.model.Network.ID_LABEL).asText(),
-            name(network));
+        names.put(swarmId(network), name(network));
       }
     }
     return names;
@@ -387,20 +401,35 @@ final class EngineNetworkManager {
 
   /** Removes this node's networks that no container uses and no task has reserved. */
   void removeUnused() {
-    if (!mayHaveNetworks) {
+    removeUnused(id -> true);
+  }
+
+  /** Removes only the task's own networks, so that no other network's driver delays the task. */
+  void removeUnused(Task task) {
+    if (task.getNetworksCount() > 0) {
+      removeUnused(networkIds(task)::contains);
+    }
+  }
+
+  private void removeUnused(Predicate<String> selectsId) {
+    long created = creations.get();
+    if (emptyAfter == created) {
       return;
     }
-    Lock lock = use.writeLock();
-    lock.lock();
-    try {
-      boolean left = false;
-      for (JsonNode bridge : find("label", NODE + nodeId.get())) {
-        left |= isUsed(bridge) || !remove(bridge.path("Id").asText());
-      }
-      mayHaveNetworks = left;
-    } finally {
-      lock.unlock();
+    boolean left = false;
+    for (JsonNode network : find("label", NODE + nodeId.get())) {
+      left |= !selectsId.test(swarmId(network)) || !removeIfUnused(network);
     }
+    if (!left) {
+      emptyAfter = created;
+    }
+  }
+
+  /** A task that begins to join after the second check waits, and creates the network again. */
+  private boolean removeIfUnused(JsonNode network) {
+    return !isClaimed(network)
+        && changing.holding(
+            swarmId(network), () -> !isUsed(network) && remove(network.path("Id").asText()));
   }
 
   /**
@@ -436,14 +465,17 @@ final class EngineNetworkManager {
     return swarmDriver.equals(Node.OVERLAY) && network.path("Driver").asText().equals("bridge");
   }
 
-  /**
-   * Whether the network is reserved for a starting task or has a container. Exited task containers
-   * do not count.
-   */
+  /** Whether a task needs the network. In this order, because a join can end in a reservation. */
+  private boolean isClaimed(JsonNode network) {
+    String id = swarmId(network);
+    return joined.values().stream().anyMatch(ids -> ids.contains(id))
+        || running.values().stream().anyMatch(ids -> ids.contains(id))
+        || reserved.values().stream().anyMatch(names -> names.contains(name(network)));
+  }
+
+  /** Whether the network is claimed or has a container. Exited task containers do not count. */
   private boolean isUsed(JsonNode bridge) {
-    String id = bridge.path("Labels").path(dev.swarm.core.model.Network.ID_LABEL).asText();
-    if (running.values().stream().anyMatch(ids -> ids.contains(id))
-        || reserved.values().stream().anyMatch(names -> names.contains(name(bridge)))) {
+    if (isClaimed(bridge)) {
       return true;
     }
     for (JsonNode container : containers(name(bridge))) {

@@ -14,6 +14,7 @@ import dev.swarm.v1.NodeImages;
 import dev.swarm.v1.RemoveImageResponse;
 import docker.swarmkit.v1.Task;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
@@ -44,8 +46,14 @@ final class ImageInventory {
   private final Clock clock;
   private final PulledImages pulled;
 
-  /** Held while an image is removed, so that no task begins to rely on that image. */
+  /** Orders the removals. No task takes it: the engine makes a removal wait for a hanging start. */
   private final ReentrantLock removal = new ReentrantLock(true);
+
+  /** The keys of an image that may be losing a name. Only the tasks that use the image wait. */
+  private record Deletion(List<String> keys, CompletableFuture<Void> over) {}
+
+  private volatile Deletion deletion =
+      new Deletion(List.of(), CompletableFuture.completedFuture(null));
 
   /** The keys of the images of the tasks whose containers are being prepared. */
   private final Map<Object, List<String>> starting = new ConcurrentHashMap<>();
@@ -60,13 +68,14 @@ final class ImageInventory {
   /** Keeps a task's images while {@code prepare} pulls them and creates the container. */
   <T> T keepFor(Task task, Supplier<T> prepare) {
     Object call = new Object();
-    removal.lock();
+    List<String> keys = ImageKeys.of(task.getSpec()).toList();
+    starting.put(call, keys);
     try {
-      starting.put(call, ImageKeys.of(task.getSpec()).toList());
-    } finally {
-      removal.unlock();
-    }
-    try {
+      // A later deletion sees the keys.
+      Deletion earlier = deletion;
+      if (!Collections.disjoint(keys, earlier.keys())) {
+        earlier.over().join();
+      }
       return prepare.get();
     } finally {
       starting.remove(call);
@@ -225,15 +234,20 @@ final class ImageInventory {
    * several names, and would take along a name that a concurrent pull has just added.
    */
   private boolean removeNames(String id) {
-    Set<String> used = used();
     Set<String> deleted = new LinkedHashSet<>();
     for (Optional<JsonNode> json = inspect(id); json.isPresent(); json = inspect(id)) {
-      NodeImage image = describe(json.get(), used);
+      NodeImage image = describe(json.get(), Set.of());
       String name = image.getNamesCount() == 0 ? id : image.getNames(0);
-      if (!isRemovable(image) || !deleted.add(name)) {
-        return false;
+      CompletableFuture<Void> over = new CompletableFuture<>();
+      deletion = new Deletion(ImageKeys.of(image).toList(), over);
+      try {
+        if (!isRemovable(describe(json.get(), used())) || !deleted.add(name)) {
+          return false;
+        }
+        api.delete("/images/" + DockerImageStore.inPath(name) + "?noprune=1");
+      } finally {
+        over.complete(null);
       }
-      api.delete("/images/" + DockerImageStore.inPath(name) + "?noprune=1");
     }
     pulled.forget(id);
     if (!deleted.isEmpty()) {

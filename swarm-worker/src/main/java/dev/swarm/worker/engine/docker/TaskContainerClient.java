@@ -39,13 +39,16 @@ final class TaskContainerClient {
     logs.engineReconnected();
   }
 
-  /** Creates the task's container, connects it to its networks and returns its ID. */
+  /**
+   * Creates the task's container, connects it to its networks and returns its ID. The creation has
+   * no timeout: the engine keeps waiting for a mount, and would reject the name in a second call.
+   */
   String create(Task task, List<FileMount> files, List<ContainerNetwork> attachments) {
     String id =
         logs.create(
             task,
             limited ->
-                api.post(
+                api.postWithoutTimeout(
                         "/containers/create?name="
                             + EngineApi.escape(ContainerCreateRequest.name(task)),
                         ContainerCreateRequest.of(

@@ -3,6 +3,7 @@ package dev.swarm.worker.engine.docker;
 import com.fasterxml.jackson.databind.JsonNode;
 import docker.swarmkit.v1.Task;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 
@@ -13,6 +14,7 @@ import java.util.function.Function;
 final class TaskLogLimiter {
   private static final String DRIVER = "json-file";
   private static final int FILES = 5;
+  private static final long PROBE_SECONDS_MAX = 2;
 
   /** Less than a fifth, because a file grows past its size by one message. */
   private static final int FILE_PERCENT = 19;
@@ -37,8 +39,8 @@ final class TaskLogLimiter {
     if (task.getLogLimitBytes() <= 0 || task.hasLogDriver()) {
       return create.apply(task);
     }
+    boolean locked = engineHasSettings.isEmpty() && awaitProbe();
     boolean own;
-    probing.lock();
     try {
       Optional<Boolean> known = engineHasSettings;
       own = known.orElse(false);
@@ -53,7 +55,9 @@ final class TaskLogLimiter {
         api.delete("/containers/" + id + "?v=1");
       }
     } finally {
-      probing.unlock();
+      if (locked) {
+        probing.unlock();
+      }
     }
     if (own) {
       return create.apply(task);
@@ -65,5 +69,15 @@ final class TaskLogLimiter {
         .putOptions("max-size", Long.toString(task.getLogLimitBytes() / 100 * FILE_PERCENT))
         .putOptions("max-file", Integer.toString(FILES));
     return create.apply(limited.build());
+  }
+
+  /** Returns whether this thread has the lock. Another task's probe may hang on a mount. */
+  private boolean awaitProbe() {
+    try {
+      return probing.tryLock(PROBE_SECONDS_MAX, TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
   }
 }

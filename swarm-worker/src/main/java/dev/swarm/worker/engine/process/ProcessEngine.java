@@ -262,7 +262,8 @@ public final class ProcessEngine implements Engine {
   }
 
   private ProcessCommand processCommand(Task task) {
-    return ProcessCommand.of(task, settings.users());
+    // The program may be on a file server.
+    return NodeThreads.callOnPlatform(() -> ProcessCommand.of(task, settings.users()));
   }
 
   private static Unit unit(Task task, TaskDirectory directory) {

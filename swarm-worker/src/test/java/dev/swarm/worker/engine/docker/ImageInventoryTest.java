@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.wire.AgentMethod;
+import dev.swarm.host.NodeThreads;
 import dev.swarm.v1.NodeImages;
 import dev.swarm.worker.disk.MemoryDisk;
 import dev.swarm.worker.engine.docker.FakeDocker.Reply;
@@ -19,8 +20,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -138,6 +141,36 @@ final class ImageInventoryTest {
     assertEquals(Map.of(), images);
     assertEquals(Map.of(), records.readAll());
     assertFalse(inventory.remove(ID).getRemoved());
+  }
+
+  /** The engine locks every container for a removal, so it waits for a start that hangs. */
+  @Test
+  void hangingRemovalDelaysOnlyTheTasksOfItsImage() throws Exception {
+    pull("app:1");
+    CompletableFuture<Void> hanging = new CompletableFuture<>();
+    CompletableFuture<Void> released = new CompletableFuture<>();
+    docker.answer =
+        request -> {
+          if (request.method().equals("DELETE")) {
+            hanging.complete(null);
+            released.join();
+          }
+          return Optional.of(answer(request));
+        };
+    NodeThreads.start(() -> inventory.remove(ID));
+    hanging.get(60, TimeUnit.SECONDS);
+
+    CompletableFuture<Boolean> sameImage = seesImageWhilePreparing("app:1");
+    assertTrue(seesImageWhilePreparing("other:1").get(60, TimeUnit.SECONDS));
+    released.complete(null);
+    assertFalse(sameImage.get(60, TimeUnit.SECONDS));
+  }
+
+  private CompletableFuture<Boolean> seesImageWhilePreparing(String image) {
+    Task.Builder task = Task.newBuilder();
+    task.getSpecBuilder().getContainerBuilder().setImage(image);
+    return CompletableFuture.supplyAsync(
+        () -> inventory.keepFor(task.build(), () -> images.containsKey(ID)), NodeThreads::start);
   }
 
   @Test
