@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -22,12 +23,21 @@ import java.util.Set;
 final class ContainerData {
   private static final String SERVICE_LABEL = ContainerCreateRequest.LABEL + "service.name";
 
+  /** Enough for a disk that must spin up. */
+  private static final Duration PATHS_LIMIT = Duration.ofSeconds(30);
+
   private final EngineApi api;
   private final Map<String, Optional<String>> boundPaths = new HashMap<>();
-  private final Map<String, String> realPaths = new HashMap<>();
+  private final RealPaths realPaths;
 
   ContainerData(EngineApi api) {
+    this(api, PATHS_LIMIT);
+  }
+
+  /** Host paths that are not resolved within {@code pathsLimit} are compared by their names. */
+  ContainerData(EngineApi api, Duration pathsLimit) {
     this.api = api;
+    this.realPaths = new RealPaths(pathsLimit);
   }
 
   /** Whether a listed container's mount uses the named volume or host path. */
@@ -42,13 +52,10 @@ final class ContainerData {
     return (mount.path("Type").asText().equals("bind")
             ? Optional.of(mount.path("Source").asText())
             : boundPath(mount))
-        .map(path -> new HostPathMount(realPathOrSelf(path), mount.path("RW").asBoolean(), false))
-        .filter(found -> HostData.isData(found) && HostData.uses(found, realPathOrSelf(name)))
+        .map(
+            path -> new HostPathMount(realPaths.resolve(path), mount.path("RW").asBoolean(), false))
+        .filter(found -> HostData.isData(found) && HostData.uses(found, realPaths.resolve(name)))
         .isPresent();
-  }
-
-  private String realPathOrSelf(String path) {
-    return realPaths.computeIfAbsent(path, RealPaths.OF_HOST::resolve);
   }
 
   private Optional<String> boundPath(JsonNode mount) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.core.model.NodeCondition;
 import dev.swarm.core.spec.HostData;
 import dev.swarm.core.spec.HostPathMount;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -14,6 +15,9 @@ import java.util.stream.Stream;
 record OtherWriters(EngineApi api) {
   /** Leaves room for the node's other conditions. */
   private static final int REPORTED_MAX = 8;
+
+  /** A late description would make the engine count as down. */
+  private static final Duration PATHS_LIMIT = Duration.ofSeconds(2);
 
   /** A task that the other writer makes crash waits for its restart in the state "created". */
   private static final String LIVE_TASKS =
@@ -29,7 +33,7 @@ record OtherWriters(EngineApi api) {
     if (others.isEmpty()) {
       return List.of();
     }
-    ContainerData data = new ContainerData(api);
+    ContainerData data = new ContainerData(api, PATHS_LIMIT);
     Set<String> found = new TreeSet<>();
     for (JsonNode task :
         list("/containers/json?all=1&filters=" + EngineApi.escape(LIVE_TASKS)).toList()) {

@@ -140,12 +140,21 @@ final class ProjectMountPreparer {
    * Binds a hard link outside the volume's data. Another task could replace the file itself with a
    * symbolic link to a path of the host.
    */
-  private synchronized Mount bind(Mount mount) throws IOException {
+  private Mount bind(Mount mount) throws IOException {
     String name = mount.getVolumeOptions().getSubpath();
     if (VolumeProtocol.nameProblem(name).isPresent()) {
       throw new IOException("its subpath is not a file's name");
     }
-    Path data = directory(volumes.find(mount.getSource()));
+    Path link = link(directory(volumes.find(mount.getSource())), name);
+    return Mount.newBuilder()
+        .setType(Mount.Type.BIND)
+        .setSource(link.toString())
+        .setTarget(mount.getTarget())
+        .setReadonly(mount.getReadonly())
+        .build();
+  }
+
+  private synchronized Path link(Path data, String name) throws IOException {
     Path link = beside(data, "file-" + name);
     Path next = beside(data, "link");
     Files.deleteIfExists(next);
@@ -158,19 +167,14 @@ final class ProjectMountPreparer {
     } finally {
       Files.deleteIfExists(next);
     }
-    return Mount.newBuilder()
-        .setType(Mount.Type.BIND)
-        .setSource(link.toString())
-        .setTarget(mount.getTarget())
-        .setReadonly(mount.getReadonly())
-        .build();
+    return link;
   }
 
   /**
    * Gives a new volume the directory of the anonymous volume that the replica's previous task had.
    * If that task still runs, its mount follows the directory, so none of its writes are lost.
    */
-  private synchronized void inherit(Task task, Mount mount) throws IOException {
+  private void inherit(Task task, Mount mount) throws IOException {
     Optional<String> old =
         predecessor(task).flatMap(found -> anonymousAt(found, mount.getTarget()));
     if (old.isEmpty()) {
@@ -181,20 +185,24 @@ final class ProjectMountPreparer {
           directory(
               Optional.of(
                   volumes.create(mount.getSource(), mount.getVolumeOptions().getLabelsMap())));
-      // A second takeover would unlink the directory that the previous task still writes.
-      Path done = beside(to, "inherited");
-      if (Files.notExists(done) && isEmpty(to)) {
-        Path from = directory(volumes.find(old.get()));
-        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
-        Files.createFile(done);
-        DurableFiles.force(to.resolveSibling(""));
-        Files.createDirectory(from);
-      }
+      takeOver(volumes.find(old.get()), to);
     } catch (IOException e) {
       throw new IOException(
           "cannot take over anonymous volume %s: %s; to start without its data, run 'swarm compose up -V'"
               .formatted(old.get(), Reason.of(e)),
           e);
+    }
+  }
+
+  private synchronized void takeOver(Optional<VolumeStore.Volume> old, Path to) throws IOException {
+    // A second takeover would unlink the directory that the previous task still writes.
+    Path done = beside(to, "inherited");
+    if (Files.notExists(done) && isEmpty(to)) {
+      Path from = directory(old);
+      Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+      Files.createFile(done);
+      DurableFiles.force(to.resolveSibling(""));
+      Files.createDirectory(from);
     }
   }
 

@@ -5,6 +5,8 @@ import dev.swarm.host.Timeouts;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -12,38 +14,59 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 
 /**
- * Resolves the symbolic links in host paths. A file server that hangs costs one thread and one wait
- * for each path, however often the path is asked for. Thread-safe.
+ * Resolves the symbolic links in host paths for one survey of the containers. A file server that
+ * hangs costs one thread for each path, and delays only the first surveys.
  */
 final class RealPaths {
-  static final RealPaths OF_HOST = new RealPaths(RealPaths::lookUp);
+  private record Lookup(long beganNanos, CompletableFuture<String> result) {}
 
-  private static final long LOOKUP_SECONDS_MAX = 1;
+  /** The lookups of all surveys that have not returned, by path. */
+  private static final Map<String, Lookup> PENDING = new ConcurrentHashMap<>();
 
+  private final long limitNanos;
   private final UnaryOperator<String> lookUp;
+  private final Map<String, String> resolved = new HashMap<>();
+  private long waitedNanos;
 
-  /** The answer for each path whose lookup has not returned. */
-  private final Map<String, CompletableFuture<String>> pending = new ConcurrentHashMap<>();
+  /** Creates a survey that waits for {@code limit} in all. */
+  RealPaths(Duration limit) {
+    this(limit, RealPaths::lookUp);
+  }
 
-  RealPaths(UnaryOperator<String> lookUp) {
+  RealPaths(Duration limit, UnaryOperator<String> lookUp) {
+    this.limitNanos = limit.toNanos();
     this.lookUp = lookUp;
   }
 
   /** Returns the real path, or {@code path} if it is missing or its file system does not answer. */
   String resolve(String path) {
-    CompletableFuture<String> answer = new CompletableFuture<>();
-    CompletableFuture<String> earlier = pending.putIfAbsent(path, answer);
+    return resolved.computeIfAbsent(path, this::await);
+  }
+
+  private String await(String path) {
+    long began = System.nanoTime();
+    Lookup lookup = begin(path, began);
+    long left = limitNanos - Math.max(waitedNanos, began - lookup.beganNanos());
+    String real =
+        Timeouts.completeAfter(lookup.result().copy(), path, left, TimeUnit.NANOSECONDS).join();
+    waitedNanos += System.nanoTime() - began;
+    return real;
+  }
+
+  private Lookup begin(String path, long nowNanos) {
+    Lookup lookup = new Lookup(nowNanos, new CompletableFuture<>());
+    Lookup earlier = PENDING.putIfAbsent(path, lookup);
     if (earlier != null) {
-      return earlier.join();
+      return earlier;
     }
     // A virtual thread would keep its carrier while the call hangs.
     NodeThreads.startPlatform(
         () -> {
           String real = lookUp.apply(path);
-          pending.remove(path);
-          answer.complete(real);
+          PENDING.remove(path);
+          lookup.result().complete(real);
         });
-    return Timeouts.completeAfter(answer, path, LOOKUP_SECONDS_MAX, TimeUnit.SECONDS).join();
+    return lookup;
   }
 
   private static String lookUp(String path) {

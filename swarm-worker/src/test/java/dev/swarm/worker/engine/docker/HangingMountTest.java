@@ -2,6 +2,7 @@ package dev.swarm.worker.engine.docker;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -32,6 +33,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
@@ -265,7 +267,7 @@ final class HangingMountTest {
     CompletionStage<Void> removed = engine.remove("stuck");
     released.complete(null);
     done(removed);
-    assertTrue(done(started.handle((unit, error) -> error != null)));
+    assertThrows(ExecutionException.class, () -> done(started));
     assertTrue(docker.requests.stream().noneMatch(request -> request.target().endsWith("/start")));
     assertEquals(Map.of(), states);
     assertEquals(Map.of(), networks);
