@@ -1,6 +1,8 @@
 package dev.swarm.worker.engine.docker;
 
+import dev.swarm.core.port.Clock;
 import dev.swarm.host.NodeThreads;
+import dev.swarm.host.SystemClock;
 import dev.swarm.host.Timeouts;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
@@ -23,6 +25,7 @@ final class RealPaths {
   /** The lookups of all surveys that have not returned, by path. */
   private static final Map<String, Lookup> PENDING = new ConcurrentHashMap<>();
 
+  private final Clock clock = new SystemClock();
   private final long limitNanos;
   private final UnaryOperator<String> lookUp;
   private final Map<String, String> resolved = new HashMap<>();
@@ -44,12 +47,12 @@ final class RealPaths {
   }
 
   private String await(String path) {
-    long began = System.nanoTime();
+    long began = clock.nanoTime();
     Lookup lookup = begin(path, began);
     long left = limitNanos - Math.max(waitedNanos, began - lookup.beganNanos());
     String real =
         Timeouts.completeAfter(lookup.result().copy(), path, left, TimeUnit.NANOSECONDS).join();
-    waitedNanos += System.nanoTime() - began;
+    waitedNanos += clock.nanoTime() - began;
     return real;
   }
 
