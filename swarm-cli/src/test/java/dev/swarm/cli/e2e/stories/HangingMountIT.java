@@ -92,7 +92,7 @@ final class HangingMountIT {
 
     lab.journal().step("another service is updated");
     shell.run("timeout 50 swarm service update --env-add VERSION=2 web").ok();
-    assertEquals("2", node.swarm("exec", "web", "printenv", "VERSION").line());
+    assertEquals("2", node.swarm("exec", "web", "sh", "-c", "echo $VERSION").line());
 
     lab.journal().step("the node still describes itself");
     shell.run("docker run -d --name old -v rows:/rows -v $PWD/local:/l busybox sleep 9999").ok();
