@@ -100,7 +100,7 @@ final class HangingMountIT {
     shell.run("docker rm -f old").ok();
 
     lab.journal().step("a task whose creation hangs is replaced");
-    shell.run("swarm service update --detach --mount-rm /tmp media").ok();
+    shell.run("swarm service update --detach --yes --mount-rm /tmp media").ok();
     swarm.awaitReplicas("media", 1);
 
     lab.journal().step("the waiting tasks start when their mounts answer");
