@@ -83,7 +83,7 @@ final class VolumePruneIT {
     shell.run("swarm compose exec -T db touch /data/mark").ok();
     shell.run("swarm compose stop -t0\n" + PRUNE).ok();
     assertEquals("shop_data", volumes());
-    shell.run("swarm compose start; swarm compose exec -T db test -e /data/mark").ok();
+    shell.run("swarm compose start; swarm compose exec -T db cat /data/mark").ok();
 
     lab.journal().step("an anonymous volume of a service without replicas");
     shell
