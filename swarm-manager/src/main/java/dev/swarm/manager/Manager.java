@@ -8,6 +8,7 @@ import dev.swarm.core.control.node.NodeAdmission;
 import dev.swarm.core.health.Diagnosis;
 import dev.swarm.core.health.HealthReport;
 import dev.swarm.core.loop.Controllers;
+import dev.swarm.core.loop.LeaderHeapController;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.orchestrator.ScheduleController;
 import dev.swarm.core.pki.IdentityHolder;
@@ -19,6 +20,7 @@ import dev.swarm.core.port.IdSource;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.port.ReplicatedLog.Peer;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.host.Heap;
 import dev.swarm.host.NodeThreads;
 import dev.swarm.host.SystemClock;
 import dev.swarm.host.ThreadEventLoop;
@@ -192,13 +194,16 @@ public final class Manager implements AutoCloseable {
     this.log = log;
     measured = new Measured(measures, clock);
     voters = new LogVoters(log.log(), log.isShared());
+    String self = options.identity().current().nodeId();
     control =
         new ControlLoop(
             measured.log(log.log()),
             controlEvents,
             clock,
             ids,
-            Controllers.ALL.with(new ScheduleController(new HostTimeZones())));
+            Controllers.ALL
+                .with(new ScheduleController(new HostTimeZones()))
+                .startingWith(new LeaderHeapController(new NodeId(self), Heap.MAX_BYTES)));
     control.runTurnsBy(measured.turns());
     dispatcher =
         new Dispatcher(
@@ -219,7 +224,6 @@ public final class Manager implements AutoCloseable {
     control.listen(broker);
     execs = new ExecBroker(logEvents, ids, control, dispatcher.requests());
     control.listen(execs);
-    String self = options.identity().current().nodeId();
     leader = new LeaderChannel(log.log(), self, log::dial, log::dialBulk);
     gate = new LeaderGate(this::leads, leader::get, leader::bulk, memberEvents);
     leadershipHandler =

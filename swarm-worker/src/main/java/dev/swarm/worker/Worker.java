@@ -13,6 +13,7 @@ import dev.swarm.core.port.Reason;
 import dev.swarm.core.port.SessionError;
 import dev.swarm.core.wire.ExecProtocol;
 import dev.swarm.core.wire.UsageSampling;
+import dev.swarm.host.Heap;
 import dev.swarm.host.NodeThreads;
 import dev.swarm.host.SystemClock;
 import dev.swarm.host.ThreadEventLoop;
@@ -493,6 +494,7 @@ public final class Worker implements AutoCloseable {
         .addAllHostNetworks(networks.map(NetworkFollower::hostNetworks).orElse(List.of()))
         .setProgram(softwareVersion)
         .setBootId(bootId)
+        .setHeapBytes(Heap.MAX_BYTES)
         .setFeatureLevel(FeatureLevel.known())
         .build();
   }

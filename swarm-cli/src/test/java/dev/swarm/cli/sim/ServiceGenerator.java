@@ -5,6 +5,7 @@ import dev.swarm.core.model.Secret;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.spec.Schedule;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.TaskLimit;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.TaskSpec;
 import java.util.HashMap;
@@ -53,10 +54,15 @@ final class ServiceGenerator {
     if (dice < 30 && state.services().size() < SERVICES_MAX) {
       return Optional.of(create(state));
     }
-    return pick(state, _ -> true).map(service -> command(dice, service) + " " + service.name());
+    return pick(state, _ -> true)
+        .map(service -> command(dice, service, state) + " " + service.name());
   }
 
-  private String command(int dice, Service service) {
+  private String command(int dice, Service service, Snapshot state) {
+    // Only a swarm whose managers are nodes has a limit, and so refuses this slip.
+    if (dice == 75 && !service.mode().isGlobal() && TaskLimit.of(state).isPresent()) {
+      return "swarm service update --replicas=1000000";
+    }
     if (dice < 76) {
       return "swarm service update" + change(service);
     }

@@ -1,7 +1,10 @@
 package dev.swarm.cli.sim;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import dev.swarm.cli.remedy.Remedy;
 import dev.swarm.cli.remedy.Repairs;
+import dev.swarm.cli.sim.outcome.Operation;
 import dev.swarm.core.health.ProblemKind;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.spec.ReadOnlySocket;
@@ -71,6 +74,29 @@ class ServiceRemedyTest extends SimRemedyScenario {
                       web.withSpec(
                           spec.build(), web.endpoint(), web.specVersion(), web.previous()))));
           repair(Remedy::run);
+        });
+  }
+
+  @Test
+  @Repairs(ProblemKind.SERVICE_TOO_LARGE)
+  void scaleDownCorrectsAJobFromAnEarlierRelease() {
+    simulate(
+        "--manager-machines",
+        () -> {
+          run(NIGHTLY_JOB.formatted("finish"));
+          assertEquals(
+              Operation.Result.REFUSED,
+              attempt("swarm service update --replicas=1000000 job").result());
+          Service job = state().serviceNamed("job").orElseThrow();
+          ServiceSpec.Builder spec = job.spec().toBuilder();
+          spec.getReplicatedJobBuilder().setTotalCompletions(1_000_000);
+          simulation.acknowledged().forgetServices();
+          apply(
+              List.of(
+                  new Change.PutService(
+                      job.withSpec(spec.build(), job.endpoint(), job.specVersion(), job.previous())
+                          .withJob(job.job().orElseThrow()))));
+          repair(remedy -> remedy.with("REPLICAS", 1).run());
         });
   }
 

@@ -328,7 +328,8 @@ final class SimAgentLink implements AgentLink {
   @Override
   public Cancellable session(SessionRequest request, StreamReceiver<SessionMessage> receiver) {
     SessionRequest.Builder sent = request.toBuilder();
-    sent.getDescriptionBuilder().setBootId(host.bootId()); // the agent reads the real machine's
+    // The agent reads the real machine's values.
+    sent.getDescriptionBuilder().setBootId(host.bootId()).setHeapBytes(SimWorkerHost.HEAP_BYTES);
 
     return open(
         receiver,

@@ -100,7 +100,7 @@ final class SimMembership {
             .setDesiredRole(role)
             .setAvailability(hasAgent ? Availability.ACTIVE : Availability.DRAIN)
             .build(),
-        NodeDescription.getDefaultInstance(),
+        NodeDescription.newBuilder().setHeapBytes(SimWorkerHost.HEAP_BYTES).build(),
         Node.Status.NEW,
         hasAgent
             ? FakeCertificateAuthority.issued(FakeCertificateAuthority.first())

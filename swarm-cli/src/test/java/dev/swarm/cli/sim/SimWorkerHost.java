@@ -29,6 +29,9 @@ import java.util.stream.Stream;
 
 /** A simulated worker machine that runs the real agent, and can crash and restart it. */
 final class SimWorkerHost {
+  /** The heap limit of every simulated daemon. */
+  static final long HEAP_BYTES = 256 << 20;
+
   private final Simulation simulation;
   private final int index;
   private final SimRandom simRandom;

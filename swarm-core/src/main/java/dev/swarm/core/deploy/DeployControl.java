@@ -71,9 +71,7 @@ public final class DeployControl {
   private static DryRun validate(StagedCluster trial, DeployRequest request)
       throws RejectedException {
     requireLevel(trial.snapshot());
-    if (!DeployRequests.fits(request)) {
-      throw new RejectedException(DeployRequests.tooLarge());
-    }
+    DeployRequests.requirePlannable(request);
     return DryRun.of(trial.admit(request), trial);
   }
 
@@ -110,6 +108,7 @@ public final class DeployControl {
       throws RejectedException {
     List<Decision<Boolean>> uploads = new ArrayList<>();
     if (!isRepeated(snapshot, request)) {
+      DeployRequests.requireDeployable(request);
       DryRun run = dryRun(trial(snapshot, request.getStack(), now, caller), request, now);
       for (String key : StoredDeploys.neededKeys(run.start(now))) {
         Change put =
@@ -143,6 +142,7 @@ public final class DeployControl {
   private static Verdict<Started> start(
       DeployRequest request, Snapshot draft, Decision.Context context, Permissions caller)
       throws RejectedException {
+    DeployRequests.requireDeployable(request);
     String stack = request.getStack();
     StagedCluster trial = trial(draft, stack, context.now(), caller);
     DryRun run = dryRun(trial, request, context.now());

@@ -1,7 +1,10 @@
 package dev.swarm.core.deploy;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Duration;
 import dev.swarm.core.control.Refuse;
+import dev.swarm.core.control.config.ConfigControl;
+import dev.swarm.core.control.secret.SecretControl;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.spec.Durations;
@@ -12,6 +15,8 @@ import dev.swarm.v1.ServiceProgressRequest.Goal;
 import dev.swarm.v1.StackService;
 import dev.swarm.v1.StackSpec;
 import docker.swarmkit.v1.Annotations;
+import docker.swarmkit.v1.ConfigSpec;
+import docker.swarmkit.v1.SecretSpec;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -20,6 +25,9 @@ import java.util.regex.Pattern;
 public final class DeployRequests {
   /** Keeps the list of a deploy's steps within one Raft entry. */
   public static final int OBJECTS_MAX = 2_000;
+
+  /** The limit of a dry run. A client deploys a stack between the two limits itself. */
+  public static final int PLANNED_OBJECTS_MAX = 10_000;
 
   public static final int BYTES_MAX = 64 << 20;
 
@@ -34,8 +42,12 @@ public final class DeployRequests {
 
   private DeployRequests() {}
 
-  /** Whether the managers accept a request of this size. */
+  /** Whether the managers can deploy a request of this size. */
   public static boolean fits(DeployRequest request) {
+    return fits(request, OBJECTS_MAX);
+  }
+
+  private static boolean fits(DeployRequest request, int objectsMax) {
     StackSpec stack = request.getSpec();
     return request.getSerializedSize() <= BYTES_MAX
         && stack.getNetworksCount()
@@ -43,13 +55,59 @@ public final class DeployRequests {
                 + stack.getConfigsCount()
                 + stack.getVolumesCount()
                 + stack.getServicesCount()
-            <= OBJECTS_MAX;
+            <= objectsMax;
+  }
+
+  /** Whether the managers can plan a request of this size. */
+  public static boolean fitsPlan(DeployRequest request) {
+    return fits(request, PLANNED_OBJECTS_MAX);
   }
 
   public static Rejection tooLarge() {
+    return tooLarge(OBJECTS_MAX);
+  }
+
+  private static Rejection tooLarge(int objectsMax) {
     return Refuse.invalid(
         "the stack has more than %d objects or %d MiB: split it"
-            .formatted(OBJECTS_MAX, BYTES_MAX >> 20));
+            .formatted(objectsMax, BYTES_MAX >> 20));
+  }
+
+  static void requireDeployable(DeployRequest request) throws RejectedException {
+    if (!fits(request)) {
+      throw new RejectedException(tooLarge());
+    }
+  }
+
+  static void requirePlannable(DeployRequest request) throws RejectedException {
+    if (!fitsPlan(request)) {
+      throw new RejectedException(tooLarge(PLANNED_OBJECTS_MAX));
+    }
+  }
+
+  /**
+   * Returns the request whose plan validates a stack that a client deploys. If the stack has too
+   * many bytes, a placeholder replaces the data of each secret and config that has a valid size.
+   *
+   * @throws RejectedException if the stack is still too large for a plan
+   */
+  public static DeployRequest forValidation(DeployRequest request) throws RejectedException {
+    DeployRequest.Builder trial = request.toBuilder().clearInspect();
+    if (request.getSerializedSize() > BYTES_MAX) {
+      for (SecretSpec.Builder secret : trial.getSpecBuilder().getSecretsBuilderList()) {
+        secret.setData(shortened(secret.getData(), SecretControl.DATA_BYTES_LIMIT));
+      }
+      for (ConfigSpec.Builder config : trial.getSpecBuilder().getConfigsBuilderList()) {
+        config.setData(shortened(config.getData(), ConfigControl.DATA_BYTES_LIMIT));
+      }
+    }
+    DeployRequest result = trial.build();
+    requirePlannable(result);
+    return result;
+  }
+
+  private static ByteString shortened(ByteString data, int bytesLimit) {
+    return data.isEmpty() || data.size() >= bytesLimit ? data : ByteString.copyFromUtf8("-");
   }
 
   /** Returns the request with the stack's labels on all of its objects. */

@@ -1,6 +1,7 @@
 package dev.swarm.core.deploy;
 
 import dev.swarm.core.model.Service;
+import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.spec.Schedule;
 import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.v1.DeployStep;
@@ -70,6 +71,17 @@ public final class StackPlans {
         .clearWarnings()
         .addAllWarnings(warnings)
         .build();
+  }
+
+  /** Returns why a planned deploy must not start, if the plan has an error. */
+  public static Optional<Rejection> refusal(StackPlan plan) {
+    return plan.getPrediction().getErrorsList().stream()
+        .findFirst()
+        .map(
+            error ->
+                Rejection.invalid(
+                    "failed to deploy %s %s: %s; nothing was changed"
+                        .formatted(error.getKind(), error.getName(), error.getMessage())));
   }
 
   /** Estimates what happens to a service's running tasks, without a simulation. */

@@ -108,6 +108,7 @@ public final class HealthRules {
                         + " Please report this with the leader's daemon log"));
     FileSystemHealthRules.check(state, problems);
     checkServices(facts, problems);
+    ServiceHealthRules.checkTaskLimit(state, problems);
     DeclarationHealthRules.check(state, facts.at(), problems);
     SocketHealthRules.check(state, problems);
     VolumeHealthRules.check(facts.missingData(), state, problems);

@@ -77,7 +77,8 @@ public enum ProblemKind {
   OVERLAY_UNENCRYPTED("OverlayUnencrypted", "swarm", Severity.WARNING, 300),
   HOST_MEMORY_LOW("HostMemoryLow", "node", Severity.WARNING, 300),
   CLUSTER_VOLUME_FAILING("ClusterVolumeFailing", "volume", Severity.WARNING, 120),
-  CLUSTER_VOLUME_STRANDED("ClusterVolumeStranded", "volume", Severity.CRITICAL, 60);
+  CLUSTER_VOLUME_STRANDED("ClusterVolumeStranded", "volume", Severity.CRITICAL, 60),
+  SERVICE_TOO_LARGE("ServiceTooLarge", "service", Severity.WARNING, 60);
 
   private final String id;
   private final String objectType;

@@ -1,12 +1,38 @@
 package dev.swarm.core.health;
 
+import dev.swarm.core.model.Service;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.TaskLimit;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Reports a service that is crash-looping, lacks replicas, or has a stuck task or a paused update.
  */
 final class ServiceHealthRules {
   private ServiceHealthRules() {}
+
+  /** Reports the services that ask for more tasks than the managers can hold. */
+  static void checkTaskLimit(Snapshot state, ProblemList problems) {
+    Optional<TaskLimit> limit = TaskLimit.of(state);
+    if (limit.isEmpty()) {
+      return;
+    }
+    int allowed = TaskLimit.slotsPerService(state);
+    for (Service service : TaskLimit.shortServices(state)) {
+      problems.add(
+          ProblemKind.SERVICE_TOO_LARGE,
+          service.name(),
+          "service %s asks for %d tasks, but gets new ones only up to %d, because %s"
+              .formatted(
+                  service.name(),
+                  TaskLimit.demand(state, service.mode()),
+                  allowed,
+                  limit.get().describe()),
+          "scale it down with 'swarm service update --replicas=REPLICAS %s', or %s"
+              .formatted(service.name(), TaskLimit.remedy(TaskLimit.demand(state))));
+    }
+  }
 
   /**
    * Adds messages about the service to {@code problems}. Missing replicas are reported only if

@@ -78,6 +78,11 @@ public final class Controllers implements Rules {
             .toList());
   }
 
+  /** Returns a copy in which a new leader runs {@code first} before the others. */
+  public Controllers startingWith(Controller<?> first) {
+    return new Controllers(Stream.concat(Stream.<Controller<?>>of(first), list.stream()).toList());
+  }
+
   public List<Controller<?>> list() {
     return list;
   }

@@ -44,19 +44,25 @@ final class JobReconciler {
    * required completion.
    */
   static void fillSlots(
-      Snapshot snapshot, Service service, ServiceMode.ReplicatedJob job, Plan.Builder plan) {
+      Snapshot snapshot,
+      Service service,
+      ServiceMode.ReplicatedJob job,
+      Instant now,
+      Plan.Builder plan) {
     ServiceTasks tasks = snapshot.tasksOf(service.id());
     if (tasks.numbers().last() > job.completions()) {
       List<Slot> slots = tasks.slots().keys().stream().sorted().toList();
       ServiceReconciler.retireBeyond(job.completions(), slots, snapshot, service, plan);
     }
     int running = tasks.runnable().size() - tasks.completed();
-    int freeSlots = Math.max(0, job.concurrent() - running);
+    int freeSlots =
+        Math.clamp((long) job.concurrent() - running, 0, ServiceReconciler.SLOTS_PER_PASS);
+    int allowed = OversizedServices.allowedSlots(snapshot, job.completions(), now, plan);
     List<Slot> failed =
         tasks.resting().keys().stream()
             .filter(slot -> !SlotReconciler.isFinished(snapshot, service, slot))
             .toList();
-    for (Slot slot : tasks.numbers().free(freeSlots, job.completions(), failed)) {
+    for (Slot slot : tasks.numbers().free(freeSlots, allowed, failed)) {
       ServiceReconciler.create(snapshot, service, slot, plan);
     }
   }

@@ -5,6 +5,7 @@ import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskPhrase;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
@@ -12,6 +13,7 @@ import dev.swarm.core.plan.Command;
 import dev.swarm.core.plan.Plan;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.NodeLoad;
+import dev.swarm.core.store.NodeTaskLimit;
 import dev.swarm.core.store.ReplacementPolicy;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.SoleWriters;
@@ -26,7 +28,7 @@ import java.util.Optional;
 /**
  * Reconciles the tasks of one node. It marks tasks ORPHANED if the node was removed or has been
  * Down for 24 hours. It also evicts tasks if their CPU or memory reservations exceed the node's
- * capacity.
+ * capacity, and deletes the assignments beyond its {@link NodeTaskLimit}.
  */
 public final class NodeReconciler {
   /**
@@ -40,6 +42,12 @@ public final class NodeReconciler {
   public static Plan reconcile(Snapshot snapshot, NodeId id, Instant now) {
     Plan.Builder plan = Plan.builder();
     Node node = snapshot.nodes().get(id);
+    List<TaskId> surplus =
+        node == null ? List.of() : NodeTaskLimit.surplus(snapshot, node, Plan.COMMANDS_MAX);
+    if (!surplus.isEmpty()) {
+      surplus.forEach(task -> plan.add(Command.remove(task, Cause.Plain.CALLED_OFF)));
+      return plan.more().build();
+    }
     if (node == null) {
       orphan(snapshot, id, new Cause.NodeRemoved(id), now, plan);
     } else if (node.isDown()) {

@@ -35,6 +35,9 @@ import java.util.stream.Stream;
  * ones and advances moves and rolling updates.
  */
 public final class ServiceReconciler {
+  /** One more than a plan holds, so that {@link #create} asks for another pass. */
+  static final int SLOTS_PER_PASS = Plan.COMMANDS_MAX + 1;
+
   private ServiceReconciler() {}
 
   /**
@@ -56,11 +59,15 @@ public final class ServiceReconciler {
     if (JobRuns.isIdle(snapshot, service)) {
       return Plan.NOTHING;
     }
+    OversizedServices.removePending(snapshot, service, plan);
+    if (!plan.isEmpty()) {
+      return plan.more().build();
+    }
     switch (service.mode()) {
       case ServiceMode.Replicated(int replicas) -> {
         if (!EmbeddedService.isReplicated(service.spec())
             || EmbeddedSlots.areReady(snapshot, service, replicas, now, plan)) {
-          fillSlots(snapshot, service, replicas, plan);
+          fillSlots(snapshot, service, replicas, now, plan);
           update(snapshot, service, now, plan);
         }
       }
@@ -71,7 +78,7 @@ public final class ServiceReconciler {
       // Updating a job runs it again.
       case ServiceMode.ReplicatedJob job -> {
         if (JobReconciler.earlierRunsEnded(snapshot, service, now, plan)) {
-          JobReconciler.fillSlots(snapshot, service, job, plan);
+          JobReconciler.fillSlots(snapshot, service, job, now, plan);
         }
       }
       case ServiceMode.GlobalJob() -> {
@@ -140,7 +147,8 @@ public final class ServiceReconciler {
     }
   }
 
-  private static void fillSlots(Snapshot snapshot, Service service, int wanted, Plan.Builder plan) {
+  private static void fillSlots(
+      Snapshot snapshot, Service service, int wanted, Instant now, Plan.Builder plan) {
     ServiceTasks tasks = snapshot.tasksOf(service.id());
     List<Slot> finished = new ArrayList<>();
     List<Slot> dead = new ArrayList<>();
@@ -162,16 +170,19 @@ public final class ServiceReconciler {
       }
     }
     int canaries = service.canaries().size();
-    if (filled < wanted) {
+    int missing =
+        filled < wanted ? OversizedServices.allowedSlots(snapshot, wanted, now, plan) - filled : 0;
+    if (missing > 0) {
+      int batch = Math.min(missing, SLOTS_PER_PASS);
       Optional<Slot> owner =
           AnonymousVolumeRule.owner(snapshot, service)
               .filter(slot -> !tasks.runnable().contains(slot) && !finished.contains(slot));
-      List<Slot> free = tasks.numbers().free(wanted - filled + canaries, wanted + canaries, dead);
+      List<Slot> free = tasks.numbers().free(batch + canaries, wanted + canaries, dead);
       owner.ifPresent(dead::remove);
       Stream.concat(owner.stream(), free.stream())
           .distinct()
           .filter(slot -> !service.isCanary(slot))
-          .limit(wanted - filled)
+          .limit(batch)
           .forEach(slot -> create(snapshot, service, slot, plan));
     } else if (filled > wanted) {
       List<Slot> surplus = new ArrayList<>(finished);

@@ -19,10 +19,12 @@ import dev.swarm.core.plan.Plan;
 import dev.swarm.core.schedule.JobRuns;
 import dev.swarm.core.spec.Defaults;
 import dev.swarm.core.spec.RestartPolicy;
+import dev.swarm.core.store.NodeTaskLimit;
 import dev.swarm.core.store.ReplacementPolicy;
 import dev.swarm.core.store.SlotAttempts;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoppingTasks;
+import dev.swarm.core.store.TaskLimit;
 import dev.swarm.core.store.UpdateRules;
 import dev.swarm.core.store.VolumeNodes;
 import java.time.Instant;
@@ -334,7 +336,7 @@ public final class SlotReconciler {
                   task.desired() == TaskState.REMOVE ? Cause.Plain.LET_GO : Cause.Plain.CALLED_OFF;
               TaskRemovalPlanner.add(snapshot, task, why, plan);
             });
-    long limit = historyLimit(snapshot.cluster());
+    long limit = isHistoryFull(tasks) ? 0 : historyLimit(snapshot.cluster());
     long surplus = limit < 0 ? 0 : tasks.size() - Math.max(limit, 0);
     Optional<Task> evidence = newestUpdateFailure(service, tasks);
     Optional<Task> word = decidingTask(service, tasks);
@@ -357,6 +359,13 @@ public final class SlotReconciler {
         surplus--;
       }
     }
+  }
+
+  /** Whether the managers, or the node of the slot's oldest task, lack the memory for history. */
+  private boolean isHistoryFull(List<Task> tasks) {
+    return tasks.size() > 1
+        && (TaskLimit.isHistoryFull(snapshot)
+            || NodeTaskLimit.isHistoryFull(snapshot, tasks.getFirst().node()));
   }
 
   /** Whether the task is marked for removal, or was cancelled before it was assigned. */

@@ -52,7 +52,8 @@ public final class Filters {
           new ResourceFilter(),
           new HostPortFilter(),
           new MaxReplicasFilter(),
-          new ReplicaConflictFilter());
+          new ReplicaConflictFilter(),
+          new TaskCountFilter());
 
   private final Needs needs;
   private final Filter.OfNode[] ofNode;

@@ -15,6 +15,7 @@ public final class Room {
   private final Node node;
   private final NodeLoad load;
   private int ofService;
+  private int ofAllServices;
   private boolean taken;
   private long nanoCpus;
   private long memoryBytes;
@@ -25,6 +26,7 @@ public final class Room {
     this.node = node;
     this.load = load;
     ofService = load.activeOf(service);
+    ofAllServices = load.active();
     nanoCpus = node.description().getResources().getNanoCpus() - load.nanoCpus();
     memoryBytes = node.description().getResources().getMemoryBytes() - load.memoryBytes();
   }
@@ -36,6 +38,11 @@ public final class Room {
   /** Returns the number of the service's runnable tasks on this node. */
   public int ofService() {
     return ofService;
+  }
+
+  /** Returns the number of all runnable tasks on this node. */
+  int ofAllServices() {
+    return ofAllServices;
   }
 
   /** Whether a task was assigned to the node in this pass. */
@@ -94,6 +101,7 @@ public final class Room {
   /** Reserves capacity for one more task and returns its generic resource claims. */
   public List<Claim> take(TaskPolicy policy) {
     ofService++;
+    ofAllServices++;
     taken = true;
     nanoCpus -= policy.nanoCpus();
     memoryBytes -= policy.memoryBytes();

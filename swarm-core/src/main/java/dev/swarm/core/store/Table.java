@@ -93,6 +93,12 @@ public final class Table<K, V> {
     return built(index).getOrDefault(group, empty()).keys().stream().map(map::get);
   }
 
+  /** Returns the number of values in one group of an index. */
+  @PublicApi.Excluded
+  public <G> int count(TableIndex<V, G> index, G group) {
+    return built(index).getOrDefault(group, empty()).size();
+  }
+
   /** Returns the groups of an index that have values, in unspecified order. */
   @PublicApi.Excluded
   public <G> Collection<G> groups(TableIndex<V, G> index) {

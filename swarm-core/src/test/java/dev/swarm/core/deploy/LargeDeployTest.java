@@ -4,12 +4,18 @@ import static dev.swarm.core.deploy.DeployFixture.*;
 import static dev.swarm.core.stage.ServiceSpecFixtures.*;
 import static org.junit.jupiter.api.Assertions.*;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
+import dev.swarm.core.plan.Decision;
+import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
@@ -17,12 +23,14 @@ import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.DeployStep;
 import dev.swarm.v1.Deployment.State;
 import dev.swarm.v1.ServiceProgressRequest.Goal;
+import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.ServiceSpec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -74,6 +82,73 @@ class LargeDeployTest {
     request.getSpecBuilder().addServicesBuilder().setSpec(secret(spec("web", "one"), "missing"));
     assertThrows(RejectedException.class, () -> stack.upload(request.build()));
     assertEquals(0, stack.parts());
+  }
+
+  @Test
+  void servicesThatTogetherExceedTheTaskLimitAreRefusedWhole() {
+    stack.cluster.heap(stack.cluster.node("manager"), NodeRole.MANAGER, 256 << 20);
+
+    String why = refusal(many(3, i -> replicated("s" + i, 50_000)).build());
+
+    assertTrue(why.startsWith("failed to create service s2: cannot give"), why);
+    assertTrue(why.endsWith("nothing was changed"), why);
+  }
+
+  @Test
+  void stackWithTooManyObjectsIsPlannedButNotDeployed() throws RejectedException {
+    DeployRequest request =
+        many(DeployRequests.OBJECTS_MAX + 1, i -> replicated("s" + i, 0)).build();
+
+    assertEquals(Optional.empty(), validation(request));
+    assertEquals(DeployRequests.tooLarge().message(), refusal(request));
+  }
+
+  @Test
+  void stackWithTooManyBytesIsValidatedWithoutItsData() throws RejectedException {
+    DeployRequest.Builder request = stack.request(secret(spec("web", "one"), "key0"));
+    ByteString data = ByteString.copyFromUtf8("a".repeat(450 << 10));
+    for (int i = 0; i < 150; i++) {
+      request
+          .getSpecBuilder()
+          .addSecretsBuilder()
+          .setData(data)
+          .getAnnotationsBuilder()
+          .setName("key" + i);
+    }
+    assertFalse(DeployRequests.fitsPlan(request.build()));
+    assertEquals(Optional.empty(), validation(request.build()));
+
+    addSecret(request, "large", "a".repeat(500 << 10));
+    assertTrue(validation(request.build()).orElseThrow().contains("secret large"));
+  }
+
+  @Test
+  void stackTooLargeForAPlanIsRefused() {
+    DeployRequest request =
+        many(DeployRequests.PLANNED_OBJECTS_MAX + 1, i -> replicated("s" + i, 0)).build();
+
+    RejectedException refused = assertThrows(RejectedException.class, () -> validation(request));
+
+    assertEquals(
+        "the stack has more than 10000 objects or 64 MiB: split it", refused.rejection().message());
+  }
+
+  private Optional<String> validation(DeployRequest request) throws RejectedException {
+    DeployControl.Preview preview =
+        DeployControl.preview(
+            stack.snapshot(),
+            DeployRequests.forValidation(request),
+            stack.cluster.now(),
+            stack.caller);
+    return StackPlans.refusal(preview.plan()).map(Rejection::message);
+  }
+
+  private String refusal(DeployRequest request) {
+    var context =
+        new Decision.Context(stack.cluster.now(), stack.snapshot().index() + 1, () -> "new");
+    Verdict<?> verdict =
+        DeployControl.start(request, stack.caller).decide(stack.snapshot(), context);
+    return assertInstanceOf(Verdict.Rejected.class, verdict).rejection().message();
   }
 
   @Test

@@ -143,6 +143,16 @@ public final class ClusterFixture {
     return nodeId;
   }
 
+  /** Gives a node a role, and a daemon with this heap limit. */
+  public NodeId heap(NodeId id, NodeRole role, long bytes) {
+    Node node = node(id).withRole(role);
+    apply(
+        new Change.PutNode(
+            node.withSpec(node.spec().toBuilder().setDesiredRole(role).build())
+                .withDescription(node.description().toBuilder().setHeapBytes(bytes).build())));
+    return id;
+  }
+
   public Node node(NodeId id) {
     return snapshot.nodes().find(id).orElseThrow();
   }

@@ -178,15 +178,36 @@ class RevisionCommandsTest {
     ok(file, deploy);
     assertTrue(ok("stack status -d app").startsWith("Deploy of stack app: running\n"));
 
-    // The first service is rejected, which spares the test the other requests.
-    String services =
-        IntStream.rangeClosed(1, DeployRequests.OBJECTS_MAX)
-            .mapToObj("  b%d: {image: b}\n"::formatted)
-            .collect(Collectors.joining());
-    Outcome large = run("services:\n  a: {image: a, deploy: {mode: global}}\n" + services, deploy);
+    // The wait for the first service fails, which spares the test the other requests.
+    Outcome large =
+        run(
+            "services:\n  a: {image: a2, deploy: {placement: {constraints: [node.id==x]}}}\n"
+                + manyServices("depends_on: [a], deploy: {endpoint_mode: dnsrr}"),
+            "stack deploy -d --ordered --timeout 1ms --resolve-image never -c - app");
 
-    assertTrue(large.err().contains("mode change"), large::toString);
+    assertEquals(1, large.code(), large::toString);
+    assertEquals("a2", task("app_a").at("/ContainerSpec/Image").asText(), large::toString);
     assertTrue(run("", "stack status -d app").out().startsWith("Deploy of stack app: superseded"));
+  }
+
+  @Test
+  void stackTooLargeForTheManagersChangesNothingIfItsNetworkIsTooSmall() {
+    String file = "services:\n" + manyServices("deploy: {replicas: 0}");
+
+    Outcome large = run(file, "stack deploy -d --resolve-image never -c - app");
+
+    assertEquals(1, large.code(), large::toString);
+    assertTrue(large.err().contains("app_default"), large::toString);
+    assertTrue(large.err().contains("nothing was changed"), large::toString);
+    assertEquals("", ok("service ls -q"));
+    assertFalse(ok("network ls").contains("app_default"));
+  }
+
+  /** Returns so many services that a network is one object too many. */
+  private static String manyServices(String settings) {
+    return IntStream.rangeClosed(1, DeployRequests.OBJECTS_MAX)
+        .mapToObj(number -> "  b%d: {image: b, %s}\n".formatted(number, settings))
+        .collect(Collectors.joining());
   }
 
   @Test

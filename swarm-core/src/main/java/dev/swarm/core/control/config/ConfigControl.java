@@ -26,7 +26,7 @@ import java.util.Optional;
 
 /** Handles requests to create, read, update and remove Docker configs. */
 public final class ConfigControl {
-  static final int DATA_BYTES_LIMIT = 1000 << 10;
+  public static final int DATA_BYTES_LIMIT = 1000 << 10;
 
   private static final PayloadControl<Config> CONTROL =
       new PayloadControl<>(

@@ -26,6 +26,7 @@ import dev.swarm.core.spec.LeaveVolumes;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.ReplacementPolicy;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.TaskLimit;
 import dev.swarm.core.volume.Volumes;
 import dev.swarm.core.wire.ToWire;
 import docker.swarmkit.v1.NodeRole;
@@ -162,12 +163,25 @@ public final class NodeControl {
     if (before == NodeRole.WORKER && after == NodeRole.MANAGER) {
       return voters.couldVote(old)
           ? FeatureLevels.refusalOfManager(draft, old.description().getFeatureLevel())
+              .or(() -> refusalOfSmallHeap(old, draft))
           : Optional.of(
               Refuse.precondition(
                   "node %s cannot become a manager: only nodes that run 'swarm daemon' can be promoted, not Docker Engine nodes; to convert the node and keep its labels, run 'swarm adopt --check' on it"
                       .formatted(old.id())));
     }
     return Checks.OK;
+  }
+
+  private static Optional<Rejection> refusalOfSmallHeap(Node node, Snapshot draft) {
+    long demand = TaskLimit.demand(draft);
+    return TaskLimit.ofManager(node)
+        .filter(limit -> demand > limit.tasks())
+        .map(
+            limit ->
+                Refuse.precondition(
+                    "cannot promote node %s: the services have %d tasks, but %s. Scale them down, or %s"
+                        .formatted(
+                            node.name(), demand, limit.describe(), TaskLimit.remedy(demand))));
   }
 
   /** Accepted demotions take effect later, so the quorum must also survive all of them together. */

@@ -16,6 +16,7 @@ import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.port.AgentLink;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.MassDown;
+import dev.swarm.core.store.NodeTaskLimit;
 import dev.swarm.core.store.SlotAttempts;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.volume.RestoredNodes;
@@ -111,6 +112,13 @@ public final class NodeDecisions {
         return Verdict.reject(Rejection.notFound(AgentLink.UNKNOWN_NODE));
       }
       Node node = known == null ? NodeAdmission.worker(id) : known;
+      if (!draft.holdsStill() && !NodeTaskLimit.surplus(draft, node, 1).isEmpty()) {
+        // The session's first message would exhaust the node's heap.
+        return Verdict.reject(
+            new Rejection(
+                Rejection.Kind.UNAVAILABLE,
+                "the leader is removing the tasks that this node cannot hold; try again shortly"));
+      }
       Instant since = node.isReady() ? node.status().since() : context.now();
       Node ready =
           RootRotations.reminded(readyAs(node.withDescription(description), addr, since), draft);

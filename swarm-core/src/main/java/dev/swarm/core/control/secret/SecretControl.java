@@ -36,7 +36,7 @@ import java.util.Optional;
  * Handles requests to create, read, update and remove secrets. Responses never contain secret data.
  */
 public final class SecretControl {
-  static final int DATA_BYTES_LIMIT = 500 << 10;
+  public static final int DATA_BYTES_LIMIT = 500 << 10;
   private static final int DRIVER_BYTES_MAX = 16 << 10;
 
   private static final PayloadControl<Secret> CONTROL =

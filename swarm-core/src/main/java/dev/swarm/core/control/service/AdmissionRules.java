@@ -22,6 +22,7 @@ final class AdmissionRules {
   private static final List<Function<SpecChange, Optional<Rejection>>> RULES =
       List.of(
           AdmissionRules::identity,
+          TaskLimitAdmission::check,
           RestrictionLabelAdmission::check,
           AdmissionRules::rollbackHasCopies,
           PushedImageResolver::admit,

@@ -106,7 +106,8 @@ public enum ClusterFeature {
   /** By default, a task starts neither without its data nor beside a second writer. */
   DATA_SAFETY(12, "keep every task with its data"),
   /** Also daemons that change a network's encryption, or isolate it if they cannot encrypt. */
-  DATA_PATH_ENCRYPTION(12, "set --data-path-encryption");
+  DATA_PATH_ENCRYPTION(12, "set --data-path-encryption"),
+  LARGE_PLANS(12, "plan a stack of more than 2000 objects");
 
   private final int level;
   private final String operation;

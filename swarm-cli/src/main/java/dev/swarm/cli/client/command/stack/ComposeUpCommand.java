@@ -201,9 +201,7 @@ public final class ComposeUpCommand {
     if (deploy.plan().getWarningsCount() > 0 && !prompt.isConfirmed()) {
       DeployRequest planned = deploy.request().toBuilder().clearInspect().build();
       StackRequests requests = new StackRequests(context, planned.getStack());
-      var _ =
-          prompt.sendSpec(
-              requests.target("plan"), target -> requests.postIfSupported(target, planned));
+      var _ = prompt.sendSpec(requests.target("plan"), target -> requests.plan(target, planned));
     }
     try {
       return deploy.prepare();

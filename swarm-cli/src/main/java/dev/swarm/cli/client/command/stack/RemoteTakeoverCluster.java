@@ -43,7 +43,7 @@ final class RemoteTakeoverCluster extends RemoteProjectCluster implements Takeov
     return DeployJsonMappings.RESPONSE.readResponse(
         DeployResponse.class,
         requests
-            .postIfSupported(requests.target("deploy"), request)
+            .deploy(requests.target("deploy"), request)
             .orElseThrow(() -> new IOException(DeployRequests.tooLarge().message())));
   }
 

@@ -7,10 +7,15 @@ import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.DataPrompt;
 import dev.swarm.cli.client.command.service.DomainWaiter;
 import dev.swarm.cli.json.DeployJsonMappings;
+import dev.swarm.core.control.Refuse;
+import dev.swarm.core.deploy.DeployRequests;
 import dev.swarm.core.deploy.DryRun;
+import dev.swarm.core.deploy.StackPlans;
+import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.DeployResponse;
+import dev.swarm.v1.StackPlan;
 import dev.swarm.v1.StackService;
 import java.io.IOException;
 import java.time.Instant;
@@ -55,8 +60,7 @@ public final class StackDeployCommand {
     String stack = request.getStack();
     StackRequests requests = new StackRequests(context, stack);
     Optional<JsonNode> reply =
-        prompt.sendSpec(
-            requests.target("deploy"), target -> requests.postIfSupported(target, request));
+        prompt.sendSpec(requests.target("deploy"), target -> requests.deploy(target, request));
     if (reply.isPresent()) {
       DeployResponse response =
           DeployJsonMappings.RESPONSE.readResponse(DeployResponse.class, reply.get());
@@ -70,6 +74,9 @@ public final class StackDeployCommand {
       return code;
     }
     try {
+      if (!DeployRequests.fits(request) && context.has(ClusterFeature.LARGE_PLANS)) {
+        validate(requests, DeployRequests.forValidation(request), prompt);
+      }
       Set<String> warned = new HashSet<>();
       var preview = new RemoteStackPreview(context, stack, warned);
       var cluster =
@@ -79,5 +86,13 @@ public final class StackDeployCommand {
     } catch (RejectedException e) {
       throw new IOException(e.getMessage(), e);
     }
+  }
+
+  /** The client's own dry run misses what only the managers know, such as a full network. */
+  private static void validate(StackRequests requests, DeployRequest request, DataPrompt prompt)
+      throws IOException, RejectedException {
+    Optional<StackPlan> plan =
+        prompt.sendSpec(requests.target("plan"), target -> requests.plan(target, request));
+    Refuse.ifPresent(plan.flatMap(StackPlans::refusal));
   }
 }

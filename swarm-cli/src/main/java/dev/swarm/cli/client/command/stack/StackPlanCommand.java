@@ -7,7 +7,6 @@ import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.render.InspectOutputFormatter;
 import dev.swarm.cli.client.render.StackPlanFormatter;
 import dev.swarm.cli.http.Json;
-import dev.swarm.cli.json.DeployJsonMappings;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.StackPlan;
@@ -52,11 +51,9 @@ public final class StackPlanCommand {
   /** Returns the plan with its values, which only {@link #print} may print. */
   static StackPlan plan(CommandContext commandContext, DeployRequest request) throws IOException {
     StackRequests requests = new StackRequests(commandContext, request.getStack());
-    Optional<JsonNode> reply =
-        requests.postIfSupported(requests.target("plan").with("showValues", "1"), request);
-    return reply.isPresent()
-        ? DeployJsonMappings.PLAN.readResponse(StackPlan.class, reply.get())
-        : RemoteStackPlanner.plan(commandContext, request);
+    Optional<StackPlan> plan =
+        requests.plan(requests.target("plan").with("showValues", "1"), request);
+    return plan.isPresent() ? plan.get() : RemoteStackPlanner.plan(commandContext, request);
   }
 
   /** Prints a plan, and returns the command's exit code. */

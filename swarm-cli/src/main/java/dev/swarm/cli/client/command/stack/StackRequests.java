@@ -21,6 +21,7 @@ import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.DeployStatus;
 import dev.swarm.v1.RollBackStackRequest;
 import dev.swarm.v1.RollBackStackResponse;
+import dev.swarm.v1.StackPlan;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -28,9 +29,25 @@ import java.util.Optional;
 
 /** Sends a stack's requests to the daemon, and converts its errors for the code in swarm-core. */
 record StackRequests(CommandContext context, String stack) {
-  /** Returns empty if the managers cannot run the request themselves. */
-  Optional<JsonNode> postIfSupported(RequestTarget target, DeployRequest request)
-      throws IOException {
+  /** Returns empty if the managers cannot run the deploy themselves. */
+  Optional<JsonNode> deploy(RequestTarget target, DeployRequest request) throws IOException {
+    requireFeatures(request);
+    return DeployRequests.fits(request) ? postIfSupported(target, request) : Optional.empty();
+  }
+
+  /** Returns empty if the managers cannot plan the deploy themselves. */
+  Optional<StackPlan> plan(RequestTarget target, DeployRequest request) throws IOException {
+    requireFeatures(request);
+    boolean fits =
+        DeployRequests.fits(request)
+            || (DeployRequests.fitsPlan(request) && context.has(ClusterFeature.LARGE_PLANS));
+    Optional<JsonNode> reply = fits ? postIfSupported(target, request) : Optional.empty();
+    return reply.isPresent()
+        ? Optional.of(DeployJsonMappings.PLAN.readResponse(StackPlan.class, reply.get()))
+        : Optional.empty();
+  }
+
+  private void requireFeatures(DeployRequest request) throws IOException {
     if (request.getMoveVolumes()) {
       context.require(ClusterFeature.VOLUME_MARKS);
     }
@@ -44,8 +61,11 @@ record StackRequests(CommandContext context, String stack) {
     if (request.getSpec().getVolumesCount() > 0) {
       context.require(ClusterFeature.CLUSTER_VOLUMES, "deploy cluster volumes");
     }
-    if (!DeployRequests.fits(request)
-        || (request.getKeepCount() > 0 && !context.has(ClusterFeature.COMPOSE_PROJECTS))) {
+  }
+
+  private Optional<JsonNode> postIfSupported(RequestTarget target, DeployRequest request)
+      throws IOException {
+    if (request.getKeepCount() > 0 && !context.has(ClusterFeature.COMPOSE_PROJECTS)) {
       return Optional.empty();
     }
     Requests<JsonNode> post =
