@@ -100,7 +100,7 @@ final class SimMembership {
             .setDesiredRole(role)
             .setAvailability(hasAgent ? Availability.ACTIVE : Availability.DRAIN)
             .build(),
-        NodeDescription.newBuilder().setHeapBytes(SimWorkerHost.HEAP_BYTES).build(),
+        NodeDescription.newBuilder().setHeapBytes(hasAgent ? 0 : SimWorkerHost.HEAP_BYTES).build(),
         Node.Status.NEW,
         hasAgent
             ? FakeCertificateAuthority.issued(FakeCertificateAuthority.first())

@@ -10,6 +10,7 @@ import dev.swarm.core.plan.Plan;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
+import docker.swarmkit.v1.NodeDescription;
 import java.time.Instant;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -44,7 +45,10 @@ public record LeaderHeapController(NodeId leader, long heapBytes)
   @Override
   public Plan reconcile(Snapshot snapshot, HeapKey key, Instant now) {
     Node node = snapshot.nodes().get(leader);
-    if (node == null || node.description().getHeapBytes() == heapBytes) {
+    // An empty description means that the node has never registered.
+    if (node == null
+        || node.description().equals(NodeDescription.getDefaultInstance())
+        || node.description().getHeapBytes() == heapBytes) {
       return Plan.NOTHING;
     }
     Node sized =

@@ -7,6 +7,7 @@ import dev.swarm.core.plan.Plan;
 import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.core.store.ServiceTasks;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.TaskLimit;
 import java.time.Instant;
 import java.util.List;
 
@@ -44,11 +45,7 @@ final class JobReconciler {
    * required completion.
    */
   static void fillSlots(
-      Snapshot snapshot,
-      Service service,
-      ServiceMode.ReplicatedJob job,
-      Instant now,
-      Plan.Builder plan) {
+      Snapshot snapshot, Service service, ServiceMode.ReplicatedJob job, Plan.Builder plan) {
     ServiceTasks tasks = snapshot.tasksOf(service.id());
     if (tasks.numbers().last() > job.completions()) {
       List<Slot> slots = tasks.slots().keys().stream().sorted().toList();
@@ -57,7 +54,7 @@ final class JobReconciler {
     int running = tasks.runnable().size() - tasks.completed();
     int freeSlots =
         Math.clamp((long) job.concurrent() - running, 0, ServiceReconciler.SLOTS_PER_PASS);
-    int allowed = OversizedServices.allowedSlots(snapshot, job.completions(), now, plan);
+    int allowed = Math.min(job.completions(), TaskLimit.slotsPerService(snapshot));
     List<Slot> failed =
         tasks.resting().keys().stream()
             .filter(slot -> !SlotReconciler.isFinished(snapshot, service, slot))

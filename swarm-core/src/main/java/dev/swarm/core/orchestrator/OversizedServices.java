@@ -1,34 +1,59 @@
 package dev.swarm.core.orchestrator;
 
 import dev.swarm.core.model.Cause;
+import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.plan.Plan;
+import dev.swarm.core.store.Delta;
+import dev.swarm.core.store.Delta.Changed;
 import dev.swarm.core.store.ServiceTasks;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.TaskLimit;
-import java.time.Duration;
-import java.time.Instant;
+import docker.swarmkit.v1.NodeRole;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Keeps a stored service within the {@link TaskLimit}, which it can exceed after an upgrade, a
  * restore or an adoption. Tasks that have a node stay.
  */
 final class OversizedServices {
-  /** No event wakes a service when another service or a manager makes room. */
-  static final Duration RETRY = Duration.ofSeconds(30);
-
   private OversizedServices() {}
 
-  /** Returns how many of the wanted slots the service may fill. */
-  static int allowedSlots(Snapshot snapshot, int wanted, Instant now, Plan.Builder plan) {
-    int allowed = TaskLimit.slotsPerService(snapshot);
-    if (wanted > allowed) {
-      plan.wakeAt(now.plus(RETRY));
+  /** Whether the change may let a service fill another number of slots. */
+  static boolean areConcernedBy(Snapshot now, Delta delta) {
+    long resized = 0;
+    for (Changed<Service> changed : delta.services()) {
+      resized += Math.abs(demand(now, changed.before()) - demand(now, changed.after()));
     }
-    return Math.min(wanted, allowed);
+    List<TaskLimit> limits = new ArrayList<>();
+    if (resized > 0) {
+      TaskLimit.of(now).ifPresent(limits::add);
+    }
+    for (Changed<Node> changed : delta.nodes()) {
+      Optional<TaskLimit> before = limitSetBy(changed.before());
+      Optional<TaskLimit> after = limitSetBy(changed.after());
+      if (!before.map(TaskLimit::tasks).equals(after.map(TaskLimit::tasks))) {
+        before.ifPresent(limits::add);
+        after.ifPresent(limits::add);
+      }
+    }
+    if (limits.isEmpty()) {
+      return false;
+    }
+    long most = TaskLimit.demand(now) + resized;
+    return limits.stream().anyMatch(limit -> most > limit.tasks());
+  }
+
+  private static int demand(Snapshot now, Optional<Service> service) {
+    return service.map(found -> TaskLimit.demand(now, found.mode())).orElse(0);
+  }
+
+  private static Optional<TaskLimit> limitSetBy(Optional<Node> node) {
+    return node.filter(found -> found.role() == NodeRole.MANAGER).flatMap(TaskLimit::ofManager);
   }
 
   /** Plans the removal of pending tasks beyond the limit. Needs little memory, unlike a sort. */

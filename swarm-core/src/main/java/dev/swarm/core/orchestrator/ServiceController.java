@@ -60,6 +60,9 @@ public final class ServiceController implements Controller<ServiceKey> {
     for (Changed<Service> changed : delta.services()) {
       wake.accept(new ServiceKey(changed.latest().id()));
     }
+    if (OversizedServices.areConcernedBy(now, delta)) {
+      all(now).forEach(wake);
+    }
     delta.moves().forEach(service -> wake.accept(new ServiceKey(service)));
     if (delta.nodes().stream().anyMatch(ServiceController::changesDrain)) {
       wakeUpdating(now, now.tasksOf().keys(), wake);

@@ -19,6 +19,7 @@ import dev.swarm.core.store.ReplacementPolicy;
 import dev.swarm.core.store.ServiceTasks;
 import dev.swarm.core.store.SlotAttempts;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.TaskLimit;
 import dev.swarm.core.volume.AnonymousVolumeRule;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -67,7 +68,7 @@ public final class ServiceReconciler {
       case ServiceMode.Replicated(int replicas) -> {
         if (!EmbeddedService.isReplicated(service.spec())
             || EmbeddedSlots.areReady(snapshot, service, replicas, now, plan)) {
-          fillSlots(snapshot, service, replicas, now, plan);
+          fillSlots(snapshot, service, replicas, plan);
           update(snapshot, service, now, plan);
         }
       }
@@ -78,7 +79,7 @@ public final class ServiceReconciler {
       // Updating a job runs it again.
       case ServiceMode.ReplicatedJob job -> {
         if (JobReconciler.earlierRunsEnded(snapshot, service, now, plan)) {
-          JobReconciler.fillSlots(snapshot, service, job, now, plan);
+          JobReconciler.fillSlots(snapshot, service, job, plan);
         }
       }
       case ServiceMode.GlobalJob() -> {
@@ -147,8 +148,7 @@ public final class ServiceReconciler {
     }
   }
 
-  private static void fillSlots(
-      Snapshot snapshot, Service service, int wanted, Instant now, Plan.Builder plan) {
+  private static void fillSlots(Snapshot snapshot, Service service, int wanted, Plan.Builder plan) {
     ServiceTasks tasks = snapshot.tasksOf(service.id());
     List<Slot> finished = new ArrayList<>();
     List<Slot> dead = new ArrayList<>();
@@ -170,8 +170,7 @@ public final class ServiceReconciler {
       }
     }
     int canaries = service.canaries().size();
-    int missing =
-        filled < wanted ? OversizedServices.allowedSlots(snapshot, wanted, now, plan) - filled : 0;
+    int missing = Math.min(wanted, TaskLimit.slotsPerService(snapshot)) - filled;
     if (missing > 0) {
       int batch = Math.min(missing, SLOTS_PER_PASS);
       Optional<Slot> owner =

@@ -361,9 +361,13 @@ public final class SlotReconciler {
     }
   }
 
-  /** Whether the managers, or the node of the slot's oldest task, lack the memory for history. */
+  /**
+   * Whether the managers, or the node of the slot's oldest task, lack the memory for history. Only
+   * a slot that changes anyway gives up its history, because nothing wakes the others.
+   */
   private boolean isHistoryFull(List<Task> tasks) {
-    return tasks.size() > 1
+    return !plan.isEmpty()
+        && tasks.size() > 1
         && (TaskLimit.isHistoryFull(snapshot)
             || NodeTaskLimit.isHistoryFull(snapshot, tasks.getFirst().node()));
   }

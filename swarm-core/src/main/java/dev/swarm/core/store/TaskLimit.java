@@ -4,7 +4,6 @@ import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.core.store.internal.TableIndex;
-import dev.swarm.core.text.DurationAndSizeFormatter;
 import docker.swarmkit.v1.NodeRole;
 import java.util.Comparator;
 import java.util.List;
@@ -54,10 +53,10 @@ public record TaskLimit(Node manager) {
     return Math.clamp(Math.max(heap - BASE_BYTES, heap / 8) / BYTES_PER_TASK, 1, Integer.MAX_VALUE);
   }
 
-  /** Returns a clause such as "node a can manage 114688 tasks with its heap of 256.0 MiB". */
+  /** Returns a clause such as "node a can manage 114688 tasks with its heap of 256 MiB". */
   public String describe() {
-    return "node %s can manage %d tasks with its heap of %s"
-        .formatted(manager.name(), tasks(), DurationAndSizeFormatter.bytes(heapBytes(manager)));
+    return "node %s can manage %d tasks with its heap of %d MiB"
+        .formatted(manager.name(), tasks(), heapBytes(manager) >> 20);
   }
 
   /** Returns the remedy that raises the limit to {@code wanted}. */

@@ -64,10 +64,21 @@ class OversizedServicesTest {
     assertEquals(32, cluster.liveTasks(api).size());
 
     cluster.submit(replicated("web", 2));
-    cluster.advanceTime(OversizedServices.RETRY);
 
     assertEquals(2, cluster.liveTasks(web).size());
     assertEquals(50, cluster.liveTasks(api).size());
+  }
+
+  @Test
+  void largerHeapGivesAServiceItsMissingTasks() {
+    limit();
+    ServiceId web = cluster.running(replicated("web", 100));
+    assertEquals(64, cluster.tasks(web).size());
+
+    cluster.heap(manager, NodeRole.MANAGER, 2 * HEAP);
+    cluster.settle();
+
+    assertEquals(100, cluster.tasks(web).size());
   }
 
   @Test
@@ -156,14 +167,14 @@ class OversizedServicesTest {
 
   @Test
   void unlimitedHistoryEndsAtTheLimitOfTheNode() {
-    assertEquals(40, longestHistory());
+    assertEquals(41, longestHistory());
   }
 
   @Test
   void unlimitedHistoryEndsAtTheLimitOfTheManagers() {
     cluster.node("worker");
     cluster.availability(manager, Availability.DRAIN);
-    assertEquals(64, longestHistory());
+    assertEquals(65, longestHistory());
   }
 
   private int longestHistory() {

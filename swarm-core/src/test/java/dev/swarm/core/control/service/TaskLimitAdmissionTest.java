@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.control.node.NodeControl;
 import dev.swarm.core.control.node.Voters;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
@@ -88,7 +89,7 @@ class TaskLimitAdmissionTest {
 
     assertEquals(
         "cannot give service web 1000000 tasks: node small can manage 114688 tasks with its heap of"
-            + " 256.0 MiB, and the other services have 3. Ask for fewer tasks, or give each manager"
+            + " 256 MiB, and the other services have 3. Ask for fewer tasks, or give each manager"
             + " a heap of at least 1986 MiB (for the daemon, SWARM_DAEMON_JAVA_OPTS=-Xmx1986m)",
         refusal(update(web, replicated("web", 1_000_000))));
 
@@ -179,11 +180,15 @@ class TaskLimitAdmissionTest {
     Node tiny = cluster.node(cluster.heap(cluster.node("tiny"), NodeRole.WORKER, HEAP / 2));
     Node equal = cluster.node(cluster.heap(cluster.node("equal"), NodeRole.WORKER, HEAP));
 
-    assertTrue(promotion(tiny).orElseThrow().startsWith("cannot promote node tiny"));
+    String why = promotion(tiny).orElseThrow();
+    assertTrue(why.startsWith("cannot promote node tiny"), why);
     assertEquals(Optional.empty(), promotion(equal));
   }
 
-  private Optional<String> promotion(Node node) {
+  private Optional<String> promotion(Node worker) {
+    Node node =
+        worker.withDescription(
+            worker.description().toBuilder().setFeatureLevel(FeatureLevel.known()).build());
     var spec = node.spec().toBuilder().setDesiredRole(NodeRole.MANAGER).build();
     return NodeControl.refusalOfRoleChange(node, spec, VOTERS, cluster.snapshot())
         .map(why -> why.message());
