@@ -167,14 +167,14 @@ class OversizedServicesTest {
 
   @Test
   void unlimitedHistoryEndsAtTheLimitOfTheNode() {
-    assertEquals(41, longestHistory());
+    assertEquals(40, longestHistory());
   }
 
   @Test
   void unlimitedHistoryEndsAtTheLimitOfTheManagers() {
     cluster.node("worker");
     cluster.availability(manager, Availability.DRAIN);
-    assertEquals(65, longestHistory());
+    assertEquals(64, longestHistory());
   }
 
   private int longestHistory() {

@@ -172,7 +172,7 @@ class RevisionCommandsTest {
   }
 
   @Test
-  void stackTooLargeForTheManagersSupersedesTheRunningDeploy() {
+  void stackTooLargeForTheManagersSupersedesTheRunningDeploy() throws IOException {
     String file = "services: {a: {image: a, deploy: {placement: {constraints: [node.id==x]}}}}\n";
     String deploy = "stack deploy -d --resolve-image never -c - app";
     ok(file, deploy);
