@@ -62,7 +62,7 @@ class ResponseFilterTest {
       MaintenanceStatus.wants_boot_id Mount.bind_options Mount.consistency Mount.image_options
       Mount.tmpfs_options Network.extra NetworkAttachment.driver_attachment_opts
       NetworkAttachmentConfig.driver_attachment_opts Node.attachment NodeDescription.boot_id
-      Object.extension Object.resource Object.volume RootCA.ca_cert_hash
+      NodeDescription.heap_bytes Object.extension Object.resource Object.volume RootCA.ca_cert_hash
       RootCA.ca_key RootCA.join_tokens RootCA.last_forced_rotation RootRotation.ca_key
       RootRotation.cross_signed_ca_cert SecretSpec.data ServiceProgress.failed_task_id
       Task.cluster_volumes TaskSpec.resource_references TaskStatus.applied_at TaskStatus.applied_by

@@ -186,7 +186,7 @@ class RevisionCommandsTest {
             "stack deploy -d --ordered --timeout 1ms --resolve-image never -c - app");
 
     assertEquals(1, large.code(), large::toString);
-    assertEquals("a2", task("app_a").at("/ContainerSpec/Image").asText(), large::toString);
+    assertEquals("a2:latest", task("app_a").at("/ContainerSpec/Image").asText(), large::toString);
     assertTrue(run("", "stack status -d app").out().startsWith("Deploy of stack app: superseded"));
   }
 

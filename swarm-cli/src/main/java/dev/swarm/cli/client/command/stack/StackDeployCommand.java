@@ -7,11 +7,11 @@ import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.DataPrompt;
 import dev.swarm.cli.client.command.service.DomainWaiter;
 import dev.swarm.cli.json.DeployJsonMappings;
-import dev.swarm.core.control.Refuse;
 import dev.swarm.core.deploy.DeployRequests;
 import dev.swarm.core.deploy.DryRun;
 import dev.swarm.core.deploy.StackPlans;
 import dev.swarm.core.feature.internal.ClusterFeature;
+import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.DeployResponse;
@@ -93,6 +93,9 @@ public final class StackDeployCommand {
       throws IOException, RejectedException {
     Optional<StackPlan> plan =
         prompt.sendSpec(requests.target("plan"), target -> requests.plan(target, request));
-    Refuse.ifPresent(plan.flatMap(StackPlans::refusal));
+    Optional<Rejection> refusal = plan.flatMap(StackPlans::refusal);
+    if (refusal.isPresent()) {
+      throw new RejectedException(refusal.get());
+    }
   }
 }
