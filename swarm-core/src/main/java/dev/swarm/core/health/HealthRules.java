@@ -109,6 +109,7 @@ public final class HealthRules {
     FileSystemHealthRules.check(state, problems);
     MountHealthRules.check(state, problems);
     checkServices(facts, problems);
+    ServiceHealthRules.checkTaskLimit(state, problems);
     DeclarationHealthRules.check(state, facts.at(), problems);
     SocketHealthRules.check(state, problems);
     VolumeHealthRules.check(facts.missingData(), state, problems);

@@ -7,6 +7,7 @@ import dev.swarm.core.plan.Plan;
 import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.core.store.ServiceTasks;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.TaskLimit;
 import java.time.Instant;
 import java.util.List;
 
@@ -51,12 +52,14 @@ final class JobReconciler {
       ServiceReconciler.retireBeyond(job.completions(), slots, snapshot, service, plan);
     }
     int running = tasks.runnable().size() - tasks.completed();
-    int freeSlots = Math.max(0, job.concurrent() - running);
+    int freeSlots =
+        Math.clamp((long) job.concurrent() - running, 0, ServiceReconciler.SLOTS_PER_PASS);
+    int allowed = Math.min(job.completions(), TaskLimit.slotsPerService(snapshot));
     List<Slot> failed =
         tasks.resting().keys().stream()
             .filter(slot -> !SlotReconciler.isFinished(snapshot, service, slot))
             .toList();
-    for (Slot slot : tasks.numbers().free(freeSlots, job.completions(), failed)) {
+    for (Slot slot : tasks.numbers().free(freeSlots, allowed, failed)) {
       ServiceReconciler.create(snapshot, service, slot, plan);
     }
   }

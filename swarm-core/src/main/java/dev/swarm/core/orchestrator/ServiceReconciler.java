@@ -19,6 +19,7 @@ import dev.swarm.core.store.ReplacementPolicy;
 import dev.swarm.core.store.ServiceTasks;
 import dev.swarm.core.store.SlotAttempts;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.TaskLimit;
 import dev.swarm.core.volume.AnonymousVolumeRule;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -35,6 +36,9 @@ import java.util.stream.Stream;
  * ones and advances moves and rolling updates.
  */
 public final class ServiceReconciler {
+  /** One more than a plan holds, so that {@link #create} asks for another pass. */
+  static final int SLOTS_PER_PASS = Plan.COMMANDS_MAX + 1;
+
   private ServiceReconciler() {}
 
   /**
@@ -55,6 +59,10 @@ public final class ServiceReconciler {
     Service service = found.get();
     if (JobRuns.isIdle(snapshot, service)) {
       return Plan.NOTHING;
+    }
+    OversizedServices.removePending(snapshot, service, plan);
+    if (!plan.isEmpty()) {
+      return plan.more().build();
     }
     switch (service.mode()) {
       case ServiceMode.Replicated(int replicas) -> {
@@ -162,16 +170,18 @@ public final class ServiceReconciler {
       }
     }
     int canaries = service.canaries().size();
-    if (filled < wanted) {
+    int missing = Math.min(wanted, TaskLimit.slotsPerService(snapshot)) - filled;
+    if (missing > 0) {
+      int batch = Math.min(missing, SLOTS_PER_PASS);
       Optional<Slot> owner =
           AnonymousVolumeRule.owner(snapshot, service)
               .filter(slot -> !tasks.runnable().contains(slot) && !finished.contains(slot));
-      List<Slot> free = tasks.numbers().free(wanted - filled + canaries, wanted + canaries, dead);
+      List<Slot> free = tasks.numbers().free(batch + canaries, wanted + canaries, dead);
       owner.ifPresent(dead::remove);
       Stream.concat(owner.stream(), free.stream())
           .distinct()
           .filter(slot -> !service.isCanary(slot))
-          .limit(wanted - filled)
+          .limit(batch)
           .forEach(slot -> create(snapshot, service, slot, plan));
     } else if (filled > wanted) {
       List<Slot> surplus = new ArrayList<>(finished);
