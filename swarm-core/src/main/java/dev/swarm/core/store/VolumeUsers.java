@@ -11,20 +11,17 @@ import dev.swarm.core.spec.KeptMounts;
 import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.spec.TaskPolicy;
 import dev.swarm.core.spec.VolumeKind;
+import dev.swarm.core.store.internal.TableIndex;
 import docker.swarmkit.v1.Mount;
-import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the services that mount each node-local volume, and whether their specs let them share one
@@ -33,14 +30,18 @@ import org.jspecify.annotations.Nullable;
 public final class VolumeUsers {
   private static final Pattern NUMBER = Pattern.compile("\\d{1,9}");
 
-  /** Building the index reads every service, so it is reused until one changes. */
-  private static volatile WeakReference<@Nullable VolumeUsers> last = new WeakReference<>(null);
+  private static final TableIndex<Service, Group> MOUNTERS =
+      TableIndex.byEach(
+          service -> users(service).stream().flatMap(user -> group(user).stream()).toList());
 
   private final Table<ServiceId, Service> services;
-  private final Map<String, List<User>> byName = new HashMap<>();
 
-  /** The mounts that give each replica its own volume, by the name without its numbers. */
-  private final Map<String, List<User>> bySlotPattern = new HashMap<>();
+  /**
+   * The mounts that may name one volume.
+   *
+   * @param perReplica whether each replica has its own volume; the name then lacks its numbers
+   */
+  private record Group(String name, boolean perReplica) {}
 
   /**
    * A service's mount of a volume.
@@ -86,28 +87,10 @@ public final class VolumeUsers {
 
   private VolumeUsers(Table<ServiceId, Service> services) {
     this.services = services;
-    services.stream()
-        .filter(service -> service.template().spec().getContainer().getMountsCount() > 0)
-        .sorted(Comparator.comparing(Service::name))
-        .forEach(
-            service ->
-                VolumeNames.local(service.template())
-                    .forEach(
-                        mount ->
-                            add(
-                                new User(
-                                    service,
-                                    mount,
-                                    KeptMounts.replica(mount).map(Slot.Replica::new)))));
   }
 
   public static VolumeUsers of(Table<ServiceId, Service> services) {
-    VolumeUsers users = last.get();
-    if (users == null || users.services != services) {
-      users = new VolumeUsers(services);
-      last = new WeakReference<>(users);
-    }
-    return users;
+    return new VolumeUsers(services);
   }
 
   /** Whether the service's constraints allow the node. */
@@ -122,13 +105,36 @@ public final class VolumeUsers {
             service.template().policy().platforms(), node.description().getPlatform());
   }
 
-  private void add(User user) {
+  private static List<User> users(Service service) {
+    List<User> users = new ArrayList<>();
+    for (Mount mount : VolumeNames.local(service.template())) {
+      users.add(new User(service, mount, KeptMounts.replica(mount).map(Slot.Replica::new)));
+    }
+    return users;
+  }
+
+  private static Optional<Group> group(User user) {
     String name = name(user, 1);
     if (name.equals(name(user, 2))) {
-      byName.computeIfAbsent(name, key -> new ArrayList<>()).add(user);
-    } else if (!user.service.mode().isGlobal()) {
-      bySlotPattern.computeIfAbsent(pattern(name), key -> new ArrayList<>()).add(user);
+      return Optional.of(new Group(name, false));
     }
+    return user.service.mode().isGlobal()
+        ? Optional.empty()
+        : Optional.of(new Group(pattern(name), true));
+  }
+
+  /** Returns the mounts of a group, sorted by the names of their services. */
+  private List<User> in(Group group) {
+    List<User> members = new ArrayList<>();
+    for (Service service : services.in(MOUNTERS, group).toList()) {
+      for (User user : users(service)) {
+        if (group(user).equals(Optional.of(group))) {
+          members.add(user);
+        }
+      }
+    }
+    members.sort(Comparator.comparing(user -> user.service.name()));
+    return members;
   }
 
   private static String name(User user, int replica) {
@@ -141,27 +147,24 @@ public final class VolumeUsers {
 
   /** Returns the mounts of a volume, also those of replicas that do not exist now. */
   public List<User> named(String name) {
-    List<User> users = new ArrayList<>(byName.getOrDefault(name, List.of()));
-    if (!bySlotPattern.isEmpty()) {
-      for (User user : bySlotPattern.getOrDefault(pattern(name), List.of())) {
-        int offset = 1 - user.service.template().slotNumber(new Slot.Replica(1));
-        // Other digits may precede the replica's number, as in data0{{.Task.Slot}}.
-        NUMBER
-            .matcher(name)
-            .results()
-            .map(MatchResult::group)
-            .flatMapToInt(
-                digits ->
-                    IntStream.range(0, digits.length())
-                        .map(from -> Integer.parseInt(digits.substring(from)) + offset))
-            .filter(replica -> replica > 0 && name(user, replica).equals(name))
-            .findFirst()
-            .ifPresent(
-                replica ->
-                    users.add(
-                        new User(
-                            user.service, user.mount, Optional.of(new Slot.Replica(replica)))));
-      }
+    List<User> users = in(new Group(name, false));
+    for (User user : in(new Group(pattern(name), true))) {
+      int offset = 1 - user.service.template().slotNumber(new Slot.Replica(1));
+      // Other digits may precede the replica's number, as in data0{{.Task.Slot}}.
+      NUMBER
+          .matcher(name)
+          .results()
+          .map(MatchResult::group)
+          .flatMapToInt(
+              digits ->
+                  IntStream.range(0, digits.length())
+                      .map(from -> Integer.parseInt(digits.substring(from)) + offset))
+          .filter(replica -> replica > 0 && name(user, replica).equals(name))
+          .findFirst()
+          .ifPresent(
+              replica ->
+                  users.add(
+                      new User(user.service, user.mount, Optional.of(new Slot.Replica(replica)))));
     }
     return users;
   }
