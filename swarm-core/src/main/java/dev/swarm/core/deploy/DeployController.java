@@ -22,6 +22,7 @@ import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.Table;
+import dev.swarm.core.store.internal.Indexes;
 import dev.swarm.core.user.UserControl;
 import dev.swarm.v1.Deployment;
 import dev.swarm.v1.ServiceProgress;
@@ -171,7 +172,7 @@ public final class DeployController implements Controller<StackKey> {
               Cause.Plain.NONE));
     } else if (DeployReport.isActive(deploy)) {
       advance(snapshot, deploy, now, plan);
-    } else if (snapshot.services().stream().noneMatch(each -> stackOf(each).equals(key.stack()))) {
+    } else if (!snapshot.services().groups(Indexes.SERVICES_BY_STACK).contains(key.stack())) {
       expire(stored.get().meta(), new Change.Remove(StoredKinds.DEPLOYS, key.stack()), now, plan);
     }
     return plan.build();

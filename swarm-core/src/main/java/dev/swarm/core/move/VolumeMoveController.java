@@ -55,10 +55,7 @@ public final class VolumeMoveController implements Controller<SourceKey> {
     Stream<NodeId> draining =
         snapshot.volumeIndex().byNode().keys().stream()
             .filter(id -> snapshot.nodes().find(id).filter(DrainPolicy::movesVolumes).isPresent());
-    Stream<NodeId> requested =
-        snapshot.table(StoredKinds.VOLUMES).stream()
-            .filter(copy -> Volumes.isAskedToMove(snapshot, copy))
-            .map(NodeVolume::node);
+    Stream<NodeId> requested = Volumes.askedToMove(snapshot).map(NodeVolume::node);
     return Stream.of(
             draining, requested, VolumeOperations.all(snapshot).map(VolumeOperation::source))
         .flatMap(nodes -> nodes)

@@ -15,7 +15,7 @@ final class AddressReleaseDetector {
   private AddressReleaseDetector() {}
 
   static boolean anyIn(Delta delta) {
-    return !delta.networks().isEmpty()
+    return delta.networks().stream().anyMatch(network -> network.before().isPresent())
         || delta.tasks().stream().anyMatch(AddressReleaseDetector::byTask)
         || delta.nodes().stream().anyMatch(AddressReleaseDetector::byNode)
         || delta.services().stream().anyMatch(AddressReleaseDetector::byService);

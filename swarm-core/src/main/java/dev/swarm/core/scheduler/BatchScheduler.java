@@ -19,7 +19,6 @@ import dev.swarm.core.spec.TaskPolicy;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoppingTasks;
 import dev.swarm.core.volume.HeldPaths;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -34,8 +33,6 @@ import java.util.Optional;
  * that volume's node. For the rest, nodes are taken from a priority queue and then filtered.
  */
 final class BatchScheduler {
-  private static final Duration EXPLAIN_AGAIN_AFTER = Duration.ofSeconds(30);
-
   private static final String OTHER_COPIES =
       "no suitable node (the nodes that fit have an older or incomplete copy of the task's volume;"
           + " see 'swarm volume ls', and remove one with 'swarm volume rm NAME --node NODE')";
@@ -43,6 +40,7 @@ final class BatchScheduler {
   private final Snapshot snapshot;
   private final Service service;
   private final Instant now;
+  private final Instant explainAgainAt;
   private final Plan.Builder plan;
   private final TaskNetworks networks;
   private final TaskPolicy policy;
@@ -58,10 +56,16 @@ final class BatchScheduler {
   private NodeId skippedForData = NodeId.NONE;
 
   private BatchScheduler(
-      Snapshot snapshot, Service service, Task first, Instant now, Plan.Builder plan) {
+      Snapshot snapshot,
+      Service service,
+      Task first,
+      Instant now,
+      Instant explainAgainAt,
+      Plan.Builder plan) {
     this.snapshot = snapshot;
     this.service = service;
     this.now = now;
+    this.explainAgainAt = explainAgainAt;
     this.plan = plan;
     networks = TaskNetworks.of(snapshot, first.template(), new AddressBook(snapshot));
     policy = Scheduler.policyOf(service, first);
@@ -74,9 +78,15 @@ final class BatchScheduler {
    * whether any task was placed.
    */
   static boolean place(
-      Snapshot snapshot, Service service, List<Task> tasks, Instant now, Plan.Builder plan) {
+      Snapshot snapshot,
+      Service service,
+      List<Task> tasks,
+      Instant now,
+      Instant explainAgainAt,
+      Plan.Builder plan) {
     Task first = tasks.getFirst();
-    BatchScheduler batch = new BatchScheduler(snapshot, service.at(first.slot()), first, now, plan);
+    BatchScheduler batch =
+        new BatchScheduler(snapshot, service.at(first.slot()), first, now, explainAgainAt, plan);
     List<Task> rest = batch.volumes.restricts(first) ? batch.returnToVolumes(tasks) : tasks;
     if (!batch.placed && batch.needs.neighbors().ownPattern().isPresent()) {
       batch.joinPredecessors(rest);
@@ -242,8 +252,7 @@ final class BatchScheduler {
   }
 
   private void explain(Deque<Task> tasks, String why) {
-    // A change that frees capacity requeues the service; this timer only refreshes the reason.
-    plan.wakeAt(now.plus(EXPLAIN_AGAIN_AFTER));
+    plan.wakeAt(explainAgainAt);
     for (Task task : tasks) {
       Scheduler.explain(
           task, volumes.waitingFor(task).orElseGet(() -> reason(task, why)), now, plan);

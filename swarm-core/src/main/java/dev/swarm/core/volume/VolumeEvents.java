@@ -122,7 +122,7 @@ public final class VolumeEvents {
         || !VolumeRule.changedHolds(delta).isEmpty()
         || delta.of(StoredKinds.VOLUME_WRITERS).stream()
             .anyMatch(writer -> writer.before().isPresent())
-        || delta.services().stream().anyMatch(VolumeEvents::changesMounter)
+        || delta.services().stream().anyMatch(service -> changesSharer(now, service))
         || delta.tasks().stream().anyMatch(task -> leadsOthers(now, task) || endsWriter(task));
   }
 
@@ -146,6 +146,19 @@ public final class VolumeEvents {
     return Stream.concat(changed.before().stream(), changed.after().stream())
             .anyMatch(service -> Storage.mountsLocal(service.template().spec()))
         && !changed.before().map(Service::spec).equals(changed.after().map(Service::spec));
+  }
+
+  /** Whether the change may concern a volume of another service. A template may give any name. */
+  private static boolean changesSharer(Snapshot now, Changed<Service> changed) {
+    VolumeUsers users = VolumeUsers.of(now.services());
+    return changesMounter(changed)
+        && Stream.concat(changed.before().stream(), changed.after().stream())
+            .map(Service::template)
+            .anyMatch(
+                template ->
+                    VolumeNames.local(template).stream()
+                            .anyMatch(mount -> mount.getSource().contains("{{"))
+                        || users.sharingWith(template).findAny().isPresent());
   }
 
   private static boolean leadsOthers(Snapshot now, Changed<Task> changed) {

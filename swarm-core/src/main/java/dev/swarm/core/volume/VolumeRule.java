@@ -26,6 +26,7 @@ import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.VolumeNames;
 import dev.swarm.core.store.VolumeNodes;
 import dev.swarm.core.store.VolumeUsers;
+import dev.swarm.core.store.internal.TableIndex;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.Mount;
 import java.util.ArrayList;
@@ -41,6 +42,9 @@ import java.util.stream.Stream;
  * docs/design/task-data.md} for the invariants.
  */
 public final class VolumeRule {
+  private static final TableIndex<VolumeWriter, String> WRITERS_BY_SERVICE =
+      TableIndex.by(VolumeWriter::service);
+
   /**
    * The node that has a task's data in one volume. The node may have been removed.
    *
@@ -436,8 +440,9 @@ public final class VolumeRule {
         IntStream.rangeClosed(
             1, Math.clamp(service.replicas(), 1, snapshot.table(StoredKinds.VOLUMES).size() + 1));
     IntStream written =
-        snapshot.table(StoredKinds.VOLUME_WRITERS).stream()
-            .filter(writer -> writer.service().equals(service.name()))
+        snapshot
+            .table(StoredKinds.VOLUME_WRITERS)
+            .in(WRITERS_BY_SERVICE, service.name())
             .mapToInt(VolumeWriter::replica);
     return IntStream.concat(wanted, written)
         .distinct()

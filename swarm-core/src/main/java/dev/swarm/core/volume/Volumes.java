@@ -19,6 +19,7 @@ import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.VolumeIndex;
 import dev.swarm.core.store.VolumeNames;
 import dev.swarm.core.store.VolumeUsers;
+import dev.swarm.core.store.internal.TableIndex;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +31,9 @@ import java.util.stream.Stream;
  * dev.swarm.core.model.FeatureLevel#VOLUMES}. A copy may be on a node that was removed.
  */
 public final class Volumes {
+  private static final TableIndex<NodeVolume, Boolean> DEPARTING =
+      TableIndex.where(copy -> copy.departures().containsValue(NodeVolume.Departure.WITH_DATA));
+
   private Volumes() {}
 
   /** Returns all copies, sorted by name and then by node name. */
@@ -140,12 +144,17 @@ public final class Volumes {
   public static Optional<NodeVolume> awaitedBy(Snapshot snapshot, Service service) {
     return !Storage.mountsLocal(service.template().spec())
         ? Optional.empty()
-        : snapshot.table(StoredKinds.VOLUMES).stream()
-            .filter(
-                copy ->
-                    copy.departs(service.name(), NodeVolume.Departure.WITH_DATA)
-                        && isAskedToMove(snapshot, copy))
+        : askedToMove(snapshot)
+            .filter(copy -> copy.departs(service.name(), NodeVolume.Departure.WITH_DATA))
             .min(Comparator.comparing(copy -> copy.id()));
+  }
+
+  /** Returns the copies for whose move an update or a deploy waits, in unspecified order. */
+  public static Stream<NodeVolume> askedToMove(Snapshot snapshot) {
+    return snapshot
+        .table(StoredKinds.VOLUMES)
+        .in(DEPARTING, true)
+        .filter(copy -> isAskedToMove(snapshot, copy));
   }
 
   /** Whether an update or a deploy waits for the copy to be moved. */
@@ -209,7 +218,7 @@ public final class Volumes {
 
   /** Whether a service mounts the copy's volume. */
   public static boolean isMounted(Snapshot snapshot, NodeVolume copy) {
-    return !users(snapshot, copy.name()).isEmpty() || !services(snapshot, copy).isEmpty();
+    return !services(snapshot, copy).isEmpty() || !users(snapshot, copy.name()).isEmpty();
   }
 
   /** Whether the node has a recorded copy, or a task that is about to make one. */

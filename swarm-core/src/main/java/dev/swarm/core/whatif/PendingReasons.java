@@ -7,6 +7,7 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
 import dev.swarm.core.model.VolumeOperation;
@@ -28,9 +29,13 @@ final class PendingReasons {
 
   private final Snapshot snapshot;
   private final Instant now;
+  private final boolean hasLeader;
   private final Map<ServiceId, String> schedulingErrors = new HashMap<>();
+  private final Map<ServiceId, Map<TaskId, String>> newErrors = new HashMap<>();
 
-  PendingReasons(Snapshot snapshot, Instant now) {
+  /** {@code hasLeader} is false if no scheduler could refresh a task's error. */
+  PendingReasons(Snapshot snapshot, Instant now, boolean hasLeader) {
+    this.hasLeader = hasLeader;
     this.snapshot = snapshot;
     this.now = now;
   }
@@ -40,7 +45,11 @@ final class PendingReasons {
         snapshot.services().find(task.serviceId()).map(found -> found.at(task.slot())).orElse(null);
     Node node = snapshot.nodes().get(task.node());
     if (service == null || node == null || task.isUnscheduled()) {
-      return task.status().err().isEmpty() ? UNSCHEDULED : task.status().err();
+      String error =
+          newErrors
+              .computeIfAbsent(task.serviceId(), this::newErrors)
+              .getOrDefault(task.id(), task.status().err());
+      return error.isEmpty() ? UNSCHEDULED : error;
     }
     if (node.isDown() && waitsForNode(service, task, node)) {
       return "waiting for node %s to return (--reschedule-after)".formatted(node.name());
@@ -58,6 +67,20 @@ final class PendingReasons {
         .map(previous -> StoppingTasks.explain(snapshot, previous))
         .or(() -> TaskVolumes.obstacle(snapshot, task))
         .orElse("the task has not been started yet");
+  }
+
+  /** A simulation does not refresh the errors of pending tasks that no change has concerned. */
+  private Map<TaskId, String> newErrors(ServiceId service) {
+    if (!hasLeader) {
+      return Map.of();
+    }
+    Map<TaskId, String> errors = new HashMap<>();
+    for (Command command : Scheduler.reconcile(snapshot, service, now).commands()) {
+      if (command instanceof Command.Make(Change.AdvanceTask report, Cause cause)) {
+        report.status().ifPresent(status -> errors.put(report.id(), status.err()));
+      }
+    }
+    return errors;
   }
 
   private boolean waitsForNode(Service service, Task task, Node node) {

@@ -3,9 +3,14 @@ package dev.swarm.core.whatif;
 import dev.swarm.core.deploy.DeployController;
 import dev.swarm.core.loop.Controllers;
 import dev.swarm.core.loop.Rules;
+import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskId;
 import dev.swarm.core.orchestrator.ScheduleController;
 import dev.swarm.core.plan.Key;
 import dev.swarm.core.plan.Plan;
+import dev.swarm.core.scheduler.Scheduler;
+import dev.swarm.core.scheduler.WaitingController.WaitingKey;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
 import java.time.Duration;
@@ -46,11 +51,26 @@ final class SimulatedRules implements Rules {
 
   private static boolean isActive(Snapshot snapshot, Key key, Instant now) {
     try {
+      if (key instanceof WaitingKey(ServiceId service) && replacesNothing(snapshot, service)) {
+        return !Scheduler.awaitsChange(snapshot, service, now);
+      }
       Plan plan = Controllers.ALL.reconcile(snapshot, key, now);
       return !plan.commands().isEmpty() || plan.more() || !plan.wakeAt().equals(Instant.MAX);
     } catch (RuntimeException e) {
       return true; // the simulation reports the error
     }
+  }
+
+  /** The error of a replacement can decide whether the task that it replaces stops. */
+  private static boolean replacesNothing(Snapshot snapshot, ServiceId service) {
+    for (TaskId id : snapshot.tasksOf(service).unscheduled().keys()) {
+      Task task = snapshot.tasks().get(id);
+      if (task != null
+          && snapshot.tasksIn(service, task.slot()).stream().anyMatch(Task::occupiesNode)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   void quarantine(Key key) {

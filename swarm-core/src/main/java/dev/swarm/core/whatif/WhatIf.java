@@ -91,7 +91,8 @@ public final class WhatIf {
     Simulation simulation = new Simulation(whatIf.start);
     Scenario scenario = Scenario.deploying(snapshot, preview);
     StackPlan.Builder plan =
-        StackPlans.withPrediction(preview.plan(), whatIf.predict(scenario, simulation)).toBuilder();
+        StackPlans.withPrediction(preview.plan(), whatIf.predict(scenario, simulation, false))
+            .toBuilder();
     ImportPlacement imports = new ImportPlacement(snapshot, simulation.snapshot());
     VolumeReport.planned(simulation.snapshot(), scenario.deployment().serviceNames())
         .forEach(volume -> plan.addVolumes(imports.addTo(volume)));
@@ -150,10 +151,11 @@ public final class WhatIf {
   }
 
   private Prediction predict(Scenario scenario) {
-    return predict(scenario, new Simulation(start));
+    return predict(scenario, new Simulation(start), true);
   }
 
-  private Prediction predict(Scenario scenario, Simulation simulation) {
+  /** {@code allPending} also lists the tasks that are pending without the scenario. */
+  private Prediction predict(Scenario scenario, Simulation simulation, boolean allPending) {
     Prediction.Builder prediction =
         Prediction.newBuilder().addAllErrors(scenario.applyTo(simulation));
     if (!managers.isEmpty()) {
@@ -168,7 +170,7 @@ public final class WhatIf {
           .build();
     }
     prediction.setIncompleteReason(simulation.incompleteReason());
-    PendingReasons reasons = new PendingReasons(simulation.snapshot(), simulation.now());
+    PendingReasons reasons = new PendingReasons(simulation.snapshot(), simulation.now(), hasLeader);
     Set<String> deployed = scenario.deployment().serviceNames();
     Set<ServiceId> removed = Set.copyOf(scenario.deployment().removed());
     Set<String> moved = new HashSet<>();
@@ -192,6 +194,9 @@ public final class WhatIf {
       // A global task is bound to its node, so vacating that node does not make it pending.
       boolean affected = slot.globalNode().isEmpty() ? named : deployed.contains(slot.service());
       boolean already = !affected && pendingAnyway.contains(slot.key());
+      if (already && !allPending) {
+        continue;
+      }
       slot.stuckTask()
           .map(task -> hasLeader || already ? reasons.of(task) : NO_QUORUM)
           .ifPresent(reason -> prediction.addPending(slot.pending(reason, already)));
@@ -241,12 +246,9 @@ public final class WhatIf {
                 .formatted(late ? TIMED_OUT : TOO_LARGE, all.getLossesCount(), nodes.size());
         return all.setFits(false).setIncomplete(true).setIncompleteReason(reason).build();
       }
-      Prediction loss = predict(scenario.alsoLosing(node.id()));
-      Prediction.Builder brief = loss.toBuilder().clearErrors().clearPending().clearWarnings();
+      Prediction loss = predict(scenario.alsoLosing(node.id()), new Simulation(start), false);
+      Prediction.Builder brief = loss.toBuilder().clearErrors().clearWarnings();
       loss.getWarningsList().stream().filter(warned::add).forEach(all::addWarnings);
-      loss.getPendingList().stream()
-          .filter(task -> !task.getAlreadyPending())
-          .forEach(brief::addPending);
       all.addLossesBuilder().setNode(node.name()).setPrediction(brief);
       all.setFits(all.getFits() && loss.getFits());
       if (loss.getIncomplete()) {

@@ -5,6 +5,7 @@ import dev.swarm.core.rollout.Rollouts;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.internal.Indexes;
 import dev.swarm.v1.ServiceRollout;
 import dev.swarm.v1.StackRevision;
 import docker.swarmkit.v1.ServiceSpec;
@@ -127,8 +128,7 @@ final class RevisionRecorder {
     Snapshot snapshot = staged.snapshot();
     Set<String> abandoned = new HashSet<>(snapshot.stackRevisions().keys());
     abandoned.remove(except);
-    snapshot.services().stream()
-        .forEach(each -> abandoned.remove(StackMembers.stackOf(each.spec().getAnnotations())));
+    abandoned.removeIf(snapshot.services().groups(Indexes.SERVICES_BY_STACK)::contains);
     snapshot.networks().stream()
         .map(network -> network.object().getSpec().getAnnotations())
         .forEach(annotations -> abandoned.remove(StackMembers.stackOf(annotations)));

@@ -11,8 +11,10 @@ import dev.swarm.core.model.TaskState;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.schedule.JobRuns;
 import dev.swarm.core.spec.ServiceMode;
+import dev.swarm.core.spec.StackLabel;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.Table;
+import dev.swarm.core.store.internal.Indexes;
 import dev.swarm.core.wire.ToWire;
 import docker.swarmkit.v1.GetServiceRequest;
 import docker.swarmkit.v1.GetServiceResponse;
@@ -24,6 +26,7 @@ import docker.swarmkit.v1.ListServicesResponse;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Handles requests to inspect and list services and to count their tasks. */
 public final class ServiceQueries {
@@ -49,12 +52,25 @@ public final class ServiceQueries {
   public static ListServicesResponse list(Snapshot snapshot, ListServicesRequest request) {
     ListServicesRequest.Filters filters = request.getFilters();
     ListServicesResponse.Builder response = ListServicesResponse.newBuilder();
-    snapshot.services().stream()
+    candidates(snapshot, filters)
         .filter(service -> matches(service, filters))
         .sorted(Comparator.comparing(Service::id))
         .forEach(
             service -> response.addServices(toWire(snapshot, service, request.getDockerClient())));
     return response.build();
+  }
+
+  private static Stream<Service> candidates(
+      Snapshot snapshot, ListServicesRequest.Filters filters) {
+    if (filters.getNamesCount() > 0) {
+      return filters.getNamesList().stream()
+          .distinct()
+          .flatMap(name -> snapshot.serviceNamed(name).stream());
+    }
+    String stack = filters.getLabelsOrDefault(StackLabel.KEY, "");
+    return stack.isEmpty()
+        ? snapshot.services().stream()
+        : snapshot.services().in(Indexes.SERVICES_BY_STACK, stack);
   }
 
   private static docker.swarmkit.v1.Service toWire(

@@ -12,6 +12,7 @@ import dev.swarm.core.spec.StoppedServices;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.store.internal.TableIndex;
 import dev.swarm.core.volume.Volumes;
 import dev.swarm.v1.HeldNames;
 import docker.swarmkit.v1.ServiceSpec;
@@ -36,6 +37,9 @@ public final class ComposeNames {
   /** Docker Compose starts nothing if one creation fails, so a large service needs only some. */
   private static final int REPLICAS_MAX = 32;
 
+  private static final TableIndex<Service, Boolean> OF_PROJECTS =
+      TableIndex.where(ComposeNames::isOfProject);
+
   private ComposeNames() {}
 
   /** Whether a change can alter {@link #byNode}. */
@@ -52,8 +56,9 @@ public final class ComposeNames {
   /** Returns the names for each node that has data of a deployed project. */
   public static Map<NodeId, HeldNames> byNode(Snapshot snapshot) {
     Map<String, List<Service>> projects =
-        snapshot.services().stream()
-            .filter(ComposeNames::isOfProject)
+        snapshot
+            .services()
+            .in(OF_PROJECTS, true)
             .sorted(Comparator.comparing(Service::name))
             .collect(
                 Collectors.groupingBy(ComposeNames::projectOf, TreeMap::new, Collectors.toList()));

@@ -2,19 +2,23 @@ package dev.swarm.core.volume.internal;
 
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
+import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.store.Delta;
+import dev.swarm.core.store.Delta.Changed;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.VolumeNames;
 import dev.swarm.core.volume.Volumes;
+import docker.swarmkit.v1.Mount;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Chooses the volumes that nodes protect from their engines' prune: the copies whose data belongs
@@ -25,11 +29,27 @@ public final class HeldVolumes {
 
   /** Whether a change can alter {@link #byNode}. */
   public static boolean mayChange(Delta delta) {
-    return !delta.of(StoredKinds.VOLUMES).isEmpty()
+    return delta.of(StoredKinds.VOLUMES).stream().anyMatch(HeldVolumes::changesCopy)
         || !delta.of(StoredKinds.KEPT_VOLUMES).isEmpty()
-        || delta.services().stream()
-            .flatMap(changed -> Stream.concat(changed.before().stream(), changed.after().stream()))
-            .anyMatch(service -> !VolumeNames.local(service.template()).isEmpty());
+        || delta.services().stream().anyMatch(HeldVolumes::changesMounts);
+  }
+
+  private static boolean changesCopy(Changed<NodeVolume> copy) {
+    return !copy.before().map(NodeVolume::services).equals(copy.after().map(NodeVolume::services))
+        || !copy.before()
+            .map(HeldVolumes::wasMoved)
+            .equals(copy.after().map(HeldVolumes::wasMoved));
+  }
+
+  /** A template can give another name if only the service's labels change. */
+  private static boolean changesMounts(Changed<Service> service) {
+    List<Mount> before = mounts(service.before());
+    return !before.equals(mounts(service.after()))
+        || before.stream().anyMatch(mount -> mount.getSource().contains("{{"));
+  }
+
+  private static List<Mount> mounts(Optional<Service> service) {
+    return service.map(one -> VolumeNames.local(one.template())).orElse(List.of());
   }
 
   /** Returns the volumes' names for each node that has any. */
