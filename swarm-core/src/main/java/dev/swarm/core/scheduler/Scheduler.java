@@ -65,12 +65,9 @@ public final class Scheduler {
     return plan(snapshot, serviceId, now, now.plus(EXPLAIN_AGAIN_AFTER));
   }
 
-  /**
-   * Whether the service's pending tasks wait for a state change, and not for a deadline. Until such
-   * a change, {@link #reconcile} can only refresh their errors.
-   */
-  public static boolean awaitsChange(Snapshot snapshot, ServiceId serviceId, Instant now) {
-    return plan(snapshot, serviceId, now, Instant.MAX).equals(Plan.NOTHING);
+  /** Like {@link #reconcile}, but sets no timer that would only refresh the tasks' errors. */
+  static Plan reconcileWithoutRefresh(Snapshot snapshot, ServiceId serviceId, Instant now) {
+    return plan(snapshot, serviceId, now, Instant.MAX);
   }
 
   private static Plan plan(

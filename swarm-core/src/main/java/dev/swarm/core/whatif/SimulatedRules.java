@@ -9,7 +9,7 @@ import dev.swarm.core.model.TaskId;
 import dev.swarm.core.orchestrator.ScheduleController;
 import dev.swarm.core.plan.Key;
 import dev.swarm.core.plan.Plan;
-import dev.swarm.core.scheduler.Scheduler;
+import dev.swarm.core.scheduler.WaitingController;
 import dev.swarm.core.scheduler.WaitingController.WaitingKey;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
@@ -33,6 +33,9 @@ final class SimulatedRules implements Rules {
 
   private static final int BACKOFF_FACTOR = 8;
 
+  private static final Controllers WITHOUT_REFRESH =
+      Controllers.ALL.with(WaitingController.withoutRefresh());
+
   private final List<Key> activeKeys;
   private final Set<Key> quarantined = new HashSet<>();
   private final Map<Key, Timer> timers = new HashMap<>();
@@ -51,14 +54,17 @@ final class SimulatedRules implements Rules {
 
   private static boolean isActive(Snapshot snapshot, Key key, Instant now) {
     try {
-      if (key instanceof WaitingKey(ServiceId service) && replacesNothing(snapshot, service)) {
-        return !Scheduler.awaitsChange(snapshot, service, now);
-      }
-      Plan plan = Controllers.ALL.reconcile(snapshot, key, now);
+      Plan plan = plan(snapshot, key, now);
       return !plan.commands().isEmpty() || plan.more() || !plan.wakeAt().equals(Instant.MAX);
     } catch (RuntimeException e) {
       return true; // the simulation reports the error
     }
+  }
+
+  private static Plan plan(Snapshot snapshot, Key key, Instant now) {
+    return key instanceof WaitingKey(ServiceId service) && replacesNothing(snapshot, service)
+        ? WITHOUT_REFRESH.reconcile(snapshot, key, now)
+        : Controllers.ALL.reconcile(snapshot, key, now);
   }
 
   /** The error of a replacement can decide whether the task that it replaces stops. */
@@ -96,7 +102,7 @@ final class SimulatedRules implements Rules {
         || key instanceof ScheduleController.ScheduleKey) {
       return Plan.NOTHING;
     }
-    Plan plan = Controllers.ALL.reconcile(snapshot, key, now);
+    Plan plan = plan(snapshot, key, now);
     Timer previous = timers.remove(key);
     if (plan.wakeAt().equals(Instant.MAX)) {
       return plan;

@@ -26,6 +26,7 @@ final class RequestCostBenchmark {
   private static final Duration IDLE_CPU_TIME = Duration.ofMillis(10);
   private static final int ROUNDS = 100;
   private static final int STACKS = 40;
+  private static final int PLAN_HAS_CHANGES = 2;
 
   private enum Tasks {
     RUNNING,
@@ -101,7 +102,8 @@ final class RequestCostBenchmark {
       String planned = file(3, Tasks.RUNNING, true);
       String plan = "stack plan --resolve-image=never -c - new";
       Map<String, Double> millis = new LinkedHashMap<>();
-      millis.put("stack plan", cpuMillis(ROUNDS, _ -> run(cluster, plan, planned)));
+      millis.put(
+          "stack plan", cpuMillis(ROUNDS, _ -> run(cluster, plan, planned, PLAN_HAS_CHANGES)));
       millis.put("whatif", cpuMillis(ROUNDS, _ -> run(cluster, "whatif --scale=app_s0=4")));
       return millis;
     }
@@ -134,16 +136,16 @@ final class RequestCostBenchmark {
   }
 
   private static void deploy(StackTestCluster cluster, String stack, String file) {
-    run(cluster, "stack deploy --detach --resolve-image=never -c - " + stack, file);
+    run(cluster, "stack deploy --detach --resolve-image=never -c - " + stack, file, 0);
   }
 
   private static void run(StackTestCluster cluster, String command) {
-    run(cluster, command, "");
+    run(cluster, command, "", 0);
   }
 
-  private static void run(StackTestCluster cluster, String command, String input) {
+  private static void run(StackTestCluster cluster, String command, String input, int code) {
     Outcome outcome = cluster.run(input, command.split(" "));
-    assertEquals(0, outcome.code(), outcome.err());
+    assertEquals(code, outcome.code(), outcome.err());
   }
 
   private StackTestCluster newCluster() throws IOException {
