@@ -120,7 +120,7 @@ public final class SlotController implements Controller<SlotKey> {
   }
 
   private static void onVolumes(Snapshot now, Delta delta, Consumer<? super SlotKey> wake) {
-    VolumeRule.changedHolds(delta).forEach(node -> runnableOn(now, node, wake));
+    VolumeRule.changedHolds(now, delta).forEach(node -> runnableOn(now, node, wake));
     VolumeEvents.forEachSlot(
         now, delta, (service, slot) -> wake.accept(new SlotKey(service, slot)));
     TaskVolumes.changedUses(delta)

@@ -3,6 +3,7 @@ package dev.swarm.core.volume;
 import dev.swarm.core.model.HostPath;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
@@ -22,6 +23,7 @@ import dev.swarm.core.store.VolumeUsers;
 import dev.swarm.core.store.internal.Indexes;
 import dev.swarm.core.store.internal.TableIndex;
 import dev.swarm.v1.HostPathUse;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
@@ -43,7 +45,7 @@ public final class VolumeEvents {
       return;
     }
     Set<String> names = new TreeSet<>();
-    changedCopies(delta).forEach(copy -> names.add(copy.name()));
+    changedCopies(delta).forEach(copy -> names.add(copy.latest().name()));
     for (Changed<Node> changed : delta.nodes()) {
       if (Delta.concernsTasks(changed)) {
         Volumes.on(now, changed.latest().id()).forEach(copy -> names.add(copy.name()));
@@ -119,7 +121,7 @@ public final class VolumeEvents {
     return VolumeRule.changesDefaultDelay(delta)
         || changesHostPaths(delta)
         || !delta.of(StoredKinds.UNMARKED_VOLUMES).isEmpty()
-        || !VolumeRule.changedHolds(delta).isEmpty()
+        || !VolumeRule.changedHolds(now, delta).isEmpty()
         || delta.of(StoredKinds.VOLUME_WRITERS).stream()
             .anyMatch(writer -> writer.before().isPresent())
         || delta.services().stream().anyMatch(service -> changesSharer(now, service))
@@ -133,13 +135,33 @@ public final class VolumeEvents {
         && Storage.of(task.template().spec()) != Storage.NONE;
   }
 
+  /** Returns the nodes on which a copy has changed in a way that may concern other tasks. */
+  static Stream<NodeId> nodesOfChangedCopies(Snapshot now, Delta delta) {
+    return changedCopies(delta)
+        .filter(copy -> copy.before().isPresent() || !isPrivateFirstCopy(now, copy.latest()))
+        .map(copy -> copy.latest().node());
+  }
+
+  /** Whether a volume's only user has made its only copy, and has no other task to place. */
+  private static boolean isPrivateFirstCopy(Snapshot now, NodeVolume copy) {
+    List<VolumeUsers.User> users = Volumes.users(now, copy.name());
+    if (users.size() != 1 || Volumes.named(now, copy.name()).size() != 1) {
+      return false;
+    }
+    Service service = users.getFirst().service();
+    return copy.state() == NodeVolume.State.CURRENT
+        && copy.services().equals(List.of(service.name()))
+        && Volumes.isSingle(now, copy.name())
+        && !now.waiting().contains(service.id())
+        && !now.onDownNodes().contains(service.id());
+  }
+
   /** Ignores the new mark that each start of a writer brings. */
-  static Stream<NodeVolume> changedCopies(Delta delta) {
+  private static Stream<Changed<NodeVolume>> changedCopies(Delta delta) {
     UnaryOperator<NodeVolume> normalize =
         copy -> copy.withMark(VolumeMarks.NONE).withMeta(Meta.NONE);
     return delta.of(StoredKinds.VOLUMES).stream()
-        .filter(copy -> !copy.before().map(normalize).equals(copy.after().map(normalize)))
-        .map(Changed::latest);
+        .filter(copy -> !copy.before().map(normalize).equals(copy.after().map(normalize)));
   }
 
   private static boolean changesMounter(Changed<Service> changed) {

@@ -303,7 +303,7 @@ public final class VolumeRule {
   }
 
   /** Returns the nodes on which the change may have begun or ended a hold, or a wait for a move. */
-  public static List<NodeId> changedHolds(Delta delta) {
+  public static List<NodeId> changedHolds(Snapshot now, Delta delta) {
     if (delta.objects().isEmpty()) {
       return List.of();
     }
@@ -311,7 +311,7 @@ public final class VolumeRule {
             delta.of(StoredKinds.VOLUME_OPERATIONS).stream()
                 .map(changed -> changed.latest().source()),
             HeldPaths.changedNodes(delta),
-            VolumeEvents.changedCopies(delta).map(NodeVolume::node),
+            VolumeEvents.nodesOfChangedCopies(now, delta),
             UnfinishedInstalls.changedNodes(delta))
         .flatMap(nodes -> nodes)
         .distinct()

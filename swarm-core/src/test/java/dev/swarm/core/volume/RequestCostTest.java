@@ -15,6 +15,8 @@ import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
+import dev.swarm.core.model.TaskState;
+import dev.swarm.core.model.TaskStatus;
 import dev.swarm.core.plan.Key;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.scheduler.WaitingController;
@@ -85,6 +87,11 @@ class RequestCostTest {
   }
 
   @Test
+  void firstStartOnAnUnsharedVolumeWakesTheSameKeysAmong5And50Services() {
+    assertEquals(keysWokenByFirstStart(5), keysWokenByFirstStart(50));
+  }
+
+  @Test
   void predictionTakesTheSameRoundsBesidePendingTasks() throws RejectedException {
     assertEquals(roundsOfPrediction(0), roundsOfPrediction(20));
   }
@@ -141,6 +148,22 @@ class RequestCostTest {
           Controllers.ALL.wake(state, step.delta(), woken::add);
           woken.forEach(key -> Controllers.ALL.reconcile(state, key, state.at()));
         });
+  }
+
+  private static int keysWokenByFirstStart(int others) {
+    ClusterFixture cluster = cluster(others, others);
+    var service = cluster.service(volume(replicated("new", 1), "new"));
+    cluster.settle();
+    Change start =
+        Change.AdvanceTask.report(
+            cluster.only(cluster.tasks(service)).id(),
+            TaskStatus.of(TaskState.RUNNING, cluster.now(), "started"));
+    Snapshot before = cluster.snapshot();
+    Snapshot.Step step = before.apply(before.index() + 1, before.at(), List.of(start));
+    assertEquals(1, Volumes.named(step.snapshot(), "new").size());
+    List<Key> woken = new ArrayList<>();
+    Controllers.ALL.wake(step.snapshot(), step.delta(), woken::add);
+    return woken.size();
   }
 
   /** Omits the reads that build an index at its first use. */
