@@ -6,6 +6,7 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Delta.Changed;
+import java.util.Set;
 
 /**
  * Detects changes that release a network or an IP address, after which pending tasks may fit on any
@@ -39,7 +40,8 @@ final class AddressReleaseDetector {
         .after()
         .filter(
             after ->
-                before.networks().equals(after.networks()) && NetworkReach.bindAlike(before, after))
+                Set.copyOf(after.networks()).containsAll(before.networks())
+                    && NetworkReach.bindAlike(before, after))
         .isEmpty();
   }
 

@@ -4,7 +4,6 @@ import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.ClusterVolume;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Service;
-import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.spec.HostData;
@@ -13,11 +12,13 @@ import dev.swarm.core.spec.MultipleWriters;
 import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.spec.StoppedServices;
 import dev.swarm.core.spec.Storage;
+import dev.swarm.core.store.internal.TableIndex;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.TaskSpec;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -27,6 +28,13 @@ import java.util.stream.Stream;
  * so no other task may write what that task can reach on shared storage.
  */
 public final class SoleWriters {
+  private static final TableIndex<Task, String> STOPPING_BY_SERVICE_NAME =
+      TableIndex.byEach(
+          task ->
+              task.isRunnable() || !task.occupiesNode()
+                  ? List.of()
+                  : List.of(task.template().service().getName()));
+
   private SoleWriters() {}
 
   /** Whether the service runs one task at a time, or would after a start. */
@@ -176,20 +184,16 @@ public final class SoleWriters {
     }
     Set<String> written = new HashSet<>(HostData.writtenPaths(spec));
     ownVolumes(service, spec).forEach(mount -> written.add(mount.getSource()));
-    return snapshot.tasksOf().keys().stream()
-        .filter(id -> id.equals(service.id()) || !snapshot.services().contains(id))
-        .flatMap(id -> tasksOfReplica(snapshot, id, service, next.slot()))
+    return snapshot
+        .tasks()
+        .in(STOPPING_BY_SERVICE_NAME, service.name())
         .filter(
-            old -> !old.isRunnable() && old.template().service().getName().equals(service.name()))
+            old ->
+                old.serviceId().equals(service.id())
+                    || !snapshot.services().contains(old.serviceId()))
+        .filter(old -> isSingleReplica(service) || old.slot().equals(next.slot()))
         .filter(old -> freeAt(snapshot, service, old).isAfter(now))
         .filter(old -> sharedSources(snapshot, service, old).anyMatch(written::contains))
         .min(Comparator.comparing(Task::id));
-  }
-
-  private static Stream<Task> tasksOfReplica(
-      Snapshot snapshot, ServiceId id, Service service, Slot slot) {
-    Stream<Slot> slots =
-        isSingleReplica(service) ? snapshot.tasksOf(id).slots().keys().stream() : Stream.of(slot);
-    return slots.flatMap(one -> snapshot.tasksIn(id, one).stream());
   }
 }

@@ -19,6 +19,7 @@ import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
 import dev.swarm.core.plan.Key;
 import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.scheduler.Scheduler;
 import dev.swarm.core.scheduler.WaitingController;
 import dev.swarm.core.spec.StackLabel;
 import dev.swarm.core.stage.ClusterFixture;
@@ -89,6 +90,11 @@ class RequestCostTest {
   @Test
   void firstStartOnAnUnsharedVolumeWakesTheSameKeysAmong5And50Services() {
     assertEquals(keysWokenByFirstStart(5), keysWokenByFirstStart(50));
+  }
+
+  @Test
+  void schedulingAWriterNeedsTheSameReadsAmong5And50Services() {
+    assertEquals(readsOfScheduling(5), readsOfScheduling(50));
   }
 
   @Test
@@ -164,6 +170,12 @@ class RequestCostTest {
     List<Key> woken = new ArrayList<>();
     Controllers.ALL.wake(step.snapshot(), step.delta(), woken::add);
     return woken.size();
+  }
+
+  private static long readsOfScheduling(int others) {
+    Snapshot snapshot = cluster(others, 1).snapshot();
+    Service pending = snapshot.serviceNamed("other" + others).orElseThrow();
+    return reads(snapshot, state -> Scheduler.reconcile(state, pending.id(), state.at()));
   }
 
   /** Omits the reads that build an index at its first use. */

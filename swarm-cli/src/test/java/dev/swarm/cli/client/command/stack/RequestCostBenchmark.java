@@ -27,11 +27,9 @@ final class RequestCostBenchmark {
   private static final int ROUNDS = 100;
   private static final int STACKS = 40;
   private static final int PLAN_HAS_CHANGES = 2;
-
-  private enum Tasks {
-    RUNNING,
-    PENDING
-  }
+  private static final String CREATE_PENDING =
+      "service create -d --no-resolve-image --name=stuck%1$d --constraint=node.labels.missing==true"
+          + " --mount=source=stuck%1$d,target=/data busybox";
 
   private final Path directory;
 
@@ -41,26 +39,19 @@ final class RequestCostBenchmark {
 
   @Test
   void deployWithVolumes() throws IOException {
-    for (Tasks tasks : Tasks.values()) {
-      var _ = deployMillis(300, tasks, true);
-      for (int services : new int[] {100, 600, 1_000}) {
-        report(
-            "deploy of %d %s services, with volumes against without".formatted(services, tasks),
-            deployMillis(services, tasks, true),
-            deployMillis(services, tasks, false));
-      }
+    var _ = deployMillis(300, true);
+    for (int services : new int[] {100, 600, 1_000}) {
+      report(
+          "deploy of %d services, with volumes against without".formatted(services),
+          deployMillis(services, true),
+          deployMillis(services, false));
     }
   }
 
   @Test
   void changesAmongOtherServices() throws IOException {
-    var _ = changeMillis(200, Tasks.RUNNING);
-    for (Tasks tasks : Tasks.values()) {
-      compare(
-          "among 1,000 %s services against 200".formatted(tasks),
-          changeMillis(1_000, tasks),
-          changeMillis(200, tasks));
-    }
+    var _ = changeMillis(200);
+    compare("among 1,000 services against 200", changeMillis(1_000), changeMillis(200));
   }
 
   @Test
@@ -69,17 +60,17 @@ final class RequestCostBenchmark {
     compare("beside 400 pending tasks against none", predictionMillis(400), predictionMillis(0));
   }
 
-  private double deployMillis(int services, Tasks tasks, boolean volumes) throws IOException {
+  private double deployMillis(int services, boolean volumes) throws IOException {
     try (StackTestCluster cluster = newCluster()) {
-      return cpuMillis(1, _ -> deploy(cluster, "big", file(services, tasks, volumes)));
+      return cpuMillis(1, _ -> deploy(cluster, "big", file(services, volumes)));
     }
   }
 
-  private Map<String, Double> changeMillis(int services, Tasks others) throws IOException {
+  private Map<String, Double> changeMillis(int services) throws IOException {
     try (StackTestCluster cluster = newCluster()) {
-      deploy(cluster, "big", file(services - 3 * STACKS, others, true));
+      deploy(cluster, "big", file(services - 3 * STACKS, true));
       for (int i = 0; i < STACKS; i++) {
-        deploy(cluster, "small" + i, file(3, Tasks.RUNNING, true));
+        deploy(cluster, "small" + i, file(3, true));
       }
       Map<String, Double> millis = new LinkedHashMap<>();
       String update = "service update -d --env-add=A=B small%d_s%d";
@@ -95,11 +86,11 @@ final class RequestCostBenchmark {
 
   private Map<String, Double> predictionMillis(int pending) throws IOException {
     try (StackTestCluster cluster = newCluster()) {
-      deploy(cluster, "app", file(20, Tasks.RUNNING, false));
-      if (pending > 0) {
-        deploy(cluster, "stuck", file(pending, Tasks.PENDING, true));
+      deploy(cluster, "app", file(20, false));
+      for (int i = 0; i < pending; i++) {
+        run(cluster, CREATE_PENDING.formatted(i));
       }
-      String planned = file(3, Tasks.RUNNING, true);
+      String planned = file(3, true);
       String plan = "stack plan --resolve-image=never -c - new";
       Map<String, Double> millis = new LinkedHashMap<>();
       millis.put(
@@ -109,7 +100,7 @@ final class RequestCostBenchmark {
     }
   }
 
-  private static String file(int services, Tasks tasks, boolean volumes) {
+  private static String file(int services, boolean volumes) {
     StringBuilder file = new StringBuilder("services:\n");
     StringBuilder declared = new StringBuilder(volumes ? "volumes:\n" : "");
     for (int i = 0; i < services; i++) {
@@ -121,9 +112,6 @@ final class RequestCostBenchmark {
       if (volumes) {
         file.append("    volumes: ['data%d:/data']\n".formatted(i));
         declared.append("  data%d: {}\n".formatted(i));
-      }
-      if (tasks == Tasks.PENDING) {
-        file.append("    deploy: {placement: {constraints: [node.labels.missing==true]}}\n");
       }
     }
     if (services > 200) {
