@@ -72,6 +72,7 @@ final class SnapshotEditor {
     this.at = at;
     cluster = base.cluster();
     nodes = base.nodes().edit();
+    VolumeUsers.index(base.services());
     services = base.services().edit();
     objects = base.objects().edit();
     secretNames = base.secretNames();

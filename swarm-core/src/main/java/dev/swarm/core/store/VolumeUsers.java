@@ -89,6 +89,14 @@ public final class VolumeUsers {
     this.services = services;
   }
 
+  /**
+   * Builds the index before a table is edited. Admission looks users up in trial versions, and each
+   * would otherwise build an index that no later version inherits.
+   */
+  static void index(Table<ServiceId, Service> services) {
+    var unused = services.groups(MOUNTERS);
+  }
+
   public static VolumeUsers of(Table<ServiceId, Service> services) {
     return new VolumeUsers(services);
   }

@@ -16,7 +16,7 @@ import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.SoleWriters;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.VolumeUsers;
-import dev.swarm.core.store.internal.Indexes;
+import dev.swarm.core.store.internal.TableIndex;
 import dev.swarm.v1.DeployStep;
 import dev.swarm.v1.Deployment;
 import docker.swarmkit.v1.ContainerSpec;
@@ -33,6 +33,12 @@ import java.util.stream.Stream;
  * That happens if a service is renamed, and the deploy does not prune the old one.
  */
 final class RenamedWriterAdmission {
+  private static final TableIndex<Service, MountSource> MOUNTERS =
+      TableIndex.byEach(service -> sources(service.spec()));
+
+  /** The source of a mount, within one stack. */
+  private record MountSource(String stack, String source) {}
+
   private RenamedWriterAdmission() {}
 
   static Optional<Rejection> check(SpecChange change) {
@@ -48,9 +54,8 @@ final class RenamedWriterAdmission {
       return Checks.OK;
     }
     Snapshot state = change.state();
-    return state
-        .services()
-        .in(Indexes.SERVICES_BY_STACK, stack)
+    return sources(spec).stream()
+        .flatMap(source -> state.services().in(MOUNTERS, source))
         .filter(
             other ->
                 isSameProgram(other.spec().getTask().getContainer(), spec.getTask().getContainer()))
@@ -60,6 +65,13 @@ final class RenamedWriterAdmission {
         .sorted(Comparator.comparing(Service::name))
         .flatMap(other -> commonData(other.spec(), spec).map(mount -> refusal(spec, other, mount)))
         .findFirst();
+  }
+
+  private static List<MountSource> sources(ServiceSpec spec) {
+    String stack = StackLabel.of(spec.getAnnotations());
+    return spec.getTask().getContainer().getMountsList().stream()
+        .map(mount -> new MountSource(stack, mount.getSource()))
+        .toList();
   }
 
   /**
