@@ -185,6 +185,9 @@ final class SlotOutcome {
       return Optional.empty();
     }
     Task next = remaining.getLast();
+    if (!next.occupiesNode() && scenario.vacated().isEmpty()) {
+      return Optional.empty();
+    }
     List<String> volumes =
         next.template().spec().getContainer().getMountsList().stream()
             .filter(Storage::isLocal)
