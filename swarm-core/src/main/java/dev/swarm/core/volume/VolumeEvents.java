@@ -28,6 +28,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Finds the tasks for which a state change may alter what {@link VolumeRule} says. */
@@ -137,9 +138,16 @@ public final class VolumeEvents {
 
   /** Returns the nodes on which a copy has changed in a way that may concern other tasks. */
   static Stream<NodeId> nodesOfChangedCopies(Snapshot now, Delta delta) {
+    // One entry can create a copy and then change it.
+    Set<String> created =
+        changedCopies(delta)
+            .filter(copy -> copy.before().isEmpty())
+            .map(copy -> copy.latest().id())
+            .collect(Collectors.toSet());
     return changedCopies(delta)
-        .filter(copy -> copy.before().isPresent() || !isPrivateFirstCopy(now, copy.latest()))
-        .map(copy -> copy.latest().node());
+        .map(Changed::latest)
+        .filter(copy -> !created.contains(copy.id()) || !isPrivateFirstCopy(now, copy))
+        .map(NodeVolume::node);
   }
 
   /** Whether a volume's only user has made its only copy, and has no other task to place. */
