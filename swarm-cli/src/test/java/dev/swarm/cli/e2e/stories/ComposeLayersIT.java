@@ -36,7 +36,7 @@ final class ComposeLayersIT {
           command: sleep 600
           stop_grace_period: 0s
           deploy: {update_config: {monitor: 100ms}}
-          volumes: ["./www:/www:ro"]
+          volumes: ["./www:/site:ro"]
       """;
 
   /** Prints every path's type, mode, owner and content. */
@@ -95,7 +95,7 @@ final class ComposeLayersIT {
       compose(words).ok();
       assertEquals(
           host.run("sh", "-c", LISTING.formatted(folder.resolve("www"))).ok(),
-          host.swarm("exec", "shop_web", "sh", "-c", LISTING.formatted("/www")).ok());
+          host.swarm("exec", "shop_web", "sh", "-c", LISTING.formatted("/site")).ok());
       return stored() - before;
     }
 
@@ -117,6 +117,8 @@ final class ComposeLayersIT {
               folder.toString(),
               "XDG_CACHE_HOME=" + host.disk().resolve("cache"),
               "DOCKER_BUILDKIT=" + buildKit,
+              // The installed engine's own client can use BuildKit without buildx.
+              "PATH=" + (buildKit == 1 ? "/usr/bin:" : "") + System.getenv("PATH"),
               "DOCKER_HOST=" + host.engine().url(),
               "SWARM_HOST=" + host.daemon().url(),
               DaemonProcess.program().toString(),
