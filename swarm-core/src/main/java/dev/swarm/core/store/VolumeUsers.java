@@ -177,6 +177,11 @@ public final class VolumeUsers {
     return users;
   }
 
+  /** Whether {@link #named} finds a mount. For a fixed name, this reads no service. */
+  public boolean anyNamed(String name) {
+    return services.groups(MOUNTERS).contains(new Group(name, false)) || !named(name).isEmpty();
+  }
+
   /** Returns the other services that may mount one of the template's volumes. */
   public Stream<Service> sharingWith(TaskTemplate template) {
     return VolumeNames.local(template).stream()

@@ -218,7 +218,8 @@ public final class Volumes {
 
   /** Whether a service mounts the copy's volume. */
   public static boolean isMounted(Snapshot snapshot, NodeVolume copy) {
-    return !services(snapshot, copy).isEmpty() || !users(snapshot, copy.name()).isEmpty();
+    return VolumeUsers.of(snapshot.services()).anyNamed(copy.name())
+        || !services(snapshot, copy).isEmpty();
   }
 
   /** Whether the node has a recorded copy, or a task that is about to make one. */
