@@ -6,6 +6,7 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Delta.Changed;
+import java.util.Set;
 
 /**
  * Detects changes that release a network or an IP address, after which pending tasks may fit on any
@@ -15,7 +16,7 @@ final class AddressReleaseDetector {
   private AddressReleaseDetector() {}
 
   static boolean anyIn(Delta delta) {
-    return !delta.networks().isEmpty()
+    return delta.networks().stream().anyMatch(network -> network.before().isPresent())
         || delta.tasks().stream().anyMatch(AddressReleaseDetector::byTask)
         || delta.nodes().stream().anyMatch(AddressReleaseDetector::byNode)
         || delta.services().stream().anyMatch(AddressReleaseDetector::byService);
@@ -39,7 +40,8 @@ final class AddressReleaseDetector {
         .after()
         .filter(
             after ->
-                before.networks().equals(after.networks()) && NetworkReach.bindAlike(before, after))
+                Set.copyOf(after.networks()).containsAll(before.networks())
+                    && NetworkReach.bindAlike(before, after))
         .isEmpty();
   }
 

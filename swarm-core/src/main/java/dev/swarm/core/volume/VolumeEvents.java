@@ -3,6 +3,7 @@ package dev.swarm.core.volume;
 import dev.swarm.core.model.HostPath;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
@@ -22,10 +23,12 @@ import dev.swarm.core.store.VolumeUsers;
 import dev.swarm.core.store.internal.Indexes;
 import dev.swarm.core.store.internal.TableIndex;
 import dev.swarm.v1.HostPathUse;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Finds the tasks for which a state change may alter what {@link VolumeRule} says. */
@@ -43,7 +46,7 @@ public final class VolumeEvents {
       return;
     }
     Set<String> names = new TreeSet<>();
-    changedCopies(delta).forEach(copy -> names.add(copy.name()));
+    changedCopies(delta).forEach(copy -> names.add(copy.latest().name()));
     for (Changed<Node> changed : delta.nodes()) {
       if (Delta.concernsTasks(changed)) {
         Volumes.on(now, changed.latest().id()).forEach(copy -> names.add(copy.name()));
@@ -119,10 +122,10 @@ public final class VolumeEvents {
     return VolumeRule.changesDefaultDelay(delta)
         || changesHostPaths(delta)
         || !delta.of(StoredKinds.UNMARKED_VOLUMES).isEmpty()
-        || !VolumeRule.changedHolds(delta).isEmpty()
+        || !VolumeRule.changedHolds(now, delta).isEmpty()
         || delta.of(StoredKinds.VOLUME_WRITERS).stream()
             .anyMatch(writer -> writer.before().isPresent())
-        || delta.services().stream().anyMatch(VolumeEvents::changesMounter)
+        || delta.services().stream().anyMatch(service -> changesSharer(now, service))
         || delta.tasks().stream().anyMatch(task -> leadsOthers(now, task) || endsWriter(task));
   }
 
@@ -133,19 +136,59 @@ public final class VolumeEvents {
         && Storage.of(task.template().spec()) != Storage.NONE;
   }
 
+  /** Returns the nodes on which a copy has changed in a way that may concern other tasks. */
+  static Stream<NodeId> nodesOfChangedCopies(Snapshot now, Delta delta) {
+    // One entry can create a copy and then change it.
+    Set<String> created =
+        changedCopies(delta)
+            .filter(copy -> copy.before().isEmpty())
+            .map(copy -> copy.latest().id())
+            .collect(Collectors.toSet());
+    return changedCopies(delta)
+        .map(Changed::latest)
+        .filter(copy -> !created.contains(copy.id()) || !isPrivateFirstCopy(now, copy))
+        .map(NodeVolume::node);
+  }
+
+  /** Whether a volume's only user has made its only copy, and has no other task to place. */
+  private static boolean isPrivateFirstCopy(Snapshot now, NodeVolume copy) {
+    List<VolumeUsers.User> users = Volumes.users(now, copy.name());
+    if (users.size() != 1 || Volumes.named(now, copy.name()).size() != 1) {
+      return false;
+    }
+    Service service = users.getFirst().service();
+    return copy.state() == NodeVolume.State.CURRENT
+        && copy.services().equals(List.of(service.name()))
+        && Volumes.isSingle(now, copy.name())
+        && !now.waiting().contains(service.id())
+        && !now.onDownNodes().contains(service.id());
+  }
+
   /** Ignores the new mark that each start of a writer brings. */
-  static Stream<NodeVolume> changedCopies(Delta delta) {
+  private static Stream<Changed<NodeVolume>> changedCopies(Delta delta) {
     UnaryOperator<NodeVolume> normalize =
         copy -> copy.withMark(VolumeMarks.NONE).withMeta(Meta.NONE);
     return delta.of(StoredKinds.VOLUMES).stream()
-        .filter(copy -> !copy.before().map(normalize).equals(copy.after().map(normalize)))
-        .map(Changed::latest);
+        .filter(copy -> !copy.before().map(normalize).equals(copy.after().map(normalize)));
   }
 
   private static boolean changesMounter(Changed<Service> changed) {
     return Stream.concat(changed.before().stream(), changed.after().stream())
             .anyMatch(service -> Storage.mountsLocal(service.template().spec()))
         && !changed.before().map(Service::spec).equals(changed.after().map(Service::spec));
+  }
+
+  /** Whether the change may concern a volume of another service. A template may give any name. */
+  private static boolean changesSharer(Snapshot now, Changed<Service> changed) {
+    VolumeUsers users = VolumeUsers.of(now.services());
+    return changesMounter(changed)
+        && Stream.concat(changed.before().stream(), changed.after().stream())
+            .map(Service::template)
+            .anyMatch(
+                template ->
+                    VolumeNames.local(template).stream()
+                            .anyMatch(mount -> mount.getSource().contains("{{"))
+                        || users.sharingWith(template).findAny().isPresent());
   }
 
   private static boolean leadsOthers(Snapshot now, Changed<Task> changed) {

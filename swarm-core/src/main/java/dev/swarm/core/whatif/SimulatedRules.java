@@ -3,9 +3,14 @@ package dev.swarm.core.whatif;
 import dev.swarm.core.deploy.DeployController;
 import dev.swarm.core.loop.Controllers;
 import dev.swarm.core.loop.Rules;
+import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskId;
 import dev.swarm.core.orchestrator.ScheduleController;
 import dev.swarm.core.plan.Key;
 import dev.swarm.core.plan.Plan;
+import dev.swarm.core.scheduler.WaitingController;
+import dev.swarm.core.scheduler.WaitingController.WaitingKey;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
 import java.time.Duration;
@@ -28,6 +33,9 @@ final class SimulatedRules implements Rules {
 
   private static final int BACKOFF_FACTOR = 8;
 
+  private static final Controllers WITHOUT_REFRESH =
+      Controllers.ALL.with(WaitingController.withoutRefresh());
+
   private final List<Key> activeKeys;
   private final Set<Key> quarantined = new HashSet<>();
   private final Map<Key, Timer> timers = new HashMap<>();
@@ -46,11 +54,29 @@ final class SimulatedRules implements Rules {
 
   private static boolean isActive(Snapshot snapshot, Key key, Instant now) {
     try {
-      Plan plan = Controllers.ALL.reconcile(snapshot, key, now);
+      Plan plan = plan(snapshot, key, now);
       return !plan.commands().isEmpty() || plan.more() || !plan.wakeAt().equals(Instant.MAX);
     } catch (RuntimeException e) {
       return true; // the simulation reports the error
     }
+  }
+
+  private static Plan plan(Snapshot snapshot, Key key, Instant now) {
+    return key instanceof WaitingKey(ServiceId service) && replacesNothing(snapshot, service)
+        ? WITHOUT_REFRESH.reconcile(snapshot, key, now)
+        : Controllers.ALL.reconcile(snapshot, key, now);
+  }
+
+  /** The error of a replacement can decide whether the task that it replaces stops. */
+  private static boolean replacesNothing(Snapshot snapshot, ServiceId service) {
+    for (TaskId id : snapshot.tasksOf(service).unscheduled().keys()) {
+      Task task = snapshot.tasks().get(id);
+      if (task != null
+          && snapshot.tasksIn(service, task.slot()).stream().anyMatch(Task::occupiesNode)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   void quarantine(Key key) {
@@ -76,7 +102,7 @@ final class SimulatedRules implements Rules {
         || key instanceof ScheduleController.ScheduleKey) {
       return Plan.NOTHING;
     }
-    Plan plan = Controllers.ALL.reconcile(snapshot, key, now);
+    Plan plan = plan(snapshot, key, now);
     Timer previous = timers.remove(key);
     if (plan.wakeAt().equals(Instant.MAX)) {
       return plan;
