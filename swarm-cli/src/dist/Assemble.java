@@ -148,11 +148,10 @@ final class Assemble {
             : RuntimeImage.ofThisJdk();
     try (ExecutorService beside = Executors.newSingleThreadExecutor()) {
       Future<Path> linked =
-          beside.submit(
-              () -> {
-                runtime.link(home.resolve("runtime"));
-                return home;
-              });
+          beside.submit(() -> {
+            runtime.link(home.resolve("runtime"));
+            return home;
+          });
       NativeLibraries.unpack(home);
       Jars.slim(home.resolve("lib/client"));
       Jars.slim(home.resolve("lib/daemon"));

@@ -55,9 +55,8 @@ final class Notices {
         libraries.stream()
             .filter(candidate -> name.matches(candidate.jars()))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new IOException(name + " has no line in " + licenses.resolve("libraries.txt")));
+            .orElseThrow(() ->
+                new IOException(name + " has no line in " + licenses.resolve("libraries.txt")));
     List<String> found = textsIn(jar);
     if (!library.text().equals(IN_JAR)) {
       found.add(Files.readString(licenses.resolve(library.text())));
@@ -93,9 +92,8 @@ final class Notices {
             """);
     page.append(index);
     String rule = "=".repeat(80);
-    texts.forEach(
-        (text, jars) ->
-            page.append("\n%s\n%s\n%s\n%s\n".formatted(rule, String.join("\n", jars), rule, text)));
+    texts.forEach((text, jars) ->
+        page.append("\n%s\n%s\n%s\n%s\n".formatted(rule, String.join("\n", jars), rule, text)));
     return page.toString();
   }
 }

@@ -136,13 +136,12 @@ final class ProjectStubs {
 
   private static void copy(InputStream from, OutputStream to) {
     Thread.ofVirtual()
-        .start(
-            () -> {
-              try (to) {
-                from.transferTo(to);
-              } catch (IOException e) {
-                // The command has ended.
-              }
-            });
+        .start(() -> {
+          try (to) {
+            from.transferTo(to);
+          } catch (IOException e) {
+            // The command has ended.
+          }
+        });
   }
 }

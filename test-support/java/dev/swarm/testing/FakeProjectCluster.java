@@ -65,14 +65,13 @@ public class FakeProjectCluster implements ProjectCluster {
               .setImageVolumes(image);
       deployed.stream()
           .filter(old -> old.getAnnotations().getName().equals(name))
-          .forEach(
-              old ->
-                  added
-                      .setBefore(old)
-                      .setAction(
-                          old.equals(service.getSpec())
-                              ? DeployStep.Action.UNCHANGED
-                              : DeployStep.Action.UPDATED));
+          .forEach(old ->
+              added
+                  .setBefore(old)
+                  .setAction(
+                      old.equals(service.getSpec())
+                          ? DeployStep.Action.UNCHANGED
+                          : DeployStep.Action.UPDATED));
       service
           .getSpec()
           .getTask()

@@ -351,10 +351,8 @@ class ArchitectureTest {
         .dependOnClassesThat()
         .resideInAnyPackage(
             CONTROL.keySet().stream()
-                .filter(
-                    other ->
-                        !other.equals(kind)
-                            && !CONTROL.getOrDefault(kind, Set.of()).contains(other))
+                .filter(other ->
+                    !other.equals(kind) && !CONTROL.getOrDefault(kind, Set.of()).contains(other))
                 .map(other -> "dev.swarm.core.control." + other)
                 .toArray(String[]::new))
         .check(imported);

@@ -80,9 +80,8 @@ final class AnonymousVolumes {
     return service.getTask().getContainer().getMountsList().stream()
         .filter(ProjectLabels::isAnonymous)
         .map(Mount::getSource)
-        .anyMatch(
-            source ->
-                source.equals(volume) || source.equals(volume.replaceFirst("-[0-9]+\\z", SLOT)));
+        .anyMatch(source ->
+            source.equals(volume) || source.equals(volume.replaceFirst("-[0-9]+\\z", SLOT)));
   }
 
   /** Whether the engine named a volume, or this class did. */

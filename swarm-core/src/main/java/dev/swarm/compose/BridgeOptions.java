@@ -27,13 +27,12 @@ record BridgeOptions(Mapping networks) {
       return service;
     }
     return defaultAddress(service)
-        .map(
-            address ->
-                service.with(
-                    "ports",
-                    service.mappings("ports").stream()
-                        .map(port -> lacksAddress(service, port) ? on(port, address) : port)
-                        .toList()))
+        .map(address ->
+            service.with(
+                "ports",
+                service.mappings("ports").stream()
+                    .map(port -> lacksAddress(service, port) ? on(port, address) : port)
+                    .toList()))
         .orElse(service);
   }
 
@@ -44,16 +43,14 @@ record BridgeOptions(Mapping networks) {
   /** Describes the ports of a stack's service that would ignore their network's address. */
   List<String> unboundPorts(Mapping service) {
     return defaultAddress(service).stream()
-        .flatMap(
-            address ->
-                service.mappings("ports").stream()
-                    .filter(port -> lacksAddress(service, port))
-                    .map(
-                        port ->
-                            port.position()
-                                .describe(
-                                    "a stack does not apply the network's option %s, so the port would open on all addresses; give the port the address %s, or remove the option"
-                                        .formatted(ADDRESS, address))))
+        .flatMap(address ->
+            service.mappings("ports").stream()
+                .filter(port -> lacksAddress(service, port))
+                .map(port ->
+                    port.position()
+                        .describe(
+                            "a stack does not apply the network's option %s, so the port would open on all addresses; give the port the address %s, or remove the option"
+                                .formatted(ADDRESS, address))))
         .distinct()
         .toList();
   }

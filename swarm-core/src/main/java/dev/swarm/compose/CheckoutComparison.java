@@ -134,14 +134,12 @@ final class CheckoutComparison {
   /** Returns the other checkout whose version of a part was deployed last. */
   Optional<CheckoutRecord> laterCheckout(String service, String name) {
     return others.reversed().stream()
-        .filter(
-            checkout ->
-                checkout.getPartsList().stream()
-                    .anyMatch(
-                        part ->
-                            part.getService().equals(service)
-                                && part.getName().equals(name)
-                                && !part.getSuperseded()))
+        .filter(checkout ->
+            checkout.getPartsList().stream()
+                .anyMatch(part ->
+                    part.getService().equals(service)
+                        && part.getName().equals(name)
+                        && !part.getSuperseded()))
         .findFirst();
   }
 
@@ -155,11 +153,10 @@ final class CheckoutComparison {
   /** Names the checkout that this one is behind. */
   String describeLater(String service) {
     return laterCheckout(service, DEFINITION)
-        .map(
-            checkout ->
-                checkout.getOwnDirectory()
-                    ? "the project's own directory"
-                    : "another checkout on " + Printable.of(checkout.getHost()))
+        .map(checkout ->
+            checkout.getOwnDirectory()
+                ? "the project's own directory"
+                : "another checkout on " + Printable.of(checkout.getHost()))
         .orElse("another checkout");
   }
 
@@ -234,10 +231,8 @@ final class CheckoutComparison {
     }
     // The part has the newest modification time that the source had.
     return own(SHARED, name)
-        .<Predicate<Path>>map(
-            part ->
-                path ->
-                    Files.notExists(path) || Fingerprints.modified(path) <= part.getFingerprint())
+        .<Predicate<Path>>map(part ->
+            path -> Files.notExists(path) || Fingerprints.modified(path) <= part.getFingerprint())
         .orElse(path -> !isNewerThanOthers(SHARED, name, path));
   }
 
@@ -318,18 +313,15 @@ final class CheckoutComparison {
     requireDeclaredFiles(kept);
     Set<Path> sent =
         all.stream()
-            .filter(
-                file ->
-                    own(file.service(), file.name()).isPresent()
-                        || isBehind(file.service(), file.name()))
+            .filter(file ->
+                own(file.service(), file.name()).isPresent()
+                    || isBehind(file.service(), file.name()))
             .map(ProjectFile::source)
             .collect(Collectors.toSet());
     // After a 'down', the swarm no longer has the files.
     Set<Path> onNode = new TreeSet<>(sources(project.selection().all()));
-    onNode.removeIf(
-        source ->
-            all.stream().anyMatch(file -> file.path().startsWith(source))
-                || !hasProtectedFile(source));
+    onNode.removeIf(source ->
+        all.stream().anyMatch(file -> file.path().startsWith(source)) || !hasProtectedFile(source));
     return new KeptFiles(kept, path -> false, onNode, sent);
   }
 
@@ -409,11 +401,10 @@ final class CheckoutComparison {
         .forEach(file -> readOnly.add(Path.of(file).normalize()));
     List<Path> send =
         options.send().stream()
-            .filter(
-                path ->
-                    binds.volumeOf(path).isPresent()
-                        || readOnly.stream()
-                            .noneMatch(source -> source.startsWith(path) || isIn(path, source)))
+            .filter(path ->
+                binds.volumeOf(path).isPresent()
+                    || readOnly.stream()
+                        .noneMatch(source -> source.startsWith(path) || isIn(path, source)))
             .toList();
     return new ProjectOptions(
         options.recreate(), options.renew(), send, options.skip(), options.replace());

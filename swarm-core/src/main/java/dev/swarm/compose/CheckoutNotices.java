@@ -80,17 +80,15 @@ final class CheckoutNotices {
   private void checkInPlace(InPlaceFiles files, KeptFiles kept) {
     files
         .localPaths()
-        .forEach(
-            (name, source) -> {
-              if (InPlaceFiles.hasContent(source)
-                  && !comparison.matchesOwnDirectory(name, source)) {
-                warnings.add(
-                    files.describeUnsent(name)
-                        + (kept.onNode().contains(source)
-                            ? "; to use them instead, pass --send " + name
-                            : ""));
-              }
-            });
+        .forEach((name, source) -> {
+          if (InPlaceFiles.hasContent(source) && !comparison.matchesOwnDirectory(name, source)) {
+            warnings.add(
+                files.describeUnsent(name)
+                    + (kept.onNode().contains(source)
+                        ? "; to use them instead, pass --send " + name
+                        : ""));
+          }
+        });
   }
 
   private void check(StackPlan.Service service, ProjectBinds binds) {
@@ -112,9 +110,8 @@ final class CheckoutNotices {
     String image = service.getAfter().getTask().getContainer().getImage();
     if (PushedReference.isPushed(image) && changes.remove("image")) {
       binds.embedded().stream()
-          .filter(
-              layer ->
-                  layer.service().equals(name) && behind && comparison.isIgnored(layer.source()))
+          .filter(layer ->
+              layer.service().equals(name) && behind && comparison.isIgnored(layer.source()))
           .forEach(layer -> replaced.add(comparison.shown(layer.source())));
       if (comparison
           .own(name, CheckoutComparison.IMAGE)
@@ -155,10 +152,9 @@ final class CheckoutNotices {
     Map<String, ProjectFile> after = byName(comparison.filesOf(service.getAfter()));
     List<ProjectFile> changed =
         before.values().stream()
-            .filter(
-                file ->
-                    !file.id().equals(after.getOrDefault(file.name(), file).id())
-                        || (!after.containsKey(file.name()) && !staysInPlace(file)))
+            .filter(file ->
+                !file.id().equals(after.getOrDefault(file.name(), file).id())
+                    || (!after.containsKey(file.name()) && !staysInPlace(file)))
             .toList();
     comparison.checkIgnored(changed);
     for (ProjectFile file : changed) {
@@ -172,11 +168,10 @@ final class CheckoutNotices {
     return Stream.concat(
             changed.stream(),
             after.values().stream().filter(file -> !before.containsKey(file.name())))
-        .filter(
-            file ->
-                comparison.isBehind(name, file.name())
-                    && !comparison.isEdited(file)
-                    && !comparison.isForced(file.path()))
+        .filter(file ->
+            comparison.isBehind(name, file.name())
+                && !comparison.isEdited(file)
+                && !comparison.isForced(file.path()))
         .map(file -> comparison.shown(file.path()))
         .toList();
   }

@@ -52,12 +52,8 @@ final class CheckoutUpdate {
   void addInPlace(InPlaceFiles files) {
     files
         .localPaths()
-        .forEach(
-            (name, source) ->
-                add(
-                    CheckoutComparison.SHARED,
-                    name,
-                    CheckoutComparison.inPlaceFingerprint(source)));
+        .forEach((name, source) ->
+            add(CheckoutComparison.SHARED, name, CheckoutComparison.inPlaceFingerprint(source)));
   }
 
   /**
@@ -128,13 +124,11 @@ final class CheckoutUpdate {
   private boolean isNew(Part part) {
     return comparison
         .own(part.getService(), part.getName())
-        .map(
-            last ->
-                part.getName().equals(PullSchedule.PART)
-                    || !last.toBuilder().clearDeployedAt().build().equals(part))
-        .orElseGet(
-            () ->
-                part.getFingerprint() != Fingerprints.NONE
-                    || comparison.laterCheckout(part.getService(), part.getName()).isPresent());
+        .map(last ->
+            part.getName().equals(PullSchedule.PART)
+                || !last.toBuilder().clearDeployedAt().build().equals(part))
+        .orElseGet(() ->
+            part.getFingerprint() != Fingerprints.NONE
+                || comparison.laterCheckout(part.getService(), part.getName()).isPresent());
   }
 }

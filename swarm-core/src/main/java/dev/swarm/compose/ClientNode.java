@@ -13,11 +13,10 @@ final class ClientNode {
 
   static Optional<Node> find(ListVolumesResponse listing, List<Node> nodes) {
     return MachineId.read()
-        .flatMap(
-            machine ->
-                nodes.stream()
-                    .filter(node -> machine.equals(listing.getMachinesOrDefault(node.idText(), "")))
-                    .findAny());
+        .flatMap(machine ->
+            nodes.stream()
+                .filter(node -> machine.equals(listing.getMachinesOrDefault(node.idText(), "")))
+                .findAny());
   }
 
   /** Like {@link #find}, for an operation that works only on a node. */
@@ -26,10 +25,9 @@ final class ClientNode {
       throw new ComposeError(ClusterFeature.PROJECT_STATE.refusal(operation));
     }
     return find(listing, nodes)
-        .orElseThrow(
-            () ->
-                new ComposeError(
-                    "cannot %s: this machine is not a ready node of the swarm, or its daemon is an older version; run the command in the project's directory on its node"
-                        .formatted(operation)));
+        .orElseThrow(() ->
+            new ComposeError(
+                "cannot %s: this machine is not a ready node of the swarm, or its daemon is an older version; run the command in the project's directory on its node"
+                    .formatted(operation)));
   }
 }

@@ -59,15 +59,14 @@ record ComposeClusterVolumes(Mapping tree) {
     Set<String> explicit = sources("cluster");
     Set<String> named = sources("volume");
     return tree.child("volumes").names().stream()
-        .filter(
-            key ->
-                explicit.contains(key)
-                    || (named.contains(key) && isDeclaredAsCluster(volume(key)))
-                    || volume(key)
-                        .child(KEY)
-                        .text("group")
-                        .filter(group -> explicit.contains(ClusterVolumes.GROUP + group))
-                        .isPresent())
+        .filter(key ->
+            explicit.contains(key)
+                || (named.contains(key) && isDeclaredAsCluster(volume(key)))
+                || volume(key)
+                    .child(KEY)
+                    .text("group")
+                    .filter(group -> explicit.contains(ClusterVolumes.GROUP + group))
+                    .isPresent())
         .toList();
   }
 

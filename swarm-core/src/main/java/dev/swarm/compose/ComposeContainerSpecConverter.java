@@ -61,12 +61,11 @@ final class ComposeContainerSpecConverter {
 
   static List<String> environment(Mapping environment) {
     return environment.entries().entrySet().stream()
-        .map(
-            each ->
-                each.getKey()
-                    + (YamlValue.isNull(each.getValue())
-                        ? ""
-                        : "=" + ((Scalar) each.getValue()).text()))
+        .map(each ->
+            each.getKey()
+                + (YamlValue.isNull(each.getValue())
+                    ? ""
+                    : "=" + ((Scalar) each.getValue()).text()))
         .sorted()
         .toList();
   }

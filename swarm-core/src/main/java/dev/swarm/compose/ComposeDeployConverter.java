@@ -72,10 +72,9 @@ final class ComposeDeployConverter {
         .ifPresent(update::setOrder);
     config
         .text("max_failure_ratio")
-        .ifPresent(
-            ratio ->
-                update.setMaxFailureRatio(
-                    Math.min(NumberParser.ratio(ratio).floatValue(), Float.MAX_VALUE)));
+        .ifPresent(ratio ->
+            update.setMaxFailureRatio(
+                Math.min(NumberParser.ratio(ratio).floatValue(), Float.MAX_VALUE)));
     return update;
   }
 

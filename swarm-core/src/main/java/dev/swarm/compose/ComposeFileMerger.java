@@ -45,11 +45,10 @@ record ComposeFileMerger(ComposeDialect dialect) {
     Map<String, YamlValue> entries = new LinkedHashMap<>(base.entries());
     Map<String, SourcePosition> keys = new LinkedHashMap<>(base.keys());
     over.entries()
-        .forEach(
-            (key, yamlValue) -> {
-              YamlValue old = entries.get(key);
-              entries.put(key, old == null ? yamlValue : merge(key, old, yamlValue));
-            });
+        .forEach((key, yamlValue) -> {
+          YamlValue old = entries.get(key);
+          entries.put(key, old == null ? yamlValue : merge(key, old, yamlValue));
+        });
     keys.putAll(over.keys());
     return new Mapping(base.position(), entries, keys);
   }

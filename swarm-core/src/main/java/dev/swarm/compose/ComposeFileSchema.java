@@ -172,15 +172,12 @@ final class ComposeFileSchema {
       if (yamlValue instanceof Mapping mapping) {
         mapping
             .keys()
-            .forEach(
-                (name, sourcePosition) -> {
-                  if (!NAME.matcher(name).matches()) {
-                    throw sourcePosition.error(
-                        "the name \""
-                            + name
-                            + "\" may only contain letters, digits, '.', '_' and '-'");
-                  }
-                });
+            .forEach((name, sourcePosition) -> {
+              if (!NAME.matcher(name).matches()) {
+                throw sourcePosition.error(
+                    "the name \"" + name + "\" may only contain letters, digits, '.', '_' and '-'");
+              }
+            });
       }
       return map.read(yamlValue, composeWarnings);
     };

@@ -199,12 +199,10 @@ record ComposeLoader(ComposeLoader.Shared shared, Path folder, Map<String, Strin
         service -> {
           service
               .mappings("volumes")
-              .forEach(
-                  mount ->
-                      ComposePathResolver.relativeBind(mount)
-                          .ifPresent(
-                              source ->
-                                  shared.relativeBinds.put(paths.path(source), source.text())));
+              .forEach(mount ->
+                  ComposePathResolver.relativeBind(mount)
+                      .ifPresent(
+                          source -> shared.relativeBinds.put(paths.path(source), source.text())));
           Mapping result = inherit(paths.inputs(service), "environment");
           return result.has("build")
               ? result.edit("build", build -> inherit(build, "args"))

@@ -56,11 +56,9 @@ record ComposePathResolver(Path folder, Map<String, String> variables) {
           result.with(
               "volumes",
               service.mappings("volumes").stream()
-                  .map(
-                      mount ->
-                          mount.with(
-                              "target",
-                              mount.text("target").orElseThrow().replaceAll("(?<=.)/+$", "")))
+                  .map(mount ->
+                      mount.with(
+                          "target", mount.text("target").orElseThrow().replaceAll("(?<=.)/+$", "")))
                   .toList());
     }
     return service.has("build") ? result.edit("build", this::build) : result;
@@ -115,11 +113,9 @@ record ComposePathResolver(Path folder, Map<String, String> variables) {
   Mapping file(Mapping object) {
     return object
         .scalar("file")
-        .map(
-            file ->
-                object.with(
-                    "file",
-                    Scalar.text(file.position(), resolve(folder, file).normalize().toString())))
+        .map(file ->
+            object.with(
+                "file", Scalar.text(file.position(), resolve(folder, file).normalize().toString())))
         .orElse(object);
   }
 

@@ -18,22 +18,20 @@ record ComposeProfiles(List<String> active) {
   }
 
   Mapping select(Mapping services) {
-    return services.retain(
-        name -> {
-          List<String> own = namesOf(services.child(name));
-          return own.isEmpty() || active.contains("*") || own.stream().anyMatch(active::contains);
-        });
+    return services.retain(name -> {
+      List<String> own = namesOf(services.child(name));
+      return own.isEmpty() || active.contains("*") || own.stream().anyMatch(active::contains);
+    });
   }
 
   /** Docker deploys a stack with any value in this key, so other types count as no profile. */
   static List<String> namesOf(Mapping service) {
     return service.get("profiles").stream()
         .flatMap(value -> value instanceof Sequence list ? list.items().stream() : Stream.of(value))
-        .flatMap(
-            item ->
-                item instanceof Scalar name && !name.text().isEmpty()
-                    ? Stream.of(name.text())
-                    : Stream.empty())
+        .flatMap(item ->
+            item instanceof Scalar name && !name.text().isEmpty()
+                ? Stream.of(name.text())
+                : Stream.empty())
         .toList();
   }
 }

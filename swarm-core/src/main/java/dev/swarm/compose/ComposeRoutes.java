@@ -37,14 +37,12 @@ final class ComposeRoutes {
   static void warn(Mapping service, ComposeWarnings warnings) {
     Map<String, String> plain = plainLabels(service);
     Map<String, String> deploy = service.child("deploy").map("labels");
-    plain.forEach(
-        (key, value) -> {
-          if (!deploy.getOrDefault(key, value).equals(value)) {
-            warnings.warn(
-                "Ignoring "
-                    + service.at("labels").describe(key + ": deploy.labels has another value"));
-          }
-        });
+    plain.forEach((key, value) -> {
+      if (!deploy.getOrDefault(key, value).equals(value)) {
+        warnings.warn(
+            "Ignoring " + service.at("labels").describe(key + ": deploy.labels has another value"));
+      }
+    });
     if (service.has("expose")
         && (plain.containsKey(DomainRoute.LABEL) || deploy.containsKey(DomainRoute.LABEL))) {
       warnings.handled(Set.of("expose"));

@@ -24,12 +24,8 @@ record ComposeSecretAndConfigConverter(ComposeProject project, StackNamespace st
   List<SecretReference> secrets(Mapping service) {
     return references(service, "secret").stream()
         .sorted(Comparator.comparing(Reference::name))
-        .map(
-            each ->
-                SecretReference.newBuilder()
-                    .setSecretName(each.name())
-                    .setFile(each.file())
-                    .build())
+        .map(each ->
+            SecretReference.newBuilder().setSecretName(each.name()).setFile(each.file()).build())
         .toList();
   }
 
@@ -38,10 +34,9 @@ record ComposeSecretAndConfigConverter(ComposeProject project, StackNamespace st
     container.addAllSecrets(secrets(service));
     List<ConfigReference.Builder> configs = new ArrayList<>();
     references(service, "config")
-        .forEach(
-            each ->
-                configs.add(
-                    ConfigReference.newBuilder().setConfigName(each.name()).setFile(each.file())));
+        .forEach(each ->
+            configs.add(
+                ConfigReference.newBuilder().setConfigName(each.name()).setFile(each.file())));
     Mapping credentials = service.child("credential_spec");
     if (credentials.entries().size() > 1) {
       throw credentials
@@ -61,14 +56,13 @@ record ComposeSecretAndConfigConverter(ComposeProject project, StackNamespace st
     credentials
         .scalar("config")
         .map(config -> name(config, "config"))
-        .ifPresent(
-            name -> {
-              privileges.getCredentialSpecBuilder().setConfig(name);
-              configs.add(
-                  ConfigReference.newBuilder()
-                      .setConfigName(name)
-                      .setRuntime(RuntimeTarget.getDefaultInstance()));
-            });
+        .ifPresent(name -> {
+          privileges.getCredentialSpecBuilder().setConfig(name);
+          configs.add(
+              ConfigReference.newBuilder()
+                  .setConfigName(name)
+                  .setRuntime(RuntimeTarget.getDefaultInstance()));
+        });
     configs.sort(Comparator.comparing(ConfigReference.Builder::getConfigName));
     configs.forEach(container::addConfigs);
   }

@@ -175,9 +175,8 @@ final class ComposeVolumeSchema {
   private static void checkConflicts(
       YamlValue mount, List<String> options, ComposeWarnings warnings) {
     Map<String, String> applied = new HashMap<>();
-    options.forEach(
-        option ->
-            applied.merge(setting(option), option, (old, next) -> old.equals("ro") ? old : next));
+    options.forEach(option ->
+        applied.merge(setting(option), option, (old, next) -> old.equals("ro") ? old : next));
     for (String option : options) {
       String winner = applied.getOrDefault(setting(option), option);
       if (!winner.equals(option)) {

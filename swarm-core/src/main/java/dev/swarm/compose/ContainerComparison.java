@@ -136,15 +136,14 @@ record ContainerComparison(ProjectDeploy deploy, StackNamespace stack, String no
             .collect(
                 Collectors.groupingBy(
                     container -> stack.scope(container.service()), Collectors.counting()));
-    needed.forEach(
-        (service, containers) -> {
-          List<String> nodes = nodesOf(service, plan);
-          if (Collections.frequency(nodes, node) < Math.min(containers, nodes.size())) {
-            throw refusal(
-                "service %s would start on another node, without its data or its machine's network; activate node %s, and let the service's placement choose it"
-                    .formatted(service, node));
-          }
-        });
+    needed.forEach((service, containers) -> {
+      List<String> nodes = nodesOf(service, plan);
+      if (Collections.frequency(nodes, node) < Math.min(containers, nodes.size())) {
+        throw refusal(
+            "service %s would start on another node, without its data or its machine's network; activate node %s, and let the service's placement choose it"
+                .formatted(service, node));
+      }
+    });
   }
 
   private static List<String> nodesOf(String service, StackPlan plan) {
@@ -161,10 +160,9 @@ record ContainerComparison(ProjectDeploy deploy, StackNamespace stack, String no
       Set<String> nodes = new TreeSet<>(nodesOf(service.getName(), plan));
       nodes.remove("");
       if (deploy.origin().replaced().stream()
-          .anyMatch(
-              each ->
-                  stack.scope(each.service()).equals(service.getName())
-                      && !each.anonymousVolumes().isEmpty())) {
+          .anyMatch(each ->
+              stack.scope(each.service()).equals(service.getName())
+                  && !each.anonymousVolumes().isEmpty())) {
         // The managers learn of its anonymous volumes only after the user has agreed.
         nodes = Set.of(node);
       }
@@ -213,9 +211,8 @@ record ContainerComparison(ProjectDeploy deploy, StackNamespace stack, String no
       List<String> had = container.details().at("Config", "Env").texts();
       List<String> changed =
           serviceOf(container).getTask().getContainer().getEnvList().stream()
-              .filter(
-                  variable ->
-                      variable.contains("=") && !variable.contains("{{") && !had.contains(variable))
+              .filter(variable ->
+                  variable.contains("=") && !variable.contains("{{") && !had.contains(variable))
               .map(variable -> variable.split("=", 2)[0])
               .toList();
       if (container.isRunning() && !changed.isEmpty()) {

@@ -101,18 +101,16 @@ final class DeployedCheckout {
     warnings.addAll(notices.warnings());
     project.selection().named().stream()
         .filter(name -> forJob && comparison.isOutdated(name))
-        .forEach(
-            name ->
-                warnings.add(
-                    "%s: the job uses this checkout's version, although %s has deployed the service since"
-                        .formatted(name, comparison.describeLater(name))));
+        .forEach(name ->
+            warnings.add(
+                "%s: the job uses this checkout's version, although %s has deployed the service since"
+                    .formatted(name, comparison.describeLater(name))));
     volumes.existing().stream()
         .filter(volume -> forJob && volume.isChanged())
-        .forEach(
-            volume ->
-                warnings.add(
-                    "%s: the job needs your local edits, so they are sent to volume %s, where running tasks see them too"
-                        .formatted(volume.shown(), volume.name())));
+        .forEach(volume ->
+            warnings.add(
+                "%s: the job needs your local edits, so they are sent to volume %s, where running tasks see them too"
+                    .formatted(volume.shown(), volume.name())));
     return warnings;
   }
 
@@ -147,10 +145,9 @@ final class DeployedCheckout {
     Stream.concat(volumes.created().stream(), volumes.existing().stream())
         .forEach(update::addVolume);
     project.inPlace().filter(InPlaceFiles::isHere).ifPresent(update::addInPlace);
-    update.removeOthers(
-        name ->
-            recorded.contains(name)
-                || !(name.equals(CheckoutComparison.SHARED) || project.allServices().has(name)));
+    update.removeOthers(name ->
+        recorded.contains(name)
+            || !(name.equals(CheckoutComparison.SHARED) || project.allServices().has(name)));
     return update;
   }
 }

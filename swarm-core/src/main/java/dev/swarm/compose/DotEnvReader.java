@@ -93,10 +93,9 @@ final class DotEnvReader {
       SourcePosition position = new SourcePosition(file, line, 1, "");
       MatchResult key =
           take(KEY)
-              .orElseThrow(
-                  () ->
-                      position.error(
-                          "invalid variable name: write NAME=value, or start a comment with #"));
+              .orElseThrow(() ->
+                  position.error(
+                      "invalid variable name: write NAME=value, or start a comment with #"));
       String name = key.group(1);
       String value =
           key.group(2) == null

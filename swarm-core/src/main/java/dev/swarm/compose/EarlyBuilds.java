@@ -116,10 +116,9 @@ public final class EarlyBuilds implements AutoCloseable {
     List<String> all = images.services();
     return all.stream()
         .filter(images::isRepeatable)
-        .filter(
-            name ->
-                all.subList(0, all.indexOf(name)).stream()
-                    .noneMatch(earlier -> images.follows(name, earlier)))
+        .filter(name ->
+            all.subList(0, all.indexOf(name)).stream()
+                .noneMatch(earlier -> images.follows(name, earlier)))
         .limit(ConcurrentSteps.RUNNING_MAX)
         .toList();
   }
@@ -165,12 +164,11 @@ public final class EarlyBuilds implements AutoCloseable {
       Map<String, String> localNames, BuiltImages built, ProjectCluster cluster)
       throws IOException {
     Map<String, InspectedImage> images = new HashMap<>();
-    unchanged.forEach(
-        (name, early) -> {
-          if (early.images().localName(name).equals(localNames.get(name))) {
-            images.put(name, early.previous());
-          }
-        });
+    unchanged.forEach((name, early) -> {
+      if (early.images().localName(name).equals(localNames.get(name))) {
+        images.put(name, early.previous());
+      }
+    });
     if (images.size() == localNames.size()) {
       return images;
     }

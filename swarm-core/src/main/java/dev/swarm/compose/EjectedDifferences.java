@@ -136,11 +136,10 @@ final class EjectedDifferences {
   private static Set<String> dataOf(ServiceSpec service) {
     return service.getTask().getContainer().getMountsList().stream()
         .filter(mount -> !mount.getReadonly() && !mount.getSource().isEmpty())
-        .map(
-            mount ->
-                ProjectLabels.isAnonymous(mount)
-                    ? "the anonymous volume at " + mount.getTarget()
-                    : HostData.describe(mount.getSource()))
+        .map(mount ->
+            ProjectLabels.isAnonymous(mount)
+                ? "the anonymous volume at " + mount.getTarget()
+                : HostData.describe(mount.getSource()))
         .collect(Collectors.toCollection(TreeSet::new));
   }
 

@@ -134,10 +134,9 @@ final class EjectedImages {
     Optional<Inspected> found =
         references
             .lines()
-            .filter(
-                local ->
-                    image.endsWith(
-                        "@" + PushedImage.publicDigest(local.substring(local.indexOf('@') + 1))))
+            .filter(local ->
+                image.endsWith(
+                    "@" + PushedImage.publicDigest(local.substring(local.indexOf('@') + 1))))
             .findFirst()
             .flatMap(local -> Inspected.image(cluster, local))
             .or(() -> adopted ? Inspected.image(cluster, adoptedName(image)) : Optional.empty());

@@ -152,10 +152,8 @@ final class InPlaceFiles {
 
   List<String> notes() {
     return mounted.values().stream()
-        .map(
-            source ->
-                "%s: stays in %s on node %s"
-                    .formatted(source.getName(), source.getPath(), nodeName))
+        .map(source ->
+            "%s: stays in %s on node %s".formatted(source.getName(), source.getPath(), nodeName))
         .toList();
   }
 

@@ -245,14 +245,11 @@ public final class JobMounts {
     for (Mount mount : job.getTask().getContainer().getMountsList()) {
       List<VolumeCopy> copies =
           all.stream()
-              .filter(
-                  copy ->
-                      mount.getType() == Mount.Type.VOLUME
-                          && copy.getName().equals(mount.getSource()))
-              .filter(
-                  copy ->
-                      copy.getState() == VolumeCopy.State.CURRENT
-                          || copy.getState() == VolumeCopy.State.UNUSED)
+              .filter(copy ->
+                  mount.getType() == Mount.Type.VOLUME && copy.getName().equals(mount.getSource()))
+              .filter(copy ->
+                  copy.getState() == VolumeCopy.State.CURRENT
+                      || copy.getState() == VolumeCopy.State.UNUSED)
               .toList();
       if (!copies.isEmpty() && copies.stream().noneMatch(copy -> copy.getNodeId().equals(node))) {
         throw error(

@@ -54,12 +54,11 @@ final class LocalBinds implements BindSources {
     loader
         .shared()
         .relativeBinds
-        .forEach(
-            (path, written) -> {
-              if (written.startsWith("~")) {
-                inHome.put(Path.of(path).normalize(), slashed(Path.of(written).normalize()));
-              }
-            });
+        .forEach((path, written) -> {
+          if (written.startsWith("~")) {
+            inHome.put(Path.of(path).normalize(), slashed(Path.of(written).normalize()));
+          }
+        });
     Set<Path> written = new HashSet<>();
     for (Mapping service : project.allServices().children()) {
       for (Mapping mount : service.mappings("volumes")) {
@@ -83,12 +82,11 @@ final class LocalBinds implements BindSources {
     files.retainAll(written);
     volumes
         .keySet()
-        .removeIf(
-            path ->
-                !files.contains(path)
-                    && (Files.isRegularFile(path)
-                        || Stream.iterate(path, Objects::nonNull, Path::getParent)
-                            .noneMatch(written::contains)));
+        .removeIf(path ->
+            !files.contains(path)
+                && (Files.isRegularFile(path)
+                    || Stream.iterate(path, Objects::nonNull, Path::getParent)
+                        .noneMatch(written::contains)));
     if (inPlace.isPresent()) {
       writtenInPlace.addAll(written);
       volumes.clear();

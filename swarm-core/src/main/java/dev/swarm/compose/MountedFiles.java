@@ -64,11 +64,8 @@ final class MountedFiles {
       // A checkout may lack the files that git ignores.
       local
           .source(mount)
-          .filter(
-              source ->
-                  task.hasContainer()
-                      && Files.exists(source)
-                      && !local.volumes().containsKey(source))
+          .filter(source ->
+              task.hasContainer() && Files.exists(source) && !local.volumes().containsKey(source))
           .ifPresent(source -> refresh(mount, source));
     }
     kept.running().forEach(this::keepVersion);
@@ -110,11 +107,10 @@ final class MountedFiles {
   private void readDeclared(String section, List<String> used) {
     Mapping all = project.whole().child(section);
     Mapping files =
-        all.retain(
-            key ->
-                used.contains(ComposeValues.name(stack, key, all.child(key)))
-                    && !kept.has(section, ComposeValues.name(stack, key, all.child(key)))
-                    && all.child(key).text("file").map(Path::of).filter(Files::exists).isPresent());
+        all.retain(key ->
+            used.contains(ComposeValues.name(stack, key, all.child(key)))
+                && !kept.has(section, ComposeValues.name(stack, key, all.child(key)))
+                && all.child(key).text("file").map(Path::of).filter(Files::exists).isPresent());
     new ComposeObjectConverter(project.withTree(empty().with(section, files)), stack)
         .addObjects(objects);
   }

@@ -237,14 +237,13 @@ public final class ProjectAdoption {
         cluster.docker(List.of("volume", "rm", emptied));
       }
       DeployResponse.Builder result = response.toBuilder();
-      volumes.forEach(
-          (former, current) -> {
-            if (!handedOver.contains(former)) {
-              result.addWarnings(
-                  "The tasks use volume %2$s, which has the data from before the interrupted adoption. Volume %1$s is kept, with anything that Docker Compose wrote since; if you do not need it, run 'docker volume rm %1$s'."
-                      .formatted(former, current));
-            }
-          });
+      volumes.forEach((former, current) -> {
+        if (!handedOver.contains(former)) {
+          result.addWarnings(
+              "The tasks use volume %2$s, which has the data from before the interrupted adoption. Volume %1$s is kept, with anything that Docker Compose wrote since; if you do not need it, run 'docker volume rm %1$s'."
+                  .formatted(former, current));
+        }
+      });
       return result.addAllWarnings(TakeoverVolumes.retire(cluster, deploy.binds())).build();
     } catch (IOException e) {
       return response.toBuilder()

@@ -151,11 +151,10 @@ public final class ProjectDeploy {
     return Stream.concat(
             mountNotes().stream(),
             draft.translator().images().services().stream()
-                .map(
-                    name ->
-                        name
-                            + ": a deploy builds and pushes its image, and restarts it if the image"
-                            + " changed; this plan does not build"))
+                .map(name ->
+                    name
+                        + ": a deploy builds and pushes its image, and restarts it if the image"
+                        + " changed; this plan does not build"))
         .toList();
   }
 
@@ -186,15 +185,14 @@ public final class ProjectDeploy {
   /** Returns a line for each service that says what changes. */
   public List<String> changes() {
     return draft.plan().getServicesList().stream()
-        .map(
-            service ->
-                stack.descope(service.getName())
-                    + ": "
-                    + ServiceChanges.describe(
-                        service,
-                        volumes.existing().stream()
-                            .filter(volume -> StackDraft.mounts(service.getAfter(), volume))
-                            .toList()))
+        .map(service ->
+            stack.descope(service.getName())
+                + ": "
+                + ServiceChanges.describe(
+                    service,
+                    volumes.existing().stream()
+                        .filter(volume -> StackDraft.mounts(service.getAfter(), volume))
+                        .toList()))
         .toList();
   }
 
@@ -334,10 +332,8 @@ public final class ProjectDeploy {
     }
     // Other nodes may still have the image that a service runs now.
     return inState(ImageVolumes.State.UNAVAILABLE).stream()
-        .filter(
-            service ->
-                service.hasAfter()
-                    && !imageOf(service.getAfter()).equals(imageOf(service.getBefore())))
+        .filter(service ->
+            service.hasAfter() && !imageOf(service.getAfter()).equals(imageOf(service.getBefore())))
         .toList();
   }
 

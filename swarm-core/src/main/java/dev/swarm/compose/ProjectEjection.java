@@ -187,10 +187,9 @@ public final class ProjectEjection {
   private void checkVolumes() {
     List<VolumeCopy> current =
         volumes().stream()
-            .filter(
-                copy ->
-                    copy.getState() == VolumeCopy.State.CURRENT
-                        || copy.getState() == VolumeCopy.State.MISSING)
+            .filter(copy ->
+                copy.getState() == VolumeCopy.State.CURRENT
+                    || copy.getState() == VolumeCopy.State.MISSING)
             .toList();
     List<String> here =
         current.stream()

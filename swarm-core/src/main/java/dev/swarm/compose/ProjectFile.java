@@ -56,20 +56,15 @@ record ProjectFile(
     List<ProjectFile> files = new ArrayList<>();
     for (Reference reference : references(spec.getTask())) {
       declared(reference, project, stack)
-          .map(
-              path ->
-                  of(service, reference.noun() + " " + reference.object(), path, path, reference))
-          .or(
-              () ->
-                  sources.stream()
-                      .flatMap(
-                          source ->
-                              find(reference, source, local)
-                                  .map(
-                                      path ->
-                                          of(service, local.shown(path), path, source, reference))
-                                  .stream())
-                      .findFirst())
+          .map(path ->
+              of(service, reference.noun() + " " + reference.object(), path, path, reference))
+          .or(() ->
+              sources.stream()
+                  .flatMap(source ->
+                      find(reference, source, local)
+                          .map(path -> of(service, local.shown(path), path, source, reference))
+                          .stream())
+                  .findFirst())
           .ifPresent(files::add);
     }
     return files;
@@ -91,16 +86,12 @@ record ProjectFile(
   private static List<Reference> references(TaskSpec task) {
     return Stream.concat(
             TaskFiles.secrets(task).stream()
-                .map(
-                    each ->
-                        new Reference(
-                            true, each.getSecretName(), each.getSecretId(), each.getFile())),
+                .map(each ->
+                    new Reference(true, each.getSecretName(), each.getSecretId(), each.getFile())),
             TaskFiles.configs(task).stream()
                 .filter(ConfigReference::hasFile)
-                .map(
-                    each ->
-                        new Reference(
-                            false, each.getConfigName(), each.getConfigId(), each.getFile())))
+                .map(each ->
+                    new Reference(false, each.getConfigName(), each.getConfigId(), each.getFile())))
         .toList();
   }
 
@@ -121,10 +112,8 @@ record ProjectFile(
     List<String> names = List.of(reference.target().getName().split("/+", -1));
     try {
       return IntStream.range(0, names.size())
-          .mapToObj(
-              depth ->
-                  source.resolve(
-                      String.join("/", names.subList(names.size() - depth, names.size()))))
+          .mapToObj(depth ->
+              source.resolve(String.join("/", names.subList(names.size() - depth, names.size()))))
           .filter(path -> local.fileName(path).equals(reference.object()))
           .findFirst();
     } catch (InvalidPathException notOnThisSystem) {

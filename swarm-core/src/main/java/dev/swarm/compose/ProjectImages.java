@@ -290,15 +290,14 @@ final class ProjectImages {
     return FIRST_STEP
         .matcher(dockerfile(build))
         .results()
-        .map(
-            stage ->
-                String.join(
-                    " ",
-                    stage.group(1),
-                    stage.group(2),
-                    stage.group(2).matches("(?i)(COPY|ADD) (?!.*(--from|://)).*")
-                        ? build.text("context").orElse("")
-                        : ""))
+        .map(stage ->
+            String.join(
+                " ",
+                stage.group(1),
+                stage.group(2),
+                stage.group(2).matches("(?i)(COPY|ADD) (?!.*(--from|://)).*")
+                    ? build.text("context").orElse("")
+                    : ""))
         .toList();
   }
 
@@ -573,13 +572,10 @@ final class ProjectImages {
     } else {
       build
           .text("dockerfile")
-          .ifPresent(
-              file ->
-                  words.add(
-                      "--file="
-                          + (new File(context).isAbsolute()
-                              ? Path.of(context).resolve(file)
-                              : file)));
+          .ifPresent(file ->
+              words.add(
+                  "--file="
+                      + (new File(context).isAbsolute() ? Path.of(context).resolve(file) : file)));
     }
     for (String key : build.names()) {
       String flag = "--" + key.replace('_', '-') + "=";
@@ -666,13 +662,12 @@ final class ProjectImages {
         secret
             .scalar("environment")
             .map(name -> project.loader().variablesAt(name.position()).get(name.text()))
-            .orElseThrow(
-                () ->
-                    reference
-                        .position()
-                        .error(
-                            "the build secret has no value; declare it under \"secrets:\" with a"
-                                + " file, or a variable that is set")));
+            .orElseThrow(() ->
+                reference
+                    .position()
+                    .error(
+                        "the build secret has no value; declare it under \"secrets:\" with a"
+                            + " file, or a variable that is set")));
     return id + ",env=" + variable;
   }
 }

@@ -54,10 +54,9 @@ public final class ProjectJob {
         .putLabels(StackNamespace.LABEL, StackLabel.of(service.getAnnotations()))
         .putAllLabels(ContainerOption.replacingTasks(service.getAnnotations().getLabelsMap()));
     service.getAnnotations().getLabelsMap().entrySet().stream()
-        .filter(
-            label ->
-                INHERITED_LABELS.contains(label.getKey())
-                    || SocketLabelMistakes.resembles(label.getKey(), label.getValue()))
+        .filter(label ->
+            INHERITED_LABELS.contains(label.getKey())
+                || SocketLabelMistakes.resembles(label.getKey(), label.getValue()))
         .forEach(label -> job.getAnnotationsBuilder().putLabels(label.getKey(), label.getValue()));
     TaskSpec.Builder task = job.getTaskBuilder().clearRestart();
     task.getRestartBuilder().setCondition(docker.swarmkit.v1.RestartPolicy.RestartCondition.NONE);

@@ -125,14 +125,13 @@ final class ProjectLimits {
   private static void checkKeys(Mapping settings, List<String> problems) {
     settings
         .entries()
-        .forEach(
-            (key, value) -> {
-              String remedy = REMEDIES.get(key);
-              if (remedy != null
-                  && !(value instanceof Scalar given
-                      && given.text().matches("|false|" + ALLOWED.getOrDefault(key, "")))) {
-                problems.add(settings.at(key).describe(remedy));
-              }
-            });
+        .forEach((key, value) -> {
+          String remedy = REMEDIES.get(key);
+          if (remedy != null
+              && !(value instanceof Scalar given
+                  && given.text().matches("|false|" + ALLOWED.getOrDefault(key, "")))) {
+            problems.add(settings.at(key).describe(remedy));
+          }
+        });
   }
 }

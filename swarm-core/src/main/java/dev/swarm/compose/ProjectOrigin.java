@@ -143,10 +143,9 @@ final class ProjectOrigin {
   private boolean isElsewhere(Mount mount, String nodeId) {
     List<String> nodes =
         listing.getCopiesList().stream()
-            .filter(
-                copy ->
-                    copy.getName().equals(mount.getSource())
-                        && copy.getState() == VolumeCopy.State.CURRENT)
+            .filter(copy ->
+                copy.getName().equals(mount.getSource())
+                    && copy.getState() == VolumeCopy.State.CURRENT)
             .map(VolumeCopy::getNodeId)
             .toList();
     return !nodes.isEmpty() && !nodes.contains(nodeId);
@@ -206,14 +205,13 @@ final class ProjectOrigin {
     LocalBinds copied = copiedBinds();
     copied
         .volumes()
-        .forEach(
-            (source, position) -> {
-              if (volumeNames().contains(copied.volumeName(source))) {
-                throw position.error(
-                    "cannot keep %s in place: its data is in volume %s; run 'swarm compose eject' to copy it back, or remove the volume if it is obsolete"
-                        .formatted(copied.shown(source), copied.volumeName(source)));
-              }
-            });
+        .forEach((source, position) -> {
+          if (volumeNames().contains(copied.volumeName(source))) {
+            throw position.error(
+                "cannot keep %s in place: its data is in volume %s; run 'swarm compose eject' to copy it back, or remove the volume if it is obsolete"
+                    .formatted(copied.shown(source), copied.volumeName(source)));
+          }
+        });
     inPlace = Optional.of(InPlaceFiles.at(project.loader().folder(), node));
   }
 
@@ -247,10 +245,9 @@ final class ProjectOrigin {
       Optional<Path> stranded =
           local
               .source(mount)
-              .filter(
-                  path ->
-                      local.volumes().containsKey(path)
-                          && !volumeNames().contains(local.volumeName(path)))
+              .filter(path ->
+                  local.volumes().containsKey(path)
+                      && !volumeNames().contains(local.volumeName(path)))
               .filter(path -> !path.toString().equals(onNode) || Files.notExists(path));
       if (!onNode.isEmpty() && stranded.isPresent()) {
         return true;

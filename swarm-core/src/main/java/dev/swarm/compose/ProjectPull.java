@@ -35,9 +35,8 @@ public final class ProjectPull {
           .services()
           .child(name)
           .text("image")
-          .filter(
-              tag ->
-                  ImageReference.isTagOnly(tag) && !images.isPushed(name) && !runsPushedImage(name))
+          .filter(tag ->
+              ImageReference.isTagOnly(tag) && !images.isPushed(name) && !runsPushedImage(name))
           .ifPresent(tag -> tagsByService.put(name, ImageReference.normalized(tag)));
     }
     tagsByService.values().forEach(tag -> found.computeIfAbsent(tag, lookups.lookUp()));
@@ -51,10 +50,9 @@ public final class ProjectPull {
 
   private boolean runsPushedImage(String name) {
     return service(name)
-        .filter(
-            each ->
-                PushedReference.isPushed(each.getTask().getContainer().getImage())
-                    && ProjectControl.imageOf(each).isEmpty())
+        .filter(each ->
+            PushedReference.isPushed(each.getTask().getContainer().getImage())
+                && ProjectControl.imageOf(each).isEmpty())
         .isPresent();
   }
 
@@ -104,10 +102,9 @@ public final class ProjectPull {
   public List<String> failures() {
     return tagsByService.entrySet().stream()
         .filter(each -> lookup(each.getValue()).getDigest().isEmpty())
-        .map(
-            each ->
-                "%s: cannot look up image %s: %s"
-                    .formatted(each.getKey(), each.getValue(), lookup(each.getValue()).getError()))
+        .map(each ->
+            "%s: cannot look up image %s: %s"
+                .formatted(each.getKey(), each.getValue(), lookup(each.getValue()).getError()))
         .toList();
   }
 }

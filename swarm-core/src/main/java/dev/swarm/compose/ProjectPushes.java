@@ -20,10 +20,9 @@ record ProjectPushes(
   Map<String, String> push(Map<String, InspectedImage> local, UnaryOperator<String> platformOf)
       throws IOException {
     Map<String, String> references = new HashMap<>();
-    local.forEach(
-        (name, image) ->
-            storedReference(name, image, platformOf.apply(name))
-                .ifPresent(reference -> references.put(name, reference)));
+    local.forEach((name, image) ->
+        storedReference(name, image, platformOf.apply(name))
+            .ifPresent(reference -> references.put(name, reference)));
 
     List<String> changed =
         local.keySet().stream().filter(name -> !references.containsKey(name)).sorted().toList();

@@ -200,12 +200,11 @@ public final class ProjectReader {
 
   private Path folder(List<String> given) {
     return directory
-        .or(
-            () ->
-                given.stream()
-                    .filter(file -> !file.equals(ComposeProject.STDIN))
-                    .findFirst()
-                    .map(ComposeProject::folder))
+        .or(() ->
+            given.stream()
+                .filter(file -> !file.equals(ComposeProject.STDIN))
+                .findFirst()
+                .map(ComposeProject::folder))
         .orElse(start)
         .toAbsolutePath()
         .normalize();

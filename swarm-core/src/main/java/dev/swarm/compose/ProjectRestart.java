@@ -126,9 +126,8 @@ public final class ProjectRestart {
       MountedFiles mounted = service.getValue();
       TaskSpec.Builder task = mounted.task().toBuilder();
       mounted.stale().stream()
-          .filter(
-              source ->
-                  comparison.isDefinitionEdited(name) || comparison.isSourceEdited(name, source))
+          .filter(source ->
+              comparison.isDefinitionEdited(name) || comparison.isSourceEdited(name, source))
           .forEach(source -> warnStale(name, source, "it is not deployed in its present form"));
       if (!mounted.embedded().isEmpty()) {
         replaceLayers(name, mounted.embedded(), task.getContainerBuilder());
@@ -191,11 +190,10 @@ public final class ProjectRestart {
     }
     List<String> replaced =
         comparison.running(name).stream()
-            .filter(
-                old ->
-                    sent.stream()
-                        .noneMatch(
-                            file -> file.name().equals(old.name()) && file.id().equals(old.id())))
+            .filter(old ->
+                sent.stream()
+                    .noneMatch(
+                        file -> file.name().equals(old.name()) && file.id().equals(old.id())))
             .filter(
                 old -> comparison.isBehind(name, old.name()) && !comparison.isForced(old.path()))
             .map(old -> comparison.shown(old.path()))

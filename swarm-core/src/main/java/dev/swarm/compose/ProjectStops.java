@@ -119,9 +119,8 @@ public final class ProjectStops {
     for (int position = 0; ; position++) {
       List<String> ready =
           left.stream()
-              .filter(
-                  name ->
-                      Collections.disjoint(left, services.child(name).child("depends_on").names()))
+              .filter(name ->
+                  Collections.disjoint(left, services.child(name).child("depends_on").names()))
               .toList();
       if (ready.isEmpty()) {
         return order;

@@ -126,12 +126,11 @@ final class ProjectTranslator {
   private void findReferences(Mapping service) {
     Mapping dependencies = service.child("depends_on");
     dependencies.names().stream()
-        .filter(
-            name ->
-                dependencies
-                    .child(name)
-                    .text("condition")
-                    .equals(Optional.of("service_completed_successfully")))
+        .filter(name ->
+            dependencies
+                .child(name)
+                .text("condition")
+                .equals(Optional.of("service_completed_successfully")))
         .forEach(awaited::add);
     service.texts("links").stream()
         .map(link -> link.split(":", 2))
@@ -143,10 +142,9 @@ final class ProjectTranslator {
   List<String> warnings() {
     return project.selection().all().stream()
         .filter(name -> readsOneEngine(project.services().child(name)))
-        .map(
-            name ->
-                "%s: the Docker socket shows only the containers of the task's own node. For Traefik, use --providers.swarm instead of --providers.docker, move the services' routing labels to deploy.labels, and give %s the deploy label %s=%s."
-                    .formatted(name, name, ReadOnlySocket.LABEL, ReadOnlySocket.VALUE))
+        .map(name ->
+            "%s: the Docker socket shows only the containers of the task's own node. For Traefik, use --providers.swarm instead of --providers.docker, move the services' routing labels to deploy.labels, and give %s the deploy label %s=%s."
+                .formatted(name, name, ReadOnlySocket.LABEL, ReadOnlySocket.VALUE))
         .toList();
   }
 
@@ -180,14 +178,13 @@ final class ProjectTranslator {
         ProjectPlatforms.nodesWithData(specOf(name, planned), listing, project.inPlace());
     return ProjectPlatforms.of(wanted.build(), specOf(name, deployed), nodes, nodesWithData)
         .map(platform -> project.allServices().child(name).text("platform").orElse(platform))
-        .orElseThrow(
-            () ->
-                project
-                    .services()
-                    .at(name)
-                    .error(
-                        "no available node meets the service's platform and constraints; change"
-                            + " them, or add a node"));
+        .orElseThrow(() ->
+            project
+                .services()
+                .at(name)
+                .error(
+                    "no available node meets the service's platform and constraints; change"
+                        + " them, or add a node"));
   }
 
   private ServiceSpec specOf(String name, Collection<ServiceSpec> specs) {

@@ -151,16 +151,13 @@ final class ProjectVolumes {
   List<String> hiddenCopies(StackPlan plan) {
     return plan.getObjectsList().stream()
         .filter(step -> step.getKind() == DeployStep.Kind.VOLUME)
-        .flatMap(
-            step ->
-                listing.getCopiesList().stream()
-                    .filter(
-                        copy ->
-                            copy.getName().equals(step.getName()) && copy.getServicesCount() == 0))
-        .map(
-            copy ->
-                "the new cluster volume %s starts empty, without the data of the local volume with that name on node %s"
-                    .formatted(copy.getName(), copy.getNodeName()))
+        .flatMap(step ->
+            listing.getCopiesList().stream()
+                .filter(
+                    copy -> copy.getName().equals(step.getName()) && copy.getServicesCount() == 0))
+        .map(copy ->
+            "the new cluster volume %s starts empty, without the data of the local volume with that name on node %s"
+                .formatted(copy.getName(), copy.getNodeName()))
         .toList();
   }
 

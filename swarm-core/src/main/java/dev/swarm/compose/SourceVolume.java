@@ -110,11 +110,10 @@ final class SourceVolume {
   private List<String> own(List<Path> paths) {
     return paths.stream()
         .filter(path -> local.volumeOf(path).equals(Optional.of(source)))
-        .map(
-            path ->
-                local.isFile(source) && path.equals(source)
-                    ? whole()
-                    : LocalTree.bytes(source.relativize(path)))
+        .map(path ->
+            local.isFile(source) && path.equals(source)
+                ? whole()
+                : LocalTree.bytes(source.relativize(path)))
         .toList();
   }
 

@@ -65,12 +65,11 @@ final class StackDifferences implements VariableInterpolator.UnsetListener {
     service
         .child("environment")
         .entries()
-        .forEach(
-            (name, value) -> {
-              if (YamlValue.isNull(value) && !variables.containsKey(name)) {
-                replaced(name, value.position(), String::isEmpty);
-              }
-            });
+        .forEach((name, value) -> {
+          if (YamlValue.isNull(value) && !variables.containsKey(name)) {
+            replaced(name, value.position(), String::isEmpty);
+          }
+        });
     for (Mapping file : service.mappings("env_file")) {
       Scalar name = file.scalar("path").orElseThrow();
       Path path = ComposePathResolver.resolve(folder, name).normalize();

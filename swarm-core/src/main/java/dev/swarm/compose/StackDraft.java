@@ -219,19 +219,17 @@ final class StackDraft {
       String name = stack.descope(service.getName());
       project
           .optionLabels(name)
-          .forEach(
-              (label, value) -> {
-                if (service.hasAfter()
-                    && !value.equals(
-                        service.getAfter().getAnnotations().getLabelsMap().get(label))) {
-                  throw project
-                      .services()
-                      .at(name)
-                      .error(
-                          "its nodes do not allow the option %s; set allow-privilege in their daemons' configuration, or remove the option"
-                              .formatted(label.substring(label.lastIndexOf('.') + 1)));
-                }
-              });
+          .forEach((label, value) -> {
+            if (service.hasAfter()
+                && !value.equals(service.getAfter().getAnnotations().getLabelsMap().get(label))) {
+              throw project
+                  .services()
+                  .at(name)
+                  .error(
+                      "its nodes do not allow the option %s; set allow-privilege in their daemons' configuration, or remove the option"
+                          .formatted(label.substring(label.lastIndexOf('.') + 1)));
+            }
+          });
     }
   }
 

@@ -24,11 +24,10 @@ record Substitution(String written, String result) {
       text =
           quotation
               .matcher(text)
-              .replaceAll(
-                  part ->
-                      result.contains(part.group(1)) && !written.contains(part.group(1))
-                          ? HiddenValues.HIDDEN
-                          : Matcher.quoteReplacement(part.group()));
+              .replaceAll(part ->
+                  result.contains(part.group(1)) && !written.contains(part.group(1))
+                      ? HiddenValues.HIDDEN
+                      : Matcher.quoteReplacement(part.group()));
     }
     return text;
   }

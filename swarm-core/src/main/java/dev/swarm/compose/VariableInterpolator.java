@@ -97,12 +97,11 @@ final class VariableInterpolator {
     mapping.entries().forEach((key, yamlValue) -> entries.put(key, apply(yamlValue)));
     // A message about a key may quote its value.
     Map<String, SourcePosition> keys = new LinkedHashMap<>(mapping.keys());
-    entries.forEach(
-        (key, value) ->
-            value
-                .position()
-                .substitution()
-                .ifPresent(each -> keys.put(key, mapping.at(key).with(each))));
+    entries.forEach((key, value) ->
+        value
+            .position()
+            .substitution()
+            .ifPresent(each -> keys.put(key, mapping.at(key).with(each))));
     return new Mapping(mapping.position(), entries, keys);
   }
 

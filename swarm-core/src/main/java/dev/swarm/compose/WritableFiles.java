@@ -77,25 +77,23 @@ final class WritableFiles {
     int before = readOnly.size();
     Set<String> planned =
         plan.getServicesList().stream().map(StackPlan.Service::getName).collect(Collectors.toSet());
-    candidates.forEach(
-        (file, users) -> {
-          if (!Collections.disjoint(users, planned) || plan.getPrediction().getErrorsCount() > 0) {
-            if (!canCreate.test(local.volumeName(file))
-                || plan.getPrediction().getPendingList().stream()
-                    .anyMatch(task -> users.contains(task.getService()))) {
-              readOnly.putIfAbsent(file, "no node can keep it for all its services");
-            }
-          }
-        });
+    candidates.forEach((file, users) -> {
+      if (!Collections.disjoint(users, planned) || plan.getPrediction().getErrorsCount() > 0) {
+        if (!canCreate.test(local.volumeName(file))
+            || plan.getPrediction().getPendingList().stream()
+                .anyMatch(task -> users.contains(task.getService()))) {
+          readOnly.putIfAbsent(file, "no node can keep it for all its services");
+        }
+      }
+    });
     return readOnly.size() > before;
   }
 
   List<String> warnings() {
     return readOnly.entrySet().stream()
-        .map(
-            each ->
-                "%1$s: tasks cannot change this file permanently, because %2$s. Add \":ro\", or pass --send %1$s to keep it in a volume on one node."
-                    .formatted(local.shown(each.getKey()), each.getValue()))
+        .map(each ->
+            "%1$s: tasks cannot change this file permanently, because %2$s. Add \":ro\", or pass --send %1$s to keep it in a volume on one node."
+                .formatted(local.shown(each.getKey()), each.getValue()))
         .toList();
   }
 }

@@ -97,18 +97,17 @@ final class YamlMappingSchema implements ComposeSchema {
     Map<String, YamlValue> out = new LinkedHashMap<>();
     mapping
         .entries()
-        .forEach(
-            (name, entry) -> {
-              SourcePosition key = mapping.keys().getOrDefault(name, entry.position());
-              KeyHandler keyHandler = rules.get(name);
-              if (keyHandler != null) {
-                keyHandler.apply(entry, key, out, composeWarnings);
-              } else if (name.startsWith("x-")) {
-                out.put(name, entry);
-              } else {
-                throw key.error("unknown key \"" + name + "\"" + advice(name));
-              }
-            });
+        .forEach((name, entry) -> {
+          SourcePosition key = mapping.keys().getOrDefault(name, entry.position());
+          KeyHandler keyHandler = rules.get(name);
+          if (keyHandler != null) {
+            keyHandler.apply(entry, key, out, composeWarnings);
+          } else if (name.startsWith("x-")) {
+            out.put(name, entry);
+          } else {
+            throw key.error("unknown key \"" + name + "\"" + advice(name));
+          }
+        });
     return new Mapping(mapping.position(), out, mapping.keys());
   }
 

@@ -77,15 +77,14 @@ class CheckoutComparisonTest {
     Map<String, ServiceSpec> specs =
         new ProjectRestart(
                 TakeoverFixture.read(folder), cluster.deployed, sending(folder, send), cluster)
-            .send(
-                request ->
-                    ApplyDataResponse.newBuilder()
-                        .setId(
-                            TakeoverFixture.idOf(
-                                request.hasSecret()
-                                    ? request.getSecret().getData()
-                                    : request.getConfig().getData()))
-                        .build());
+            .send(request ->
+                ApplyDataResponse.newBuilder()
+                    .setId(
+                        TakeoverFixture.idOf(
+                            request.hasSecret()
+                                ? request.getSecret().getData()
+                                : request.getConfig().getData()))
+                    .build());
     cluster.deployed.replaceAll(spec -> specs.get(spec.getAnnotations().getName()));
   }
 

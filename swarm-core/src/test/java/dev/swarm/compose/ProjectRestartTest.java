@@ -99,17 +99,15 @@ class ProjectRestartTest {
                 cluster.deployed,
                 ProjectOptions.DEFAULTS,
                 cluster)
-            .send(
-                request ->
-                    ApplyDataResponse.newBuilder()
-                        .setId(request.getConfig().getData().toStringUtf8().strip())
-                        .build());
+            .send(request ->
+                ApplyDataResponse.newBuilder()
+                    .setId(request.getConfig().getData().toStringUtf8().strip())
+                    .build());
     Map<String, String> files = new TreeMap<>();
     specs.values().stream()
         .flatMap(spec -> TaskFiles.configs(spec.getTask()).stream())
-        .forEach(
-            config ->
-                files.put(Path.of(config.getFile().getName()).toString(), config.getConfigId()));
+        .forEach(config ->
+            files.put(Path.of(config.getFile().getName()).toString(), config.getConfigId()));
     return files.toString();
   }
 }

@@ -270,10 +270,9 @@ class ProjectStateTest {
     Path rows = Files.writeString(server.resolve("data/rows"), "newer");
 
     if (volumeChanged) {
-      cluster.created.replaceAll(
-          (name, data) ->
-              ByteString.copyFrom(
-                  data.toString(ISO_8859_1).replace("volume\n", "edited\n"), ISO_8859_1));
+      cluster.created.replaceAll((name, data) ->
+          ByteString.copyFrom(
+              data.toString(ISO_8859_1).replace("volume\n", "edited\n"), ISO_8859_1));
       assertTrue(
           assertThrows(IOException.class, () -> eject(server))
               .toString()

@@ -42,11 +42,10 @@ class ServiceDependenciesTest {
     assertEquals(
         List.of(List.of("app_db"), List.of("app_api", "app_cron"), List.of("app_web")),
         stages.stream()
-            .map(
-                stage ->
-                    stage.services().stream()
-                        .map(each -> each.getSpec().getAnnotations().getName())
-                        .toList())
+            .map(stage ->
+                stage.services().stream()
+                    .map(each -> each.getSpec().getAnnotations().getName())
+                    .toList())
             .toList());
     assertEquals(
         List.of(
@@ -54,10 +53,8 @@ class ServiceDependenciesTest {
             Map.of("app_db", Goal.CONVERGED),
             Map.of("app_api", Goal.STARTED, "app_db", Goal.STARTED)),
         stages.stream()
-            .map(
-                stage ->
-                    stage.after().stream()
-                        .collect(toMap(Dependency::getService, Dependency::getGoal)))
+            .map(stage ->
+                stage.after().stream().collect(toMap(Dependency::getService, Dependency::getGoal)))
             .toList());
   }
 

@@ -290,14 +290,13 @@ final class TakeoverFixture extends FakeProjectCluster implements TakeoverCluste
 
   @Override
   public void edit(String service, Consumer<ServiceSpec.Builder> edit) {
-    deployed.replaceAll(
-        spec -> {
-          ServiceSpec.Builder edited = spec.toBuilder();
-          if (spec.getAnnotations().getName().equals(service)) {
-            edit.accept(edited);
-          }
-          return edited.build();
-        });
+    deployed.replaceAll(spec -> {
+      ServiceSpec.Builder edited = spec.toBuilder();
+      if (spec.getAnnotations().getName().equals(service)) {
+        edit.accept(edited);
+      }
+      return edited.build();
+    });
   }
 
   /** An existing volume has the record that it was created with. */

@@ -17,10 +17,9 @@ class ThreadEventLoopTest {
   void taskExceptionIsReportedAndLoopContinues() throws Exception {
     LinkedBlockingQueue<Throwable> faults = new LinkedBlockingQueue<>();
     try (ThreadEventLoop loop = new ThreadEventLoop("test", faults::add)) {
-      loop.execute(
-          () -> {
-            throw new IllegalStateException("a bug");
-          });
+      loop.execute(() -> {
+        throw new IllegalStateException("a bug");
+      });
       assertEquals("a bug", faults.take().getMessage());
       CompletableFuture<String> next = new CompletableFuture<>();
       var unused = loop.schedule(Duration.ofNanos(-1), () -> next.complete("went on"));
@@ -35,16 +34,15 @@ class ThreadEventLoopTest {
     CountDownLatch closed = new CountDownLatch(1);
     CompletableFuture<Boolean> interrupted = new CompletableFuture<>();
     ThreadEventLoop loop = new ThreadEventLoop("test", fault -> {});
-    loop.execute(
-        () -> {
-          running.countDown();
-          try {
-            closed.await();
-            interrupted.complete(Thread.interrupted());
-          } catch (InterruptedException e) {
-            interrupted.complete(true);
-          }
-        });
+    loop.execute(() -> {
+      running.countDown();
+      try {
+        closed.await();
+        interrupted.complete(Thread.interrupted());
+      } catch (InterruptedException e) {
+        interrupted.complete(true);
+      }
+    });
     loop.execute(() -> ran.add("waited"));
     var unused = loop.schedule(Duration.ofSeconds(Long.MAX_VALUE), () -> ran.add("never"));
     running.await();
@@ -61,11 +59,10 @@ class ThreadEventLoopTest {
     CompletableFuture<Void> running = new CompletableFuture<>();
     CompletableFuture<Void> release = new CompletableFuture<>();
     ThreadEventLoop loop = new ThreadEventLoop("test", fault -> {});
-    loop.execute(
-        () -> {
-          running.complete(null);
-          release.join();
-        });
+    loop.execute(() -> {
+      running.complete(null);
+      release.join();
+    });
     running.join();
     loop.close();
     assertFalse(loop.awaitTermination(Duration.ZERO));

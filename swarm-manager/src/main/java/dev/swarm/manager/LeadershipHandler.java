@@ -176,14 +176,13 @@ final class LeadershipHandler implements CommitListener {
   private void submit(Decision<Snapshot> first) {
     requests
         .submit(first)
-        .whenComplete(
-            (done, failure) -> {
-              if (failure == null) {
-                startServing();
-              } else if (!closed && !(failure instanceof RejectedException)) {
-                errorHandler.accept(failure);
-              }
-            });
+        .whenComplete((done, failure) -> {
+          if (failure == null) {
+            startServing();
+          } else if (!closed && !(failure instanceof RejectedException)) {
+            errorHandler.accept(failure);
+          }
+        });
   }
 
   /** Exists until force-new-cluster is committed, so that a restart completes it. */

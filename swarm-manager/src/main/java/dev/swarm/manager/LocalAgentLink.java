@@ -158,9 +158,8 @@ final class LocalAgentLink implements AgentLink {
         promises.follow(
             images
                 .read(node, request)
-                .exceptionallyCompose(
-                    failure ->
-                        CompletableFuture.failedFuture(Replies.status(failure).asException())));
+                .exceptionallyCompose(failure ->
+                    CompletableFuture.failedFuture(Replies.status(failure).asException())));
   }
 
   private <I, O> StreamReceiver<O> duplex(

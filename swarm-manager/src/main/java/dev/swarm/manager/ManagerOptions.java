@@ -151,11 +151,10 @@ public record ManagerOptions(
    * @param newSealing re-encrypts the application's files when the unlock key changes
    */
   public ManagerOptions withLock(Optional<? extends UnlockKey> opening, Sealing newSealing) {
-    return with(
-        mutableOptions -> {
-          mutableOptions.unlock = opening.map(UnlockKey.class::cast);
-          mutableOptions.sealing = newSealing;
-        });
+    return with(mutableOptions -> {
+      mutableOptions.unlock = opening.map(UnlockKey.class::cast);
+      mutableOptions.sealing = newSealing;
+    });
   }
 
   private ManagerOptions with(Consumer<MutableOptions> change) {

@@ -198,9 +198,8 @@ final class ManagerRaftLog implements AutoCloseable {
     DiskLog own = shared.orElseThrow();
     boolean changed =
         log.peers().stream()
-            .anyMatch(
-                listed ->
-                    listed.id().equals(found.id()) && own.moved().record(listed, found.address()));
+            .anyMatch(listed ->
+                listed.id().equals(found.id()) && own.moved().record(listed, found.address()));
     if (changed) {
       own.log().redial(found.id());
     }

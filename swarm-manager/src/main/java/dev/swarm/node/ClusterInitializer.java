@@ -49,21 +49,17 @@ final class ClusterInitializer {
   String init(InitRequest request) {
     AddressRules.requirePool(request.defaultAddrPool(), request.subnetSize());
     AddressRules.requireDataPathPort(request.dataPathPort());
-    return lifecycle.exclusively(
-        () -> {
-          if (lifecycle.phase() == NodePhase.INACTIVE) {
-            return create(request);
-          }
-          if (!request.forceNewCluster()) {
-            throw NodeLifecycle.alreadyMember();
-          }
-          return force(
-              request,
-              lifecycle
-                  .membership()
-                  .filter(Membership::isManager)
-                  .orElseThrow(lifecycle::notManager));
-        });
+    return lifecycle.exclusively(() -> {
+      if (lifecycle.phase() == NodePhase.INACTIVE) {
+        return create(request);
+      }
+      if (!request.forceNewCluster()) {
+        throw NodeLifecycle.alreadyMember();
+      }
+      return force(
+          request,
+          lifecycle.membership().filter(Membership::isManager).orElseThrow(lifecycle::notManager));
+    });
   }
 
   private String create(InitRequest request) {
@@ -108,21 +104,20 @@ final class ClusterInitializer {
 
   String restore(
       String listen, String advertise, String dataPath, Supplier<RestoredCluster> backup) {
-    return lifecycle.exclusively(
-        () -> {
-          if (lifecycle.phase() != NodePhase.INACTIVE) {
-            throw new NodeStateException(
-                "Cannot restore on a node that is already part of a swarm. Use \"docker swarm"
-                    + " leave\" first, which stops its tasks, or restore on another machine.");
-          }
-          NodeDirectory.State addresses = lifecycle.defaults().resolve(listen, advertise, dataPath);
-          RestoredCluster restored = backup.get();
-          return bootstrap(
-              restored.identity(),
-              addresses,
-              restored.state().cluster().flatMap(UnlockKey::of),
-              options -> options.withRestored(restored.state()));
-        });
+    return lifecycle.exclusively(() -> {
+      if (lifecycle.phase() != NodePhase.INACTIVE) {
+        throw new NodeStateException(
+            "Cannot restore on a node that is already part of a swarm. Use \"docker swarm"
+                + " leave\" first, which stops its tasks, or restore on another machine.");
+      }
+      NodeDirectory.State addresses = lifecycle.defaults().resolve(listen, advertise, dataPath);
+      RestoredCluster restored = backup.get();
+      return bootstrap(
+          restored.identity(),
+          addresses,
+          restored.state().cluster().flatMap(UnlockKey::of),
+          options -> options.withRestored(restored.state()));
+    });
   }
 
   private String bootstrap(

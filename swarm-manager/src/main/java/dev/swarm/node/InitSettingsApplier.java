@@ -68,10 +68,8 @@ record InitSettingsApplier(InitRequest request) {
     ClusterSpec spec = initialSpec(dataPathAddress);
     ClusterBootstrap cluster =
         certificateValidity
-            .map(
-                validity ->
-                    ClusterBootstrap.create(
-                        spec, request.availability(), validity, ids, random, now))
+            .map(validity ->
+                ClusterBootstrap.create(spec, request.availability(), validity, ids, random, now))
             .orElseGet(
                 () -> ClusterBootstrap.create(spec, request.availability(), ids, random, now));
     return cluster

@@ -140,13 +140,10 @@ final class LocalManagerRunner implements ManagerRole {
         node.state().get().managers().stream().map(LocalNodeStatus.Peer::nodeId).toList();
     List<LocalNodeStatus.Peer> unknown =
         started.voters().weighted().stream()
-            .map(
-                voter ->
-                    new LocalNodeStatus.Peer(
-                        voter.getPeer().getNodeId(), voter.getPeer().getAddr()))
-            .filter(
-                voter ->
-                    !known.contains(voter.nodeId()) && !voter.nodeId().equals(nodeId().value()))
+            .map(voter ->
+                new LocalNodeStatus.Peer(voter.getPeer().getNodeId(), voter.getPeer().getAddr()))
+            .filter(voter ->
+                !known.contains(voter.nodeId()) && !voter.nodeId().equals(nodeId().value()))
             .toList();
     return () -> node.seekManagers().accept(unknown);
   }
@@ -159,12 +156,11 @@ final class LocalManagerRunner implements ManagerRole {
                 delay,
                 () ->
                     node.blocking()
-                        .execute(
-                            () -> {
-                              if (running().isPresent() && !reserve.fill()) {
-                                fillReserve(RESERVE_AFTER_FAILURE);
-                              }
-                            }));
+                        .execute(() -> {
+                          if (running().isPresent() && !reserve.fill()) {
+                            fillReserve(RESERVE_AFTER_FAILURE);
+                          }
+                        }));
   }
 
   private NodeId nodeId() {
@@ -372,11 +368,10 @@ final class LocalManagerRunner implements ManagerRole {
     public CompletionStage<Void> ended(Manager running) {
       return running
           .ended()
-          .exceptionally(
-              failure -> {
-                Throwable why = failure.getCause() == null ? failure : failure.getCause();
-                throw new IllegalStateException("the manager stopped: " + why.getMessage(), why);
-              });
+          .exceptionally(failure -> {
+            Throwable why = failure.getCause() == null ? failure : failure.getCause();
+            throw new IllegalStateException("the manager stopped: " + why.getMessage(), why);
+          });
     }
 
     @Override

@@ -71,9 +71,8 @@ final class OtherManagersDemoter {
     try {
       List<Node> others =
           nodes().stream()
-              .filter(
-                  node ->
-                      !isSelf(node) && (node.hasManagerStatus() || DesiredRoles.isManager(node)))
+              .filter(node ->
+                  !isSelf(node) && (node.hasManagerStatus() || DesiredRoles.isManager(node)))
               .toList();
       others.stream().filter(DesiredRoles::isManager).forEach(this::demote);
       return others.isEmpty() && manager.leads();

@@ -298,21 +298,15 @@ record SwarmNodeBootstrapAdapter(
   public void follow(List<BootstrapMember> managers) {
     lifecycle
         .membership()
-        .ifPresent(
-            member ->
-                member.seek(
-                    managers.stream()
-                        .map(
-                            one ->
-                                new LocalNodeStatus.Peer(one.getNodeId(), one.getManagerAddress()))
-                        .toList()));
+        .ifPresent(member ->
+            member.seek(
+                managers.stream()
+                    .map(one -> new LocalNodeStatus.Peer(one.getNodeId(), one.getManagerAddress()))
+                    .toList()));
     node.manager()
-        .ifPresent(
-            own ->
-                managers.forEach(
-                    one ->
-                        own.relocate(
-                            new ReplicatedLog.Peer(one.getNodeId(), one.getManagerAddress()))));
+        .ifPresent(own ->
+            managers.forEach(one ->
+                own.relocate(new ReplicatedLog.Peer(one.getNodeId(), one.getManagerAddress()))));
   }
 
   @Override
@@ -342,11 +336,10 @@ record SwarmNodeBootstrapAdapter(
                   .submit(replacement.decide(leader.voters(), leader.voters()::isReachable)),
               WRITE_TIMEOUT,
               "cannot replace a peer's former node")
-          .ifPresent(
-              former ->
-                  LOG.info(
-                      "demoting node {}, because its bootstrap peer has joined as a new node",
-                      former.id()));
+          .ifPresent(former ->
+              LOG.info(
+                  "demoting node {}, because its bootstrap peer has joined as a new node",
+                  former.id()));
     }
   }
 
@@ -364,21 +357,19 @@ record SwarmNodeBootstrapAdapter(
     return node.manager()
         .filter(Manager::isReady)
         .flatMap(manager -> manager.requests().snapshot().cluster())
-        .map(
-            cluster ->
-                BootstrapSwarm.newBuilder()
-                    .setWorkerToken(cluster.object().getRootCa().getJoinTokens().getWorker())
-                    .setClusterId(node.clusterId().orElse(""))
-                    .setFoundedEpochMillis(founded)
-                    // The list may still have former addresses.
-                    .addAllManagers(
-                        Stream.concat(
-                                self().map(BootstrapMember::getManagerAddress).stream(),
-                                node.status().remoteManagers().stream()
-                                    .map(LocalNodeStatus.Peer::addr))
-                            .distinct()
-                            .toList())
-                    .build())
+        .map(cluster ->
+            BootstrapSwarm.newBuilder()
+                .setWorkerToken(cluster.object().getRootCa().getJoinTokens().getWorker())
+                .setClusterId(node.clusterId().orElse(""))
+                .setFoundedEpochMillis(founded)
+                // The list may still have former addresses.
+                .addAllManagers(
+                    Stream.concat(
+                            self().map(BootstrapMember::getManagerAddress).stream(),
+                            node.status().remoteManagers().stream().map(LocalNodeStatus.Peer::addr))
+                        .distinct()
+                        .toList())
+                .build())
         .orElseGet(BootstrapSwarm::getDefaultInstance);
   }
 }

@@ -118,12 +118,11 @@ public final class Workload {
   }
 
   void declare(SwarmClient swarm) {
-    secrets.forEach(
-        (secret, value) -> {
-          SecretSpec.Builder spec = SecretSpec.newBuilder().setData(value);
-          spec.getAnnotationsBuilder().setName(secret);
-          var unused = swarm.secrets().apply(spec.build(), false);
-        });
+    secrets.forEach((secret, value) -> {
+      SecretSpec.Builder spec = SecretSpec.newBuilder().setData(value);
+      spec.getAnnotationsBuilder().setName(secret);
+      var unused = swarm.secrets().apply(spec.build(), false);
+    });
     var unused = swarm.services().declareChanges(service());
   }
 

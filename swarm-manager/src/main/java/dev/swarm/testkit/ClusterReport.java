@@ -26,9 +26,8 @@ final class ClusterReport {
           state
               .nodes()
               .find(new NodeId(worker.id()))
-              .map(
-                  node ->
-                      lower(node.status().state()) + " and " + lower(node.spec().getAvailability()))
+              .map(node ->
+                  lower(node.status().state()) + " and " + lower(node.spec().getAvailability()))
               .orElse("removed");
       lines.add("node %s: %s".formatted(worker, seen));
     }

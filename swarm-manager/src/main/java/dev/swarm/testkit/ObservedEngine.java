@@ -100,14 +100,13 @@ final class ObservedEngine extends ForwardingEngine {
     awaited.put(call, deadline);
     activity.run();
     CompletableFuture<T> result = new CompletableFuture<>();
-    stage.whenComplete(
-        (value, error) -> {
-          unfinished.remove(call);
-          // The worker must have the result before the clock continues.
-          var unused = error == null ? result.complete(value) : result.completeExceptionally(error);
-          activity.run();
-          awaited.remove(call, deadline);
-        });
+    stage.whenComplete((value, error) -> {
+      unfinished.remove(call);
+      // The worker must have the result before the clock continues.
+      var unused = error == null ? result.complete(value) : result.completeExceptionally(error);
+      activity.run();
+      awaited.remove(call, deadline);
+    });
     return result;
   }
 

@@ -178,12 +178,10 @@ public final class TestCluster implements AutoCloseable {
     return workers.stream()
         .filter(node -> node.hostname().equals(hostnameOrId) || node.id().equals(hostnameOrId))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "the cluster has no worker %s; its workers are %s"
-                        .formatted(
-                            hostnameOrId, workers.stream().map(TestNode::hostname).toList())));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "the cluster has no worker %s; its workers are %s"
+                    .formatted(hostnameOrId, workers.stream().map(TestNode::hostname).toList())));
   }
 
   /** Adds a worker, and returns when it is ready. */

@@ -24,13 +24,12 @@ class ClusterHealthReportTest {
       swarm.promote(second);
       swarm.promote(third);
       for (Machine asked : List.of(first, second, third)) {
-        LoopbackCluster.until(
-            () -> {
-              HealthReport report = health(asked);
-              return report.quorum().equals(new Quorum(3, 3, 2))
-                  && report.facts().leaderHeard()
-                  && report.facts().managers().stream().allMatch(ManagerHealth::serves);
-            });
+        LoopbackCluster.until(() -> {
+          HealthReport report = health(asked);
+          return report.quorum().equals(new Quorum(3, 3, 2))
+              && report.facts().leaderHeard()
+              && report.facts().managers().stream().allMatch(ManagerHealth::serves);
+        });
       }
       ManagerHealth.Answer answer =
           health(second).facts().managers().getFirst().answer().orElseThrow();

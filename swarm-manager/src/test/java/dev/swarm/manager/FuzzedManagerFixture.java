@@ -92,11 +92,10 @@ final class FuzzedManagerFixture implements AutoCloseable {
   }
 
   private void register() {
-    streams.run(
-        () -> {
-          Iterator<SessionMessage> messages = dispatcher.session(description());
-          session = messages.next().getSessionId();
-        });
+    streams.run(() -> {
+      Iterator<SessionMessage> messages = dispatcher.session(description());
+      session = messages.next().getSessionId();
+    });
   }
 
   /** Sends a heartbeat to keep the node up, if its session is still valid. */

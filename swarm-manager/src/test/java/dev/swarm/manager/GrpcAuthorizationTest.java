@@ -430,10 +430,9 @@ class GrpcAuthorizationTest {
           methods.stream()
               .filter(
                   method -> method.getType() == MethodType.UNARY || !open.contains(name(method)))
-              .filter(
-                  method ->
-                      isAuthorized(call(channel, method, requestFor(method)))
-                          != open.contains(name(method)))
+              .filter(method ->
+                  isAuthorized(call(channel, method, requestFor(method)))
+                      != open.contains(name(method)))
               .map(GrpcAuthorizationTest::name)
               .collect(Collectors.toCollection(TreeSet::new)));
       close(channel);

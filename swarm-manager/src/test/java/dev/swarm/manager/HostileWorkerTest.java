@@ -148,12 +148,11 @@ class HostileWorkerTest {
     var description = request.getDescriptionBuilder().setHostname("worker");
     description.getPlatformBuilder().setOs("linux").setArchitecture("amd64");
     String[] session = {""};
-    streams.run(
-        () -> {
-          var messages = DispatcherGrpc.newBlockingStub(worker.channel).session(request.build());
-          SessionMessage first = messages.next();
-          session[0] = first.getSessionId();
-        });
+    streams.run(() -> {
+      var messages = DispatcherGrpc.newBlockingStub(worker.channel).session(request.build());
+      SessionMessage first = messages.next();
+      session[0] = first.getSessionId();
+    });
     return session[0];
   }
 
@@ -164,10 +163,8 @@ class HostileWorkerTest {
     request.getSpecBuilder().getReplicatedBuilder().setReplicas(count);
     var unused = control.createService(request.build());
     return manager
-        .when(
-            state ->
-                state.tasks().stream().filter(t -> t.node().equals(compromised.id)).count()
-                    == count)
+        .when(state ->
+            state.tasks().stream().filter(t -> t.node().equals(compromised.id)).count() == count)
         .toCompletableFuture()
         .orTimeout(60, TimeUnit.SECONDS)
         .join()

@@ -65,9 +65,8 @@ final class ImageReplicationTest {
       Path damaged = blob(swarm.leading(), "one");
       Files.setLastModifiedTime(Files.writeString(damaged, "eno"), FileTime.fromMillis(0));
       swarm.promote(third);
-      LoopbackCluster.until(
-          () ->
-              Files.exists(blob(third, "one")) && images(third).list().getFirst().getCopies() == 3);
+      LoopbackCluster.until(() ->
+          Files.exists(blob(third, "one")) && images(third).list().getFirst().getCopies() == 3);
       assertEquals("one", Files.readString(damaged));
 
       // A push continues with the next leader.
@@ -83,10 +82,8 @@ final class ImageReplicationTest {
 
       swarm.demote(leader);
       assertEquals(2, images(survivor).remove("web").size());
-      LoopbackCluster.until(
-          () ->
-              Stream.of(first, second, third)
-                  .noneMatch(manager -> Files.exists(blob(manager, "two"))));
+      LoopbackCluster.until(() ->
+          Stream.of(first, second, third).noneMatch(manager -> Files.exists(blob(manager, "two"))));
     }
   }
 

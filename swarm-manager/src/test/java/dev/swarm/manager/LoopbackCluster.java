@@ -153,12 +153,11 @@ final class LoopbackCluster implements AutoCloseable {
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), machine.port),
                 HostPort.exact(machine.address()))
             .withLock(machine.unlockKeys.getLast(), machine.unlockKeys::add)
-            .withManagers(
-                () ->
-                    machines.values().stream()
-                        .filter(other -> other != machine && other.manager.isPresent())
-                        .map(Machine::address)
-                        .toList());
+            .withManagers(() ->
+                machines.values().stream()
+                    .filter(other -> other != machine && other.manager.isPresent())
+                    .map(Machine::address)
+                    .toList());
     Manager manager = Manager.start(more.apply(options));
     machine.manager = Optional.of(manager);
     done(manager.ready());
@@ -172,14 +171,13 @@ final class LoopbackCluster implements AutoCloseable {
 
   Manager leader() {
     List<Manager> leading = new ArrayList<>();
-    until(
-        () -> {
-          machines.values().stream()
-              .flatMap(machine -> machine.manager.stream())
-              .filter(Manager::leads)
-              .forEach(leading::add);
-          return !leading.isEmpty();
-        });
+    until(() -> {
+      machines.values().stream()
+          .flatMap(machine -> machine.manager.stream())
+          .filter(Manager::leads)
+          .forEach(leading::add);
+      return !leading.isEmpty();
+    });
     return leading.getFirst();
   }
 

@@ -102,15 +102,14 @@ final class MessageFuzzer {
   /** Returns groups nested to about the parser's recursion limit, or beyond it. */
   private byte[] groups() {
     int depth = DEEP - rng.nextInt(DEEP / 2);
-    return written(
-        out -> {
-          for (int i = 0; i < depth; i++) {
-            out.writeTag(1000, 3);
-          }
-          for (int i = 0; i < depth; i++) {
-            out.writeTag(1000, 4);
-          }
-        });
+    return written(out -> {
+      for (int i = 0; i < depth; i++) {
+        out.writeTag(1000, 3);
+      }
+      for (int i = 0; i < depth; i++) {
+        out.writeTag(1000, 4);
+      }
+    });
   }
 
   static boolean isMessage(Message kind, byte[] bytes) {

@@ -149,9 +149,8 @@ final class PushImageTest {
             new byte[1024],
             "is not a tar file",
             LARGE.getBytes(UTF_8))
-        .forEach(
-            (cause, archive) ->
-                assertFails(cause, () -> shared.push("web", archives.file(archive))));
+        .forEach((cause, archive) ->
+            assertFails(cause, () -> shared.push("web", archives.file(archive))));
     assertFails("lower case", () -> shared.push("Web", archives.image("one")));
     assertEquals(List.of(), shared.list());
   }
@@ -220,16 +219,15 @@ final class PushImageTest {
     ImageSource image = archives.image("private");
     String foreign = shared.inStack("bank").push("web", image).getReference();
     CallingUser.as(new Principal("ci", Role.DEPLOYER, List.of("shop"), List.of()))
-        .run(
-            () -> {
-              assertFails("all stacks share", () -> shared.push("web", image));
-              assertFails(
-                  "may not operate stack bank", () -> shared.inStack("bank").push("web", image));
-              assertFails("may not operate stack bank", () -> shared.inStack("bank").remove("web"));
-              assertFails("was not pushed for stack shop", () -> create("shop_web", foreign));
-              assertEquals(1, sentLayers(shared.inStack("shop"), image));
-              assertEquals(0, sentLayers(shared.inStack("shop"), image));
-            });
+        .run(() -> {
+          assertFails("all stacks share", () -> shared.push("web", image));
+          assertFails(
+              "may not operate stack bank", () -> shared.inStack("bank").push("web", image));
+          assertFails("may not operate stack bank", () -> shared.inStack("bank").remove("web"));
+          assertFails("was not pushed for stack shop", () -> create("shop_web", foreign));
+          assertEquals(1, sentLayers(shared.inStack("shop"), image));
+          assertEquals(0, sentLayers(shared.inStack("shop"), image));
+        });
     assertEquals("[]", create("outside", "web"));
     assertEquals("web", imageOf("outside"));
   }

@@ -83,15 +83,14 @@ class StaleManagerRestartTest {
     LoopbackCluster.done(
         first
             .running()
-            .when(
-                state ->
-                    state
-                        .cluster()
-                        .orElseThrow()
-                        .object()
-                        .getSpec()
-                        .getAnnotations()
-                        .containsLabels("without")));
+            .when(state ->
+                state
+                    .cluster()
+                    .orElseThrow()
+                    .object()
+                    .getSpec()
+                    .getAnnotations()
+                    .containsLabels("without")));
     for (Machine machine : List.of(second, third)) {
       assertEquals(
           NodeRole.MANAGER,

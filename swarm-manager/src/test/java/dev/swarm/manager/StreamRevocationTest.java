@@ -119,11 +119,10 @@ class StreamRevocationTest {
               watch(swarm, manager.identity, relaying),
               logs(swarm, manager.identity, leader, other),
               logs(swarm, manager.identity, relaying, other));
-      LoopbackCluster.until(
-          () -> {
-            ofTheManager.forEach(stream -> assertStillOpen(stream));
-            return leader.running().streamsOf(manager.id()) == 4;
-          });
+      LoopbackCluster.until(() -> {
+        ofTheManager.forEach(stream -> assertStillOpen(stream));
+        return leader.running().streamsOf(manager.id()) == 4;
+      });
       ObservedStream<?> beside = watch(swarm, relaying.identity, leader);
       ObservedStream<?> ofTheWorker = subscriptions(swarm, worker.identity, relaying);
       ObservedStream<?> ofAnother = subscriptions(swarm, other.identity, relaying);

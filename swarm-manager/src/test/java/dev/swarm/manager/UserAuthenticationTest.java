@@ -266,18 +266,16 @@ class UserAuthenticationTest {
             Status.Code.PERMISSION_DENIED,
             "users cannot call",
             () ->
-                inProcess.call(
-                    () ->
-                        DispatcherGrpc.newBlockingStub(channel)
-                            .heartbeat(HeartbeatRequest.getDefaultInstance())));
+                inProcess.call(() ->
+                    DispatcherGrpc.newBlockingStub(channel)
+                        .heartbeat(HeartbeatRequest.getDefaultInstance())));
         assertFails(
             Status.Code.PERMISSION_DENIED,
             "users cannot call",
             () ->
-                inProcess.call(
-                    () ->
-                        HealthGrpc.newBlockingStub(channel)
-                            .check(HealthCheckRequest.getDefaultInstance())));
+                inProcess.call(() ->
+                    HealthGrpc.newBlockingStub(channel)
+                        .check(HealthCheckRequest.getDefaultInstance())));
       }
     }
   }

@@ -275,12 +275,11 @@ class AdoptionTest {
         nodes.start(
             nodes
                 .builder("new")
-                .adoptionCheckpoint(
-                    step -> {
-                      if (step.equals("imported") && fails.getAndSet(false)) {
-                        throw new IllegalStateException("disk full");
-                      }
-                    }));
+                .adoptionCheckpoint(step -> {
+                  if (step.equals("imported") && fails.getAndSet(false)) {
+                    throw new IllegalStateException("disk full");
+                  }
+                }));
 
     SwarmException failure =
         assertThrows(SwarmException.class, () -> node.adoption().adopt(request));
@@ -302,10 +301,9 @@ class AdoptionTest {
         nodes.start(
             nodes
                 .builder("new")
-                .adoptionCheckpoint(
-                    unused -> {
-                      throw new IllegalStateException("crash");
-                    }));
+                .adoptionCheckpoint(unused -> {
+                  throw new IllegalStateException("crash");
+                }));
     assertThrows(IllegalStateException.class, () -> node.adoption().adopt(request));
     String id = node.init(nodes.address("new"));
     assertThrows(NodeStateException.class, () -> node.adoption().adopt(request));

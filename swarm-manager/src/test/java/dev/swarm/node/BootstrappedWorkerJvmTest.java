@@ -64,12 +64,11 @@ class BootstrappedWorkerJvmTest {
               .start();
       Thread.ofPlatform()
           .daemon()
-          .start(
-              () -> {
-                node.awaitReady(TIMEOUT);
-                System.out.println(OUTLIVED_MAIN + " as a " + node.role());
-                node.close();
-              });
+          .start(() -> {
+            node.awaitReady(TIMEOUT);
+            System.out.println(OUTLIVED_MAIN + " as a " + node.role());
+            node.close();
+          });
     }
   }
 }

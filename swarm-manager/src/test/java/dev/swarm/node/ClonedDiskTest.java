@@ -54,10 +54,9 @@ class ClonedDiskTest {
 
   private static boolean isReady(HealthReport report, String name) {
     return report.facts().nodes().stream()
-        .anyMatch(
-            node ->
-                node.name().equals(name)
-                    && node.state() == Node.State.READY
-                    && node.beat().isPresent());
+        .anyMatch(node ->
+            node.name().equals(name)
+                && node.state() == Node.State.READY
+                && node.beat().isPresent());
   }
 }

@@ -83,10 +83,8 @@ final class DirectoryProjectCluster extends FakeProjectCluster {
     DeployRequest.Builder resolved = request.toBuilder();
     TaskSpec.Builder task =
         resolved.getSpecBuilder().getServicesBuilder(0).getSpecBuilder().getTaskBuilder();
-    deployed.forEach(
-        stored ->
-            task.setForceUpdate(
-                Math.max(task.getForceUpdate(), stored.getTask().getForceUpdate())));
+    deployed.forEach(stored ->
+        task.setForceUpdate(Math.max(task.getForceUpdate(), stored.getTask().getForceUpdate())));
     return super.plan(resolved.build());
   }
 

@@ -106,9 +106,8 @@ public final class EmbeddedNodes implements AutoCloseable {
   static ProcessBuilder childJvm(Class<?> main, String... arguments) {
     String classPath =
         Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
-            .filter(
-                entry ->
-                    !entry.matches(".*/(jetty|micrometer|spring|AmazonCorretto\\w+)-[^/]*\\.jar"))
+            .filter(entry ->
+                !entry.matches(".*/(jetty|micrometer|spring|AmazonCorretto\\w+)-[^/]*\\.jar"))
             .collect(Collectors.joining(File.pathSeparator));
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());

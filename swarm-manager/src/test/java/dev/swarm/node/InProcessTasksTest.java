@@ -139,20 +139,18 @@ class InProcessTasksTest {
   static final class Occupied {
     public static void main(String[] args) throws IOException {
       System.setProperty("jdk.virtualThreadScheduler.parallelism", "1");
-      Thread.startVirtualThread(
-          () -> {
-            while (true) {
-              Thread.onSpinWait();
-            }
-          });
+      Thread.startVirtualThread(() -> {
+        while (true) {
+          Thread.onSpinWait();
+        }
+      });
       for (int i = 0; i < Runtime.getRuntime().availableProcessors() + 2; i++) {
         ForkJoinPool.commonPool()
-            .execute(
-                () -> {
-                  while (true) {
-                    LockSupport.park();
-                  }
-                });
+            .execute(() -> {
+              while (true) {
+                LockSupport.park();
+              }
+            });
       }
       try (var nodes = new EmbeddedNodes(Path.of(args[0]))) {
         SwarmNode leader = nodes.initialized("a");

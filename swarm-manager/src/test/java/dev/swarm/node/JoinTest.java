@@ -56,10 +56,9 @@ class JoinTest {
         nodes.start(
             nodes
                 .builder("broken")
-                .engineFactory(
-                    (unused, path) -> {
-                      throw new IOException("no engine today");
-                    }));
+                .engineFactory((unused, path) -> {
+                  throw new IOException("no engine today");
+                }));
     assertFails("no engine today", () -> broken.join(token, address));
     assertEquals(1, swarm.nodes().list().size());
 
@@ -120,10 +119,9 @@ class JoinTest {
 
     List<CompletableFuture<Void>> joins =
         Stream.of(nodes.start("second"), nodes.start("third"))
-            .map(
-                node ->
-                    CompletableFuture.runAsync(
-                        () -> node.join(token, address), Thread::startVirtualThread))
+            .map(node ->
+                CompletableFuture.runAsync(
+                    () -> node.join(token, address), Thread::startVirtualThread))
             .toList();
 
     joins.forEach(CompletableFuture::join);

@@ -115,12 +115,11 @@ class LostDisksTest {
     services.create(generic("old", "shard", "old").global());
     await("four tasks run", () -> running.size() == 4);
     var unused =
-        survivor.onRoleChange(
-            role -> {
-              if (role.isManager()) {
-                services.apply(generic("declared", "shard", "").replicas(0));
-              }
-            });
+        survivor.onRoleChange(role -> {
+          if (role.isManager()) {
+            services.apply(generic("declared", "shard", "").replicas(0));
+          }
+        });
     try (var watch = services.watch(Map.of())) {
       await("the cache is filled", () -> watch.list().size() == 2);
 

@@ -446,19 +446,18 @@ class ProjectCheckoutsTest {
       }
       Map<String, String> lost = new TreeMap<>(before);
       lost.entrySet().removeAll(content(volume).entrySet());
-      lost.forEach(
-          (path, version) -> {
-            String writer = writers.getOrDefault(version, "");
-            boolean forced =
-                flag.equals("--send=data/" + path)
-                    || (flag.equals("--send=data")
-                        && (!writer.equals(TASK) || Files.exists(volume.resolve(path))));
-            assertTrue(
-                forced
-                    || writer.equals(authors.get(checkout))
-                    || (path.endsWith(".py") && !writer.equals(TASK)),
-                "lost %s of %s".formatted(path, writer));
-          });
+      lost.forEach((path, version) -> {
+        String writer = writers.getOrDefault(version, "");
+        boolean forced =
+            flag.equals("--send=data/" + path)
+                || (flag.equals("--send=data")
+                    && (!writer.equals(TASK) || Files.exists(volume.resolve(path))));
+        assertTrue(
+            forced
+                || writer.equals(authors.get(checkout))
+                || (path.endsWith(".py") && !writer.equals(TASK)),
+            "lost %s of %s".formatted(path, writer));
+      });
     }
 
     private void checkSuccess(

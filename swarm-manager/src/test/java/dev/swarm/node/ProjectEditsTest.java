@@ -184,12 +184,11 @@ class ProjectEditsTest {
     ComposeFixture.write(local, "== data/inner\n1\n== src/data/kept\n1");
     Files.createLink(local.resolve("second"), local.resolve("src/data/kept"));
     try (InputStream archive =
-        PipedContent.of(
-            out -> {
-              TarEncoder tar = new TarEncoder(out, false);
-              LocalTree.archive(local, "", List.of(local.resolve("data")), tar);
-              tar.finish();
-            })) {
+        PipedContent.of(out -> {
+          TarEncoder tar = new TarEncoder(out, false);
+          LocalTree.archive(local, "", List.of(local.resolve("data")), tar);
+          tar.finish();
+        })) {
       Files.copy(archive, folder.resolve("first.tar"));
     }
     // Root owns a mount point. Unlike a node, tar can extract it as another user.
@@ -202,10 +201,9 @@ class ProjectEditsTest {
     assertTrue(Files.isSameFile(volume.resolve("second"), volume.resolve("src/data/kept")));
     assertTrue(Files.isDirectory(volume.resolve("data")));
     try (InputStream broken =
-        PipedContent.of(
-            out ->
-                LocalTree.archive(
-                    folder.resolve("missing"), "", List.of(), new TarEncoder(out, false)))) {
+        PipedContent.of(out ->
+            LocalTree.archive(
+                folder.resolve("missing"), "", List.of(), new TarEncoder(out, false)))) {
       assertThrows(IOException.class, broken::readAllBytes);
     }
   }

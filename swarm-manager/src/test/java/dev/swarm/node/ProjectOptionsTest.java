@@ -43,12 +43,11 @@ class ProjectOptionsTest {
       @Override
       public CompletionStage<EngineOffer> describe() {
         return super.describe()
-            .thenApply(
-                offer ->
-                    new EngineOffer(
-                        offer.platform(),
-                        offer.resources(),
-                        offer.engine().toBuilder().addPlugins(ProjectLabels.PLUGIN).build()));
+            .thenApply(offer ->
+                new EngineOffer(
+                    offer.platform(),
+                    offer.resources(),
+                    offer.engine().toBuilder().addPlugins(ProjectLabels.PLUGIN).build()));
       }
     };
   }

@@ -44,12 +44,11 @@ class SocketReadsTest {
       @Override
       public CompletionStage<EngineOffer> describe() {
         return super.describe()
-            .thenApply(
-                offer ->
-                    new EngineOffer(
-                        offer.platform(),
-                        offer.resources(),
-                        offer.engine().toBuilder().addPlugins(ReadOnlySocket.PLUGIN).build()));
+            .thenApply(offer ->
+                new EngineOffer(
+                    offer.platform(),
+                    offer.resources(),
+                    offer.engine().toBuilder().addPlugins(ReadOnlySocket.PLUGIN).build()));
       }
     };
   }

@@ -129,13 +129,12 @@ class WatchListenersTest {
   void cacheWhoseStreamStaysOpenIsNotCurrentWithoutALeader() {
     AtomicBoolean partitioned = new AtomicBoolean();
     SwarmClient client =
-        SwarmClient.of(
-            () -> {
-              if (partitioned.get()) {
-                throw Status.UNAVAILABLE.asRuntimeException();
-              }
-              return cluster.channel();
-            });
+        SwarmClient.of(() -> {
+          if (partitioned.get()) {
+            throw Status.UNAVAILABLE.asRuntimeException();
+          }
+          return cluster.channel();
+        });
     try (var watch = client.nodes().watch(Map.of())) {
       await("the first listing", watch::isCurrent);
       partitioned.set(true);

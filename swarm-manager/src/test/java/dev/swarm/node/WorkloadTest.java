@@ -109,15 +109,14 @@ class WorkloadTest {
   void tasksReturnToTheFormerSecretIfTheyFailWithANewOne() throws IOException {
     Set<String> rejected = ConcurrentHashMap.newKeySet();
     SimpleEngine.Body body =
-        recording(
-            task -> {
-              String key = new String(task.secret("key"), UTF_8);
-              if (key.equals("mistyped")) {
-                rejected.add(key);
-                throw new IllegalStateException("wrong password");
-              }
-              return key;
-            });
+        recording(task -> {
+          String key = new String(task.secret("key"), UTF_8);
+          if (key.equals("mistyped")) {
+            rejected.add(key);
+            throw new IllegalStateException("wrong password");
+          }
+          return key;
+        });
     Workload billing = Workload.singleton("billing", body);
     try (SwarmNode node = start("a", billing.withSecret("key", "right"))) {
       node.init(nodes.address("a"));

@@ -153,12 +153,8 @@ class DeclarationTest {
         services.apply(
             release("v2", FailureAction.PAUSE)
                 .replicas(3)
-                .spec(
-                    spec ->
-                        spec.getUpdateBuilder()
-                            .setParallelism(1)
-                            .getDelayBuilder()
-                            .setSeconds(10))));
+                .spec(spec ->
+                    spec.getUpdateBuilder().setParallelism(1).getDelayBuilder().setSeconds(10))));
 
     assertFails(services.scale("app", 4));
     assertFails(services.scale("app", 5));
@@ -166,10 +162,9 @@ class DeclarationTest {
     assertEquals(
         2,
         cluster.client().tasks().list().stream()
-            .filter(
-                task ->
-                    task.getStatus().getState() == TaskState.RUNNING
-                        && payload(task.getSpec()).equals("v1"))
+            .filter(task ->
+                task.getStatus().getState() == TaskState.RUNNING
+                    && payload(task.getSpec()).equals("v1"))
             .count());
     assertRuns("v1", services.rollback("app"));
   }

@@ -180,9 +180,8 @@ class TestClusterTest {
   void atMostOneTaskSurvivesWithASlowHeartbeat(TestCluster cluster) {
     cluster
         .client()
-        .updateCluster(
-            spec ->
-                spec.getDispatcherBuilder().setHeartbeatPeriod(Durations.toWire(ofSeconds(10))));
+        .updateCluster(spec ->
+            spec.getDispatcherBuilder().setHeartbeatPeriod(Durations.toWire(ofSeconds(10))));
     run(cluster, container("db", "db").label(OnDisconnect.LABEL, "stop=1m"));
 
     cluster.advance(ofMinutes(10));
@@ -226,11 +225,10 @@ class TestClusterTest {
                 "web",
                 web ->
                     web.image("web:2")
-                        .spec(
-                            spec ->
-                                spec.getUpdateBuilder()
-                                    .setParallelism(1)
-                                    .setDelay(Durations.toWire(ofDays(1)))));
+                        .spec(spec ->
+                            spec.getUpdateBuilder()
+                                .setParallelism(1)
+                                .setDelay(Durations.toWire(ofDays(1)))));
     cluster.advance(ofDays(4));
 
     assertEquals(3, update.awaitRunning(TIMEOUT).size());

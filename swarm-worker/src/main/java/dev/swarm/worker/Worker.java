@@ -201,23 +201,20 @@ public final class Worker implements AutoCloseable {
     Supplier<String> nodeId = need(b.nodeId, "nodeId");
     networks =
         Optional.ofNullable(b.dataPlane)
-            .map(
-                plane ->
-                    new NetworkFollower(
-                        plane, Optional.ofNullable(b.hearsay), nodeId, loop, this::explain));
+            .map(plane ->
+                new NetworkFollower(
+                    plane, Optional.ofNullable(b.hearsay), nodeId, loop, this::explain));
     engine =
         networks
-            .<Engine>map(
-                follower ->
-                    new OverlayGuardEngine(
-                        new NetworkedEngine(
-                            new OutboundBlockEngine(
-                                plain, Objects.requireNonNull(b.dataPlane), loop),
-                            follower,
-                            loop,
-                            this::managersAreDockerEngines),
-                        Objects.requireNonNull(b.dataPlane),
-                        loop))
+            .<Engine>map(follower ->
+                new OverlayGuardEngine(
+                    new NetworkedEngine(
+                        new OutboundBlockEngine(plain, Objects.requireNonNull(b.dataPlane), loop),
+                        follower,
+                        loop,
+                        this::managersAreDockerEngines),
+                    Objects.requireNonNull(b.dataPlane),
+                    loop))
             .orElse(plain);
     tlsInfo = b.tlsInfo;
     dataPathAddr = b.dataPathAddr;
@@ -234,17 +231,11 @@ public final class Worker implements AutoCloseable {
     tasks = new TaskSet(engine, b.disk, loop, clock, () -> assigned, new TaskEvents(), b.killTimer);
     generation = new Generation(b.disk);
     gossiped =
-        networks.flatMap(
-            follower ->
-                Optional.ofNullable(b.hearsay)
-                    .map(
-                        hearsay ->
-                            new GossipedNetworks(
-                                follower,
-                                hearsay,
-                                loop,
-                                b.reachedAt,
-                                this::tasksWithCurrentStatus)));
+        networks.flatMap(follower ->
+            Optional.ofNullable(b.hearsay)
+                .map(hearsay ->
+                    new GossipedNetworks(
+                        follower, hearsay, loop, b.reachedAt, this::tasksWithCurrentStatus)));
     logs = new LogPublisher(engine, loop, nodeId, tasks::tasks, this::stateOf);
     requests.register(
         UsageSampling.METHOD,
@@ -290,11 +281,10 @@ public final class Worker implements AutoCloseable {
           generation.restore();
           volumes.restore();
           assigned = AssignmentSet.remembered(tasks.restore());
-          clusterVolumes.ifPresent(
-              present ->
-                  assigned.tasks().values().stream()
-                      .flatMap(task -> task.getClusterVolumesList().stream())
-                      .forEach(present::remember));
+          clusterVolumes.ifPresent(present ->
+              assigned.tasks().values().stream()
+                  .flatMap(task -> task.getClusterVolumesList().stream())
+                  .forEach(present::remember));
           engine.whenOfferChanges(() -> loop.execute(agent::describeAgain));
           volumes.start();
           agent.start();
@@ -323,15 +313,14 @@ public final class Worker implements AutoCloseable {
    */
   public CompletionStage<Void> seek(List<String> addresses) {
     CompletableFuture<Void> found = promises.open();
-    loop.execute(
-        () -> {
-          pendingSeek.completeExceptionally(
-              new IllegalStateException(
-                  "this worker's attempt to connect to a manager was cancelled by a newer"
-                      + " connection request"));
-          pendingSeek = found;
-          agent.seek(addresses);
-        });
+    loop.execute(() -> {
+      pendingSeek.completeExceptionally(
+          new IllegalStateException(
+              "this worker's attempt to connect to a manager was cancelled by a newer"
+                  + " connection request"));
+      pendingSeek = found;
+      agent.seek(addresses);
+    });
     return found;
   }
 
@@ -347,15 +336,14 @@ public final class Worker implements AutoCloseable {
       left.complete(null);
       return before;
     }
-    loop.execute(
-        () -> {
-          if (!left.isDone()) {
-            agent.close();
-            networks.ifPresent(NetworkFollower::close);
-            loop.schedule(tasks.longestGrace().plus(LEAVE_BEYOND_GRACE), () -> giveUpLeaving(left));
-            tasks.removeAll(() -> releaseVolumes(left));
-          }
-        });
+    loop.execute(() -> {
+      if (!left.isDone()) {
+        agent.close();
+        networks.ifPresent(NetworkFollower::close);
+        loop.schedule(tasks.longestGrace().plus(LEAVE_BEYOND_GRACE), () -> giveUpLeaving(left));
+        tasks.removeAll(() -> releaseVolumes(left));
+      }
+    });
     return left;
   }
 
@@ -374,15 +362,13 @@ public final class Worker implements AutoCloseable {
     var unused =
         volumes
             .leave()
-            .whenComplete(
-                (done, failure) -> {
-                  if (failure != null) {
-                    LOG.warn(
-                        "cannot release the held volumes and container names: {}",
-                        Reason.of(failure));
-                  }
-                  loop.execute(() -> ended(left));
-                });
+            .whenComplete((done, failure) -> {
+              if (failure != null) {
+                LOG.warn(
+                    "cannot release the held volumes and container names: {}", Reason.of(failure));
+              }
+              loop.execute(() -> ended(left));
+            });
   }
 
   private void ended(CompletableFuture<Void> left) {
@@ -427,14 +413,13 @@ public final class Worker implements AutoCloseable {
   @Override
   public void close() {
     promises.close(new IllegalStateException("the worker has been shut down"));
-    loop.execute(
-        () -> {
-          tasks.close();
-          volumes.close();
-          agent.close();
-          networks.ifPresent(NetworkFollower::close);
-          endLoop.run();
-        });
+    loop.execute(() -> {
+      tasks.close();
+      volumes.close();
+      agent.close();
+      networks.ifPresent(NetworkFollower::close);
+      endLoop.run();
+    });
   }
 
   private interface LoopAction<T> {
@@ -445,17 +430,16 @@ public final class Worker implements AutoCloseable {
     if (stage.isDone()) {
       return stage;
     }
-    loop.execute(
-        () -> {
-          if (stage.isDone()) {
-            return;
-          }
-          try {
-            stage.complete(loopAction.run());
-          } catch (IOException | RuntimeException | Error e) {
-            stage.completeExceptionally(e);
-          }
-        });
+    loop.execute(() -> {
+      if (stage.isDone()) {
+        return;
+      }
+      try {
+        stage.complete(loopAction.run());
+      } catch (IOException | RuntimeException | Error e) {
+        stage.completeExceptionally(e);
+      }
+    });
     return stage;
   }
 
@@ -467,11 +451,10 @@ public final class Worker implements AutoCloseable {
     volumes.scan();
     CompletionStage<NodeDescription> described = engine.describe().thenApply(this::describe);
     return clusterVolumes
-        .map(
-            present ->
-                described.thenCombine(
-                    present.describe(() -> agent.describeAgain()),
-                    (node, plugins) -> node.toBuilder().addAllCsiInfo(plugins).build()))
+        .map(present ->
+            described.thenCombine(
+                present.describe(() -> agent.describeAgain()),
+                (node, plugins) -> node.toBuilder().addAllCsiInfo(plugins).build()))
         .orElse(described);
   }
 
@@ -608,16 +591,13 @@ public final class Worker implements AutoCloseable {
       reporter.open(link, sessionId, failed);
       if (asked) {
         link.tellTasks(ToldTasks.of(sessionId, tasks))
-            .whenComplete(
-                (response, error) -> {
-                  if (error != null) {
-                    loop.execute(
-                        () ->
-                            failed.accept(
-                                "cannot report this node's tasks to the manager: "
-                                    + Reason.of(error)));
-                  }
-                });
+            .whenComplete((response, error) -> {
+              if (error != null) {
+                loop.execute(() ->
+                    failed.accept(
+                        "cannot report this node's tasks to the manager: " + Reason.of(error)));
+              }
+            });
       }
     }
 

@@ -255,13 +255,12 @@ final class WorkerStageCompletionTest {
     int[] tries = {0};
     Worker worker =
         builder()
-            .links(
-                address -> {
-                  if (tries[0]++ < 3) {
-                    throw new IllegalStateException("broken");
-                  }
-                  return manager.connect(address);
-                })
+            .links(address -> {
+              if (tries[0]++ < 3) {
+                throw new IllegalStateException("broken");
+              }
+              return manager.connect(address);
+            })
             .listener(
                 new AgentListener() {
                   @Override

@@ -83,12 +83,11 @@ public final class DaemonSettings {
             .filter(name -> name.startsWith("SWARM_") && !known.contains(name))
             .filter(name -> !OTHER_VARIABLES.contains(name))
             .filter(name -> Nearest.isTypo(name, Nearest.to(name, known)))
-            .map(
-                name ->
-                    name
-                        + " is not a known option and is ignored; did you mean "
-                        + Nearest.to(name, known)
-                        + "?")
+            .map(name ->
+                name
+                    + " is not a known option and is ignored; did you mean "
+                    + Nearest.to(name, known)
+                    + "?")
             .toList();
   }
 

@@ -109,12 +109,11 @@ public record ClientContext(
     Map<String, SshLogin> newLogins = new HashMap<>(logins);
     newLogins.keySet().retainAll(nodeIds);
     List<String> newHosts = new ArrayList<>(hosts);
-    logins.forEach(
-        (nodeId, login) -> {
-          if (tls.isEmpty() && !managerIds.contains(nodeId)) {
-            newHosts.remove(login.target().url());
-          }
-        });
+    logins.forEach((nodeId, login) -> {
+      if (tls.isEmpty() && !managerIds.contains(nodeId)) {
+        newHosts.remove(login.target().url());
+      }
+    });
     return newHosts.isEmpty()
         ? this
         : new ClientContext(List.copyOf(newHosts), tls, user, userPort, newLogins, swarmId);

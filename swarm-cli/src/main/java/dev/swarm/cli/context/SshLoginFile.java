@@ -42,11 +42,10 @@ final class SshLoginFile {
   static String format(Map<String, SshLogin> logins) {
     ObjectNode json = Json.object();
     new TreeMap<>(logins)
-        .forEach(
-            (nodeId, login) ->
-                json.putObject(nodeId)
-                    .put("Host", login.target().url())
-                    .put("Identity", login.identity()));
+        .forEach((nodeId, login) ->
+            json.putObject(nodeId)
+                .put("Host", login.target().url())
+                .put("Identity", login.identity()));
     return Json.pretty(json) + "\n";
   }
 }

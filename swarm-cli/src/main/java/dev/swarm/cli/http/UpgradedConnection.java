@@ -42,15 +42,14 @@ public final class UpgradedConnection implements Closeable {
 
   /** Sends {@code in} on another thread, and then ends the daemon's input. */
   public void forward(InputStream in) {
-    Relay.inBackground(
-        () -> {
-          try {
-            in.transferTo(Channels.newOutputStream(channel));
-            channel.shutdownOutput();
-          } catch (IOException e) {
-            // The connection has ended, which the reader notices too.
-          }
-        });
+    Relay.inBackground(() -> {
+      try {
+        in.transferTo(Channels.newOutputStream(channel));
+        channel.shutdownOutput();
+      } catch (IOException e) {
+        // The connection has ended, which the reader notices too.
+      }
+    });
   }
 
   @Override

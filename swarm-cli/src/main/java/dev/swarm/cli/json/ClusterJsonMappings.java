@@ -82,24 +82,21 @@ public final class ClusterJsonMappings {
 
   /** The spec as a client sends it: with the signing key, and with zeros, which a merge needs. */
   public static final ProtobufJsonMapping CLUSTER_REQUEST =
-      CLUSTER_SPEC.alsoWriting(
-          (from, out) -> {
-            var spec = (ClusterSpec) from;
-            out.withObject("/Raft")
-                .set(
-                    "SnapshotInterval",
-                    ScalarJsonConverter.UINT64.write(spec.getRaft().getSnapshotInterval()));
-            out.withObject("/Dispatcher")
-                .put(
-                    "HeartbeatPeriod",
-                    ApiTimeFormatter.nanos(spec.getDispatcher().getHeartbeatPeriod()));
-            out.withObject("/CAConfig")
-                .put(
-                    "NodeCertExpiry",
-                    ApiTimeFormatter.nanos(spec.getCaConfig().getNodeCertExpiry()))
-                .put("SigningCACert", spec.getCaConfig().getSigningCaCert().toStringUtf8())
-                .put("SigningCAKey", spec.getCaConfig().getSigningCaKey().toStringUtf8());
-          });
+      CLUSTER_SPEC.alsoWriting((from, out) -> {
+        var spec = (ClusterSpec) from;
+        out.withObject("/Raft")
+            .set(
+                "SnapshotInterval",
+                ScalarJsonConverter.UINT64.write(spec.getRaft().getSnapshotInterval()));
+        out.withObject("/Dispatcher")
+            .put(
+                "HeartbeatPeriod",
+                ApiTimeFormatter.nanos(spec.getDispatcher().getHeartbeatPeriod()));
+        out.withObject("/CAConfig")
+            .put("NodeCertExpiry", ApiTimeFormatter.nanos(spec.getCaConfig().getNodeCertExpiry()))
+            .put("SigningCACert", spec.getCaConfig().getSigningCaCert().toStringUtf8())
+            .put("SigningCAKey", spec.getCaConfig().getSigningCaKey().toStringUtf8());
+      });
 
   private static final ProtobufJsonMapping TOKENS =
       ProtobufJsonMapping.of(JoinTokens.getDefaultInstance())
@@ -113,9 +110,8 @@ public final class ClusterJsonMappings {
   /** The cluster with its join tokens, as in {@code /swarm}; output only. */
   public static final ProtobufJsonMapping SWARM =
       info()
-          .written(
-              (from, out) ->
-                  out.set("JoinTokens", TOKENS.write(((Cluster) from).getRootCa().getJoinTokens())))
+          .written((from, out) ->
+              out.set("JoinTokens", TOKENS.write(((Cluster) from).getRootCa().getJoinTokens())))
           .build();
 
   private ClusterJsonMappings() {}

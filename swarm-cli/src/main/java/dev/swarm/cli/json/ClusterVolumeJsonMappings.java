@@ -108,13 +108,12 @@ public final class ClusterVolumeJsonMappings {
       ProtobufJsonMapping.of(Volume.getDefaultInstance())
           .group("ClusterVolume", CLUSTER_VOLUME)
           .inline("spec", common("Options").build())
-          .written(
-              (from, out) ->
-                  out.put(
-                          "CreatedAt",
-                          ApiTimeFormatter.rfc3339(((Volume) from).getMeta().getCreatedAt()))
-                      .put("Mountpoint", "")
-                      .put("Scope", "global"))
+          .written((from, out) ->
+              out.put(
+                      "CreatedAt",
+                      ApiTimeFormatter.rfc3339(((Volume) from).getMeta().getCreatedAt()))
+                  .put("Mountpoint", "")
+                  .put("Scope", "global"))
           .build();
 
   private ClusterVolumeJsonMappings() {}

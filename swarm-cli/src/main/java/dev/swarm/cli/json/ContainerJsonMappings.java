@@ -36,12 +36,11 @@ final class ContainerJsonMappings {
           .since(40)
           .always("File", "file")
           .always("Registry", "registry")
-          .check(
-              (in, into) -> {
-                if (into.getAllFields().isEmpty()) {
-                  throw in.parent().bad("one of Config, File and Registry must be set");
-                }
-              })
+          .check((in, into) -> {
+            if (into.getAllFields().isEmpty()) {
+              throw in.parent().bad("one of Config, File and Registry must be set");
+            }
+          })
           .build();
 
   private static final ProtobufJsonMapping SELINUX =
@@ -164,12 +163,11 @@ final class ContainerJsonMappings {
           .since(40)
           .always("ConfigID", "config_id")
           .always("ConfigName", "config_name")
-          .check(
-              (in, into) -> {
-                if (((ConfigReference.Builder) into).getTargetCase().getNumber() == 0) {
-                  throw in.parent().bad("either File or Runtime must be set");
-                }
-              })
+          .check((in, into) -> {
+            if (((ConfigReference.Builder) into).getTargetCase().getNumber() == 0) {
+              throw in.parent().bad("either File or Runtime must be set");
+            }
+          })
           .build();
 
   private static final ProtobufJsonMapping ULIMIT =

@@ -36,18 +36,16 @@ public final class JsonSpecEditor {
       return after.isArray() ? patchList(original, before, after) : after;
     }
     ObjectNode patched = Json.object();
-    original.forEachEntry(
-        (name, value) -> {
-          if (after.has(name) || !before.has(name)) {
-            patched.set(name, value);
-          }
-        });
-    after.forEachEntry(
-        (name, value) -> {
-          if (!value.equals(before.path(name))) {
-            patched.set(name, patch(original.path(name), before.path(name), value));
-          }
-        });
+    original.forEachEntry((name, value) -> {
+      if (after.has(name) || !before.has(name)) {
+        patched.set(name, value);
+      }
+    });
+    after.forEachEntry((name, value) -> {
+      if (!value.equals(before.path(name))) {
+        patched.set(name, patch(original.path(name), before.path(name), value));
+      }
+    });
     return patched;
   }
 

@@ -139,14 +139,11 @@ public final class NetworkJsonMappings {
       String given = in.get(name).map(v -> (String) ScalarJsonConverter.STRING.read(v)).orElse("");
       driver.setName(given.isEmpty() ? fallback : given);
       in.get(options)
-          .ifPresent(
-              all ->
-                  all.entries()
-                      .forEach(
-                          (k, v) ->
-                              driver.putOptions(
-                                  k,
-                                  v.isNull() ? "" : (String) ScalarJsonConverter.STRING.read(v))));
+          .ifPresent(all ->
+              all.entries()
+                  .forEach((k, v) ->
+                      driver.putOptions(
+                          k, v.isNull() ? "" : (String) ScalarJsonConverter.STRING.read(v))));
       switch (into) {
         case IPAMOptions.Builder ipam -> ipam.setDriver(driver);
         case NetworkSpec.Builder spec -> spec.setDriverConfig(driver);

@@ -90,12 +90,11 @@ public final class NodeJsonMappings {
           .always("Status", "status", STATUS)
           .field("ManagerStatus", "manager_status", MANAGER_STATUS)
           // Constraints match the current role, which the JSON has only in this form.
-          .check(
-              (_, into) -> {
-                if (into instanceof Node.Builder node && node.hasManagerStatus()) {
-                  node.setRole(NodeRole.MANAGER);
-                }
-              })
+          .check((_, into) -> {
+            if (into instanceof Node.Builder node && node.hasManagerStatus()) {
+              node.setRole(NodeRole.MANAGER);
+            }
+          })
           .build();
 
   private NodeJsonMappings() {}

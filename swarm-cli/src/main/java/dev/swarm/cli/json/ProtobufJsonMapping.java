@@ -177,12 +177,11 @@ public final class ProtobufJsonMapping implements JsonValueConverter {
 
     public Builder required(String json, String proto) {
       always(json, proto);
-      return check(
-          (in, into) -> {
-            if (in.get(json).filter(v -> !v.node().asText().isEmpty()).isEmpty()) {
-              throw in.bad(json, "must be set");
-            }
-          });
+      return check((in, into) -> {
+        if (in.get(json).filter(v -> !v.node().asText().isEmpty()).isEmpty()) {
+          throw in.bad(json, "must be set");
+        }
+      });
     }
 
     /** Adds an input-only field, such as a private key. */
@@ -233,12 +232,11 @@ public final class ProtobufJsonMapping implements JsonValueConverter {
     }
 
     public Builder ignored(String... names) {
-      return check(
-          (in, into) -> {
-            for (String name : names) {
-              var _ = in.get(name);
-            }
-          });
+      return check((in, into) -> {
+        for (String name : names) {
+          var _ = in.get(name);
+        }
+      });
     }
 
     public ProtobufJsonMapping build() {

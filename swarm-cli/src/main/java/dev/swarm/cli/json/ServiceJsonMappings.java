@@ -30,11 +30,10 @@ public final class ServiceJsonMappings {
       ProtobufJsonMapping.of(ReplicatedJob.getDefaultInstance())
           .check((in, into) -> ((ReplicatedJob.Builder) into).setMaxConcurrent(1))
           .always("MaxConcurrent", "max_concurrent")
-          .check(
-              (in, into) -> {
-                var job = (ReplicatedJob.Builder) into;
-                job.setTotalCompletions(job.getMaxConcurrent());
-              })
+          .check((in, into) -> {
+            var job = (ReplicatedJob.Builder) into;
+            job.setTotalCompletions(job.getMaxConcurrent());
+          })
           .always("TotalCompletions", "total_completions")
           .build();
 
@@ -74,12 +73,11 @@ public final class ServiceJsonMappings {
       ProtobufJsonMapping.of(ServiceSpec.getDefaultInstance())
           .inline("annotations", CommonJsonMappings.ANNOTATIONS)
           .always("TaskTemplate", "task", TaskJsonMappings.TASK_SPEC)
-          .check(
-              (in, into) -> {
-                if (!((ServiceSpec.Builder) into).hasTask()) {
-                  throw in.bad("TaskTemplate", "must be set");
-                }
-              })
+          .check((in, into) -> {
+            if (!((ServiceSpec.Builder) into).hasTask()) {
+              throw in.bad("TaskTemplate", "must be set");
+            }
+          })
           .group("Mode", MODE)
           .check(ServiceJsonMappings::oneReplicaByDefault)
           .field("UpdateConfig", "update", UPDATE_CONFIG)
@@ -159,14 +157,13 @@ public final class ServiceJsonMappings {
       TaskSpec.Builder task = ((ServiceSpec.Builder) into).getTaskBuilder();
       var networks = in.get("Networks");
       if (in.parent().reading().apiMinor() < 44 && task.getNetworksCount() == 0) {
-        networks.ifPresent(
-            list ->
-                task.setField(
-                    task.getDescriptorForType().findFieldByName("networks"),
-                    list.elements().stream()
-                        .filter(network -> !network.isNull())
-                        .map(TaskJsonMappings.NETWORK_TARGET::read)
-                        .toList()));
+        networks.ifPresent(list ->
+            task.setField(
+                task.getDescriptorForType().findFieldByName("networks"),
+                list.elements().stream()
+                    .filter(network -> !network.isNull())
+                    .map(TaskJsonMappings.NETWORK_TARGET::read)
+                    .toList()));
       }
     }
 

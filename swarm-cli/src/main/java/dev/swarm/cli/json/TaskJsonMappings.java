@@ -34,13 +34,12 @@ public final class TaskJsonMappings {
           .since(52)
           .field("MemorySwappiness", "memory_swappiness")
           .since(52)
-          .check(
-              (in, into) -> {
-                var resources = (ResourceRequirements.Builder) into;
-                if (resources.hasSwapBytes() && resources.getLimits().getMemoryBytes() == 0) {
-                  throw in.bad("SwapBytes", "memory swap provided, but no memory-limit was set");
-                }
-              })
+          .check((in, into) -> {
+            var resources = (ResourceRequirements.Builder) into;
+            if (resources.hasSwapBytes() && resources.getLimits().getMemoryBytes() == 0) {
+              throw in.bad("SwapBytes", "memory swap provided, but no memory-limit was set");
+            }
+          })
           .build();
 
   private static final ProtobufJsonMapping RESTART_POLICY =
@@ -156,10 +155,8 @@ public final class TaskJsonMappings {
     public void read(JsonValueWithPath.Members in, Message.Builder into) {
       in.get("Condition")
           .filter(value -> !value.node().isTextual() || !value.node().textValue().isEmpty())
-          .ifPresent(
-              value ->
-                  into.setField(
-                      into.getDescriptorForType().findFieldByNumber(1), NAMES.read(value)));
+          .ifPresent(value ->
+              into.setField(into.getDescriptorForType().findFieldByNumber(1), NAMES.read(value)));
     }
 
     @Override

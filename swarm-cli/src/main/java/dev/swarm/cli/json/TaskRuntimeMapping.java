@@ -27,12 +27,11 @@ public final class TaskRuntimeMapping implements ProtobufJsonMapping.FieldRule {
           .field("StopSignal", "stop_signal")
           .field("StopGracePeriod", "stop_grace_period", ScalarJsonConverter.DURATION_OR_ABSENT)
           .ignored("Secrets")
-          .check(
-              (in, into) -> {
-                if (((ProcessSpec.Builder) into).getCommandCount() == 0) {
-                  throw in.bad("Command", "must contain the executable to run");
-                }
-              })
+          .check((in, into) -> {
+            if (((ProcessSpec.Builder) into).getCommandCount() == 0) {
+              throw in.bad("Command", "must contain the executable to run");
+            }
+          })
           .build();
 
   /** Part of {@code ProcessSpec} in JSON, but stored beside the payload, where managers see it. */

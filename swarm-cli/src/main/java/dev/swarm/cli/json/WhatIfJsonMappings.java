@@ -15,16 +15,13 @@ public final class WhatIfJsonMappings {
   private static final ProtobufJsonMapping.ReadStep SCALE =
       (in, into) ->
           in.get("Scale")
-              .ifPresent(
-                  scale ->
-                      scale
-                          .entries()
-                          .forEach(
-                              (service, replicas) ->
-                                  ((WhatIfRequest.Builder) into)
-                                      .putScale(
-                                          service,
-                                          (Long) ScalarJsonConverter.UINT64.read(replicas))));
+              .ifPresent(scale ->
+                  scale
+                      .entries()
+                      .forEach((service, replicas) ->
+                          ((WhatIfRequest.Builder) into)
+                              .putScale(
+                                  service, (Long) ScalarJsonConverter.UINT64.read(replicas))));
 
   public static final ProtobufJsonMapping REQUEST =
       ProtobufJsonMapping.of(WhatIfRequest.getDefaultInstance())

@@ -16,10 +16,9 @@ class DaemonSettingsProperties {
   @Provide
   Arbitrary<List<Map<DaemonOption, DaemonOptionValue>>> layers() {
     return Arbitraries.of(DaemonOption.class)
-        .flatMap(
-            option ->
-                values(option)
-                    .map(values -> Map.entry(option, new DaemonOptionValue(values, "somewhere"))))
+        .flatMap(option ->
+            values(option)
+                .map(values -> Map.entry(option, new DaemonOptionValue(values, "somewhere"))))
         .list()
         .ofMaxSize(8)
         .map(DaemonSettingsProperties::layer)

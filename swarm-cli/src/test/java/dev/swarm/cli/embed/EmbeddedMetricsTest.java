@@ -94,15 +94,14 @@ class EmbeddedMetricsTest {
   private static void awaitRunning(Manager manager, int known, int wanted) {
     var _ =
         manager
-            .when(
-                state ->
-                    state.tasks().stream().filter(task -> task.state() == TaskState.RUNNING).count()
-                            == known
-                        && state.tasks().stream()
-                                .filter(task -> task.isRunnable())
-                                .filter(task -> task.state() == TaskState.RUNNING)
-                                .count()
-                            == wanted)
+            .when(state ->
+                state.tasks().stream().filter(task -> task.state() == TaskState.RUNNING).count()
+                        == known
+                    && state.tasks().stream()
+                            .filter(task -> task.isRunnable())
+                            .filter(task -> task.state() == TaskState.RUNNING)
+                            .count()
+                        == wanted)
             .toCompletableFuture()
             .join();
   }

@@ -36,15 +36,14 @@ class EmbeddedSwarmTest {
     AtomicInteger started = new AtomicInteger();
     AtomicInteger ended = new AtomicInteger();
 
-    EmbeddedSwarm.run(
-        () -> {
-          started.incrementAndGet();
-          try {
-            new CountDownLatch(1).await();
-          } catch (InterruptedException stopped) {
-            ended.incrementAndGet();
-          }
-        });
+    EmbeddedSwarm.run(() -> {
+      started.incrementAndGet();
+      try {
+        new CountDownLatch(1).await();
+      } catch (InterruptedException stopped) {
+        ended.incrementAndGet();
+      }
+    });
 
     assertTrue(started.get() >= 5, "five tasks ran");
     assertEquals(started.get(), ended.get(), "every program was told to end");
@@ -99,11 +98,10 @@ class EmbeddedSwarmTest {
   private static Set<Thread> remaining(Set<Thread> before) {
     Set<Thread> now = new HashSet<>(Thread.getAllStackTraces().keySet());
     now.removeAll(before);
-    now.removeIf(
-        thread ->
-            thread.isDaemon()
-                && !thread.getName().startsWith("swarm-")
-                && !thread.getName().startsWith("task-"));
+    now.removeIf(thread ->
+        thread.isDaemon()
+            && !thread.getName().startsWith("swarm-")
+            && !thread.getName().startsWith("task-"));
     return now;
   }
 }

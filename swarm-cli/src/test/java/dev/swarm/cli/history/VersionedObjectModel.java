@@ -59,10 +59,8 @@ sealed interface VersionedObjectModel {
       case Absent absent -> read.seen().isEmpty() ? Optional.of(absent) : Optional.empty();
       case Present now ->
           read.seen()
-              .filter(
-                  versionedValue ->
-                      versionedValue.value().equals(now.value())
-                          && now.canBe(versionedValue.version()))
+              .filter(versionedValue ->
+                  versionedValue.value().equals(now.value()) && now.canBe(versionedValue.version()))
               .map(versionedValue -> new Present(now.value(), versionedValue.version(), 0));
     };
   }

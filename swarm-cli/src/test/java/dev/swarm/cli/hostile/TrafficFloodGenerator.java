@@ -107,18 +107,17 @@ public final class TrafficFloodGenerator {
     for (int i = 0; i < THREADS; i++) {
       threads[i] =
           Thread.ofPlatform()
-              .start(
-                  () -> {
-                    while (System.nanoTime() < end) {
-                      attempts.incrementAndGet();
-                      try {
-                        kind.attack(manager);
-                      } catch (IOException e) {
-                        cut.incrementAndGet();
-                      }
-                      LockSupport.parkNanos(PAUSE.toNanos());
-                    }
-                  });
+              .start(() -> {
+                while (System.nanoTime() < end) {
+                  attempts.incrementAndGet();
+                  try {
+                    kind.attack(manager);
+                  } catch (IOException e) {
+                    cut.incrementAndGet();
+                  }
+                  LockSupport.parkNanos(PAUSE.toNanos());
+                }
+              });
     }
     System.out.println("begun");
     for (Thread thread : threads) {

@@ -38,12 +38,11 @@ class JsonProperties {
         inner.list().ofMaxSize(4).map(items -> Json.array().addAll(items)),
         Arbitraries.maps(Arbitraries.strings().ofMaxLength(6), inner)
             .ofMaxSize(4)
-            .map(
-                fields -> {
-                  ObjectNode object = Json.object();
-                  fields.forEach(object::set);
-                  return object;
-                }));
+            .map(fields -> {
+              ObjectNode object = Json.object();
+              fields.forEach(object::set);
+              return object;
+            }));
   }
 
   @Property(tries = 300)

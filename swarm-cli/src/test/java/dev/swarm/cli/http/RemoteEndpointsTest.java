@@ -135,12 +135,11 @@ class RemoteEndpointsTest {
     byte[] data = new byte[2 << 20];
     new Random(1).nextBytes(data);
     try (TlsTestServer server =
-        new TlsTestServer(
-            (_, socket) -> {
-              TlsTestServer.reply(socket, "HTTP/1.1 101 Switching\r\n\r\n");
-              socket.getInputStream().transferTo(socket.getOutputStream());
-              return !TlsTestServer.reply(socket, "after the input's end");
-            })) {
+        new TlsTestServer((_, socket) -> {
+          TlsTestServer.reply(socket, "HTTP/1.1 101 Switching\r\n\r\n");
+          socket.getInputStream().transferTo(socket.getOutputStream());
+          return !TlsTestServer.reply(socket, "after the input's end");
+        })) {
       for (Endpoint endpoint : bothTransports(server)) {
         try (UpgradedConnection connection =
             new ApiClient(endpoint).upgrade(X, Json.object(), "p")) {
@@ -169,15 +168,14 @@ class RemoteEndpointsTest {
           }
         };
     try (TlsTestServer server =
-        new TlsTestServer(
-            (request, socket) -> {
-              if (request.startsWith("GET")) {
-                return TlsTestServer.reply(socket, OK);
-              }
-              socket.getInputStream().skipNBytes(1 << 20);
-              TlsTestServer.reply(socket, FakeDaemon.error(409, "no space"));
-              return socket.getInputStream().transferTo(OutputStream.nullOutputStream()) < 0;
-            })) {
+        new TlsTestServer((request, socket) -> {
+          if (request.startsWith("GET")) {
+            return TlsTestServer.reply(socket, OK);
+          }
+          socket.getInputStream().skipNBytes(1 << 20);
+          TlsTestServer.reply(socket, FakeDaemon.error(409, "no space"));
+          return socket.getInputStream().transferTo(OutputStream.nullOutputStream()) < 0;
+        })) {
       for (Endpoint endpoint : bothTransports(server)) {
         try (ApiClient api = new ApiClient(endpoint)) {
           var error =
@@ -194,10 +192,9 @@ class RemoteEndpointsTest {
   @Test
   void truncatedDownloadFails() throws Exception {
     try (TlsTestServer server =
-        new TlsTestServer(
-            (_, socket) ->
-                !TlsTestServer.reply(
-                    socket, "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nab\r\n"))) {
+        new TlsTestServer((_, socket) ->
+            !TlsTestServer.reply(
+                socket, "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nab\r\n"))) {
       for (Endpoint endpoint : bothTransports(server)) {
         try (FileDownloadResponse response = new ApiClient(endpoint).downloadWithoutTimeout(X)) {
           assertEquals(2, response.body().readNBytes(2).length);

@@ -46,9 +46,8 @@ final class RemoteRequestsTest {
   @Test
   void errorInAPipelineAffectsOnlyItsRequest() throws Exception {
     try (TlsTestServer server =
-            TlsTestServer.answering(
-                request ->
-                    request.equals("GET /a") ? FakeDaemon.error(404, "gone") : FakeDaemon.ok("1"));
+            TlsTestServer.answering(request ->
+                request.equals("GET /a") ? FakeDaemon.error(404, "gone") : FakeDaemon.ok("1"));
         ApiClient api = client(server)) {
       api.prefetch(List.of(A, B));
       assertEquals(1, api.get(B).asInt());

@@ -388,29 +388,26 @@ class NodeCertificateTlsTest {
     var loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     try {
       var manager = new ManagerChannels(server.manager, loops, executor);
-      forwarding.call(
-          () ->
-              on(
-                  manager.open(new HostPort("127.0.0.1", server.port())),
-                  c -> heartbeat(forwardingOn(c))));
+      forwarding.call(() ->
+          on(
+              manager.open(new HostPort("127.0.0.1", server.port())),
+              c -> heartbeat(forwardingOn(c))));
       assertEquals(asked, server.lastCaller);
       assertThrows(
           StatusRuntimeException.class,
           () ->
-              forwarding.call(
-                  () ->
-                      on(
-                          manager.open(new HostPort("127.0.0.1", server.port())),
-                          c -> health(forwardingOn(c)))));
+              forwarding.call(() ->
+                  on(
+                      manager.open(new HostPort("127.0.0.1", server.port())),
+                      c -> health(forwardingOn(c)))));
       var workers = new ManagerChannels(new IdentityHolder(worker, clock), loops, executor);
       assertThrows(
           StatusRuntimeException.class,
           () ->
-              forwarding.call(
-                  () ->
-                      on(
-                          workers.open(new HostPort("127.0.0.1", server.port())),
-                          c -> heartbeat(forwardingOn(c)))));
+              forwarding.call(() ->
+                  on(
+                      workers.open(new HostPort("127.0.0.1", server.port())),
+                      c -> heartbeat(forwardingOn(c)))));
     } finally {
       var _ = loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     }

@@ -106,15 +106,14 @@ class NullAndEmptyJsonFieldsTest {
     if (at instanceof ObjectNode object) {
       object
           .properties()
-          .forEach(
-              field -> {
-                String name = field.getKey();
-                places.add(new FieldLocation(pointer, name, field.getValue(), inMap));
-                if (!inMap) {
-                  boolean map = MAPS.contains(name) && field.getValue().isObject();
-                  places.addAll(fieldLocations(field.getValue(), pointer + "/" + name, map));
-                }
-              });
+          .forEach(field -> {
+            String name = field.getKey();
+            places.add(new FieldLocation(pointer, name, field.getValue(), inMap));
+            if (!inMap) {
+              boolean map = MAPS.contains(name) && field.getValue().isObject();
+              places.addAll(fieldLocations(field.getValue(), pointer + "/" + name, map));
+            }
+          });
     }
     return places;
   }
@@ -134,64 +133,58 @@ class NullAndEmptyJsonFieldsTest {
   @Test
   void nullFieldIsTreatedAsAbsent() {
     Set<String> seen = new TreeSet<>();
-    forEveryField(
-        (body, fieldLocation) -> {
-          seen.add(fieldLocation.name());
-          Body none = body.changed(fieldLocation, in -> in.putNull(fieldLocation.name()));
-          Body wanted =
-              fieldLocation.inMap()
-                  ? body.changed(fieldLocation, in -> in.put(fieldLocation.name(), ""))
-                  : body.changed(fieldLocation, in -> in.remove(fieldLocation.name()));
-          assertEquals(wanted.read(), none.read(), fieldLocation::toString);
-        });
+    forEveryField((body, fieldLocation) -> {
+      seen.add(fieldLocation.name());
+      Body none = body.changed(fieldLocation, in -> in.putNull(fieldLocation.name()));
+      Body wanted =
+          fieldLocation.inMap()
+              ? body.changed(fieldLocation, in -> in.put(fieldLocation.name(), ""))
+              : body.changed(fieldLocation, in -> in.remove(fieldLocation.name()));
+      assertEquals(wanted.read(), none.read(), fieldLocation::toString);
+    });
     assertTrue(seen.size() > 100, "fields: " + seen.size());
   }
 
   @Test
   void emptyListIsTreatedAsAbsent() {
-    forEveryField(
-        (body, fieldLocation) -> {
-          if (fieldLocation.value().isArray()) {
-            Object without =
-                body.changed(fieldLocation, in -> in.remove(fieldLocation.name())).read();
-            Body empty = body.changed(fieldLocation, in -> in.putArray(fieldLocation.name()));
-            Body nothing =
-                body.changed(fieldLocation, in -> in.putArray(fieldLocation.name()).addNull());
-            assertEquals(without, empty.read(), fieldLocation::toString);
-            assertEquals(without, nothing.read(), fieldLocation::toString);
-          }
-        });
+    forEveryField((body, fieldLocation) -> {
+      if (fieldLocation.value().isArray()) {
+        Object without = body.changed(fieldLocation, in -> in.remove(fieldLocation.name())).read();
+        Body empty = body.changed(fieldLocation, in -> in.putArray(fieldLocation.name()));
+        Body nothing =
+            body.changed(fieldLocation, in -> in.putArray(fieldLocation.name()).addNull());
+        assertEquals(without, empty.read(), fieldLocation::toString);
+        assertEquals(without, nothing.read(), fieldLocation::toString);
+      }
+    });
   }
 
   @Test
   void emptyJsonObjectIsAcceptedAsAFieldValue() {
-    forEveryField(
-        (body, fieldLocation) -> {
-          if (fieldLocation.value().isObject() && !NOT_EMPTY.contains(fieldLocation.name())) {
-            Body empty =
-                body.changed(
-                    fieldLocation,
-                    in -> {
-                      in.putObject(fieldLocation.name());
-                      in.remove("SwapBytes"); // requires a memory limit
-                    });
-            assertEquals("", empty.refused(), fieldLocation::toString);
-          }
-        });
+    forEveryField((body, fieldLocation) -> {
+      if (fieldLocation.value().isObject() && !NOT_EMPTY.contains(fieldLocation.name())) {
+        Body empty =
+            body.changed(
+                fieldLocation,
+                in -> {
+                  in.putObject(fieldLocation.name());
+                  in.remove("SwapBytes"); // requires a memory limit
+                });
+        assertEquals("", empty.refused(), fieldLocation::toString);
+      }
+    });
   }
 
   @Test
   void wrongValueTypeIsRejectedWithTheFieldName() {
-    forEveryField(
-        (body, fieldLocation) -> {
-          for (JsonNode wrong : others(fieldLocation.value())) {
-            Body changed = body.changed(fieldLocation, in -> in.set(fieldLocation.name(), wrong));
-            String why = changed.refused();
-            assertTrue(
-                why.contains(fieldLocation.name()),
-                () -> fieldLocation + " = " + wrong + ": " + why);
-          }
-        });
+    forEveryField((body, fieldLocation) -> {
+      for (JsonNode wrong : others(fieldLocation.value())) {
+        Body changed = body.changed(fieldLocation, in -> in.set(fieldLocation.name(), wrong));
+        String why = changed.refused();
+        assertTrue(
+            why.contains(fieldLocation.name()), () -> fieldLocation + " = " + wrong + ": " + why);
+      }
+    });
   }
 
   private static List<JsonNode> others(JsonNode value) {

@@ -74,9 +74,8 @@ record FeatureLevel10Checks(
             Map.entry("--health-path", "/balancer"),
             Map.entry("--proxy-protocol", "proxy_protocol"),
             Map.entry("--trusted-proxies", "192.0.2.0/24"))
-        .forEach(
-            (option, text) ->
-                assertTrue(config.contains(text), option + " is missing from " + config));
+        .forEach((option, text) ->
+            assertTrue(config.contains(text), option + " is missing from " + config));
   }
 
   /** Version 2 changed "billing", which an operator had scaled to three, and retired "export". */

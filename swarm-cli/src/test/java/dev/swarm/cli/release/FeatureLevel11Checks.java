@@ -207,9 +207,8 @@ final class FeatureLevel11Checks {
               "cors-preflight", "Access-Control-Request-Method",
               "forward-auth", "/recorded-auth",
               "sticky", "cookie")
-          .forEach(
-              (option, text) ->
-                  assertTrue(config.contains(text), option + " is missing from " + config));
+          .forEach((option, text) ->
+              assertTrue(config.contains(text), option + " is missing from " + config));
     }
 
     /**

@@ -115,18 +115,16 @@ final class JavaApiSignatureLister {
     Stream.concat(
             Stream.ofNullable(below.getGenericSuperclass()),
             Arrays.stream(below.getGenericInterfaces()))
-        .forEach(
-            supertype -> {
-              Class<?> raw =
-                  (Class<?>)
-                      (supertype instanceof ParameterizedType p ? p.getRawType() : supertype);
-              if (raw != Object.class && Modifier.isPublic(raw.getModifiers())) {
-                add(type, "extends " + name(supertype));
-              }
-              if (isProjectType(raw)) {
-                supertypes(type, raw);
-              }
-            });
+        .forEach(supertype -> {
+          Class<?> raw =
+              (Class<?>) (supertype instanceof ParameterizedType p ? p.getRawType() : supertype);
+          if (raw != Object.class && Modifier.isPublic(raw.getModifiers())) {
+            add(type, "extends " + name(supertype));
+          }
+          if (isProjectType(raw)) {
+            supertypes(type, raw);
+          }
+        });
   }
 
   private String parameters(Executable executable) {

@@ -8,12 +8,11 @@ import org.junit.platform.commons.support.ReflectionSupport;
 final class PublicApiTypes {
   private static final List<Class<?>> ALL =
       Stream.of("compose", "core", "host", "manager", "node", "testkit", "worker")
-          .flatMap(
-              name ->
-                  ReflectionSupport.streamAllClassesInPackage(
-                      "dev.swarm." + name,
-                      type -> type.isAnnotationPresent(PublicApi.class),
-                      _ -> true))
+          .flatMap(name ->
+              ReflectionSupport.streamAllClassesInPackage(
+                  "dev.swarm." + name,
+                  type -> type.isAnnotationPresent(PublicApi.class),
+                  _ -> true))
           .toList();
 
   private PublicApiTypes() {}

@@ -172,14 +172,13 @@ record ReleasedApiObjectsFixture(Map<String, Map<String, JsonNode>> kinds, JsonN
       Map<String, JsonNode> actual = byId(manager.get(route));
       kinds
           .get(route)
-          .forEach(
-              (id, object) -> {
-                if (actual.containsKey(id)) {
-                  compare(route + "/" + id, object, actual.get(id), differences);
-                } else {
-                  differences.add(route + "/" + id + " is missing");
-                }
-              });
+          .forEach((id, object) -> {
+            if (actual.containsKey(id)) {
+              compare(route + "/" + id, object, actual.get(id), differences);
+            } else {
+              differences.add(route + "/" + id + " is missing");
+            }
+          });
     }
     for (Map.Entry<String, JsonNode> response : responses.properties()) {
       compare(response.getKey(), response.getValue(), manager.get(response.getKey()), differences);

@@ -155,11 +155,10 @@ final class CasePlayer {
   }
 
   private boolean poll(Supplier<String> source, Predicate<String> condition) {
-    return terminal.waitUntil(
-        () -> {
-          output = source.get();
-          return condition.test(output);
-        });
+    return terminal.waitUntil(() -> {
+      output = source.get();
+      return condition.test(output);
+    });
   }
 
   /** Returns the output of a command, or a text that only this kind of swarm has. */
@@ -187,10 +186,9 @@ final class CasePlayer {
   private String expand(String step) {
     return VARIABLE
         .matcher(step)
-        .replaceAll(
-            name ->
-                Matcher.quoteReplacement(
-                    Objects.requireNonNull(variables.get(name.group(1)), name.group())));
+        .replaceAll(name ->
+            Matcher.quoteReplacement(
+                Objects.requireNonNull(variables.get(name.group(1)), name.group())));
   }
 
   private static String withoutProgram(String line) {

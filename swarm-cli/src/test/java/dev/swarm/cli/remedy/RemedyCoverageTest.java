@@ -32,10 +32,9 @@ class RemedyCoverageTest {
     for (Class<?> type : remedyTests()) {
       assertTrue(RemedyScenario.class.isAssignableFrom(type), type.getName());
       Stream.of(type.getDeclaredMethods())
-          .filter(
-              method ->
-                  method.isAnnotationPresent(Test.class)
-                      || method.isAnnotationPresent(ParameterizedTest.class))
+          .filter(method ->
+              method.isAnnotationPresent(Test.class)
+                  || method.isAnnotationPresent(ParameterizedTest.class))
           .flatMap(method -> Stream.ofNullable(method.getAnnotation(Repairs.class)))
           .flatMap(repairs -> Stream.of(repairs.value()))
           .forEach(untested::remove);

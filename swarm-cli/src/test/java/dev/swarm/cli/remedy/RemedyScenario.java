@@ -103,12 +103,11 @@ public abstract class RemedyScenario {
           AdvisedCommand command = AdvisedCommand.parse(line);
           requireCorrectUsage(command);
           execute(command);
-          unfollowed.removeIf(
-              expected ->
-                  expected
-                      .findIn(message)
-                      .filter(text -> text.contains("'swarm " + command.path()))
-                      .isPresent());
+          unfollowed.removeIf(expected ->
+              expected
+                  .findIn(message)
+                  .filter(text -> text.contains("'swarm " + command.path()))
+                  .isPresent());
         });
   }
 

@@ -92,9 +92,8 @@ final class AcknowledgedWrites {
     String name = write.service().getSpec().getAnnotations().getName();
     boolean older =
         stored
-            .filter(
-                service ->
-                    service.meta().version() < write.service().getMeta().getVersion().getIndex())
+            .filter(service ->
+                service.meta().version() < write.service().getMeta().getVersion().getIndex())
             .isPresent();
     boolean rolledBack =
         stored
@@ -104,13 +103,12 @@ final class AcknowledgedWrites {
     boolean overwritten =
         simulation
             .commandsSince(write.by().began())
-            .anyMatch(
-                other ->
-                    other != write.by()
-                        && other.concerns(name)
-                        && (stored.isPresent()
-                            || other.is("swarm service rm")
-                            || !other.mentions(name)));
+            .anyMatch(other ->
+                other != write.by()
+                    && other.concerns(name)
+                    && (stored.isPresent()
+                        || other.is("swarm service rm")
+                        || !other.mentions(name)));
     if (older
         || !(rolledBack
             || overwritten
@@ -126,17 +124,14 @@ final class AcknowledgedWrites {
   private boolean isOverwrittenByRepeatedDeploy(Write write, Snapshot state) {
     String stack = StackLabel.of(write.service().getSpec().getAnnotations());
     return state.table(StoredKinds.DEPLOYS).find(stack).stream()
-        .anyMatch(
-            deploy ->
-                simulation
-                    .history()
-                    .operations()
-                    .filter(
-                        one ->
-                            one.is("swarm stack deploy")
-                                && one.result() == Operation.Result.REFUSED)
-                    .flatMap(one -> one.messages(DeployRequest.class))
-                    .anyMatch(request -> request.getId().equals(deploy.deployment().getId())));
+        .anyMatch(deploy ->
+            simulation
+                .history()
+                .operations()
+                .filter(
+                    one -> one.is("swarm stack deploy") && one.result() == Operation.Result.REFUSED)
+                .flatMap(one -> one.messages(DeployRequest.class))
+                .anyMatch(request -> request.getId().equals(deploy.deployment().getId())));
   }
 
   /** A deploy from a backup can still roll its stack back, although its command has ended. */

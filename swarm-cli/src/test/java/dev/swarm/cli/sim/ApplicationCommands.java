@@ -53,17 +53,15 @@ final class ApplicationCommands {
     return awaitStart()
         .thenCompose(_ -> java.call(this::declare))
         .whenComplete((_, _) -> operation.submittedAt(client.simulation().elapsed()))
-        .thenCompose(
-            rollout ->
-                rollout.map(this::await).orElse(CompletableFuture.completedStage(Result.ACCEPTED)))
-        .exceptionallyCompose(
-            error -> {
-              if (error.getCause() instanceof SwarmException thrown) {
-                operation.setError(String.valueOf(thrown.getMessage()));
-                return CompletableFuture.completedStage(Result.FAILED);
-              }
-              return CompletableFuture.failedStage(error);
-            });
+        .thenCompose(rollout ->
+            rollout.map(this::await).orElse(CompletableFuture.completedStage(Result.ACCEPTED)))
+        .exceptionallyCompose(error -> {
+          if (error.getCause() instanceof SwarmException thrown) {
+            operation.setError(String.valueOf(thrown.getMessage()));
+            return CompletableFuture.completedStage(Result.FAILED);
+          }
+          return CompletableFuture.failedStage(error);
+        });
   }
 
   private Optional<SimApplicationEngine> runningCopy() {
@@ -132,17 +130,15 @@ final class ApplicationCommands {
 
   /** A wait without time polls once, so the pauses are in virtual time. */
   private CompletionStage<Result> await(Rollout rollout) {
-    return java.call(
-            () ->
-                line.has("job")
-                    ? rollout.awaitCompletion(Duration.ZERO)
-                    : rollout.awaitRunning(Duration.ZERO))
+    return java.call(() ->
+            line.has("job")
+                ? rollout.awaitCompletion(Duration.ZERO)
+                : rollout.awaitRunning(Duration.ZERO))
         .thenApply(_ -> rollout.isDeferred() ? Result.ACCEPTED : Result.SUCCEEDED)
-        .exceptionallyCompose(
-            error ->
-                error.getCause() instanceof WaitTimeoutException
-                    ? client.pause().thenCompose(_ -> await(rollout))
-                    : CompletableFuture.failedStage(error));
+        .exceptionallyCompose(error ->
+            error.getCause() instanceof WaitTimeoutException
+                ? client.pause().thenCompose(_ -> await(rollout))
+                : CompletableFuture.failedStage(error));
   }
 
   private ServiceBuilder service() {
@@ -168,18 +164,14 @@ final class ApplicationCommands {
       service.sharded();
     }
     if (line.has("start-first")) {
-      service.spec(
-          spec ->
-              spec.getUpdateBuilder()
-                  .setParallelism(1)
-                  .setOrder(UpdateConfig.UpdateOrder.START_FIRST));
+      service.spec(spec ->
+          spec.getUpdateBuilder().setParallelism(1).setOrder(UpdateConfig.UpdateOrder.START_FIRST));
     }
     if (line.has("roll-back")) {
-      service.spec(
-          spec ->
-              spec.getUpdateBuilder()
-                  .setParallelism(1)
-                  .setFailureAction(UpdateConfig.FailureAction.ROLLBACK));
+      service.spec(spec ->
+          spec.getUpdateBuilder()
+              .setParallelism(1)
+              .setFailureAction(UpdateConfig.FailureAction.ROLLBACK));
     }
     if (line.has("canary")) {
       service.canaries(1).promoteAfter(Duration.ofSeconds(5));

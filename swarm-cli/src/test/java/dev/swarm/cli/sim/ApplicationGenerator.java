@@ -128,19 +128,17 @@ final class ApplicationGenerator {
 
   private String declare(int host, String flags, String end) {
     return builds.get(installed[host]).declarations().stream()
-        .map(
-            one ->
-                "client declare" + flags + (one.contains(" app ") ? values(host) : "") + one + end)
+        .map(one ->
+            "client declare" + flags + (one.contains(" app ") ? values(host) : "") + one + end)
         .collect(Collectors.joining("\n"));
   }
 
   /** Each build has its own value, so that a task shows whose it holds. */
   private String values(int host) {
     return files.stream()
-        .map(
-            kind ->
-                " --%s=%d.%d"
-                    .formatted(kind, kind.equals("config") ? installed[host] + 1 : 0, password))
+        .map(kind ->
+            " --%s=%d.%d"
+                .formatted(kind, kind.equals("config") ? installed[host] + 1 : 0, password))
         .collect(Collectors.joining());
   }
 

@@ -32,9 +32,8 @@ class ApplicationSimulationTest {
   void copiesGetNoNewerTaskAndRunWhatTheyDeclare(long seed) {
     ScriptGenerator generator = generator(seed);
     SimulationFailure.of(() -> new Simulation(generator.setup()).simulate(generator))
-        .ifPresent(
-            failure -> {
-              throw failure.shrink(Simulation.ENFORCED);
-            });
+        .ifPresent(failure -> {
+          throw failure.shrink(Simulation.ENFORCED);
+        });
   }
 }

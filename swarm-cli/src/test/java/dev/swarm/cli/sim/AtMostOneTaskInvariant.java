@@ -20,11 +20,10 @@ record AtMostOneTaskInvariant(Simulation simulation) {
           .inSlotOf(task)
           .filter(AtMostOneTaskInvariant::hasOnDisconnect)
           .filter(beside -> isGuaranteed(new TaskId(beside.getId())))
-          .ifPresent(
-              beside ->
-                  simulation.reportViolation(
-                      "task %s runs on %s beside %s on %s, which was to be alone"
-                          .formatted(task.getId(), host, beside.getId(), other)));
+          .ifPresent(beside ->
+              simulation.reportViolation(
+                  "task %s runs on %s beside %s on %s, which was to be alone"
+                      .formatted(task.getId(), host, beside.getId(), other)));
     }
   }
 

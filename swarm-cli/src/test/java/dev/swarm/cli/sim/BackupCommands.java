@@ -94,19 +94,17 @@ record BackupCommands(SimClient client) {
             .build();
     return await(
         client
-            .await(
-                () ->
-                    CompletableFuture.completedStage(
-                        SimClient.progress(simulation.leader().isPresent(), false)))
+            .await(() ->
+                CompletableFuture.completedStage(
+                    SimClient.progress(simulation.leader().isPresent(), false)))
             .thenCompose(_ -> client.call(BackupsGrpc.getContinueRestoreMethod(), request)));
   }
 
   private CompletionStage<Operation.Result> await(CompletionStage<BackupOperation> started) {
-    return started.thenCompose(
-        operation ->
-            client.await(
-                BackupsGrpc.getGetBackupOperationMethod(),
-                BackupOperationId.newBuilder().setId(operation.getId()).build(),
-                BackupProgress::of));
+    return started.thenCompose(operation ->
+        client.await(
+            BackupsGrpc.getGetBackupOperationMethod(),
+            BackupOperationId.newBuilder().setId(operation.getId()).build(),
+            BackupProgress::of));
   }
 }

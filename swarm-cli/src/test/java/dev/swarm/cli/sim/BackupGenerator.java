@@ -84,22 +84,20 @@ record BackupGenerator(Choices choose) {
         choose.among(
             BackupReport.status(state, "").getVolumesList().stream()
                 .filter(VolumeBackup::hasSnapshot)
-                .map(
-                    volume ->
-                        volume.getName()
-                            + (volume.getNodeName().isEmpty()
-                                    || Volumes.isSingle(state, volume.getName())
-                                ? ""
-                                : " --from=" + volume.getNodeName())));
+                .map(volume ->
+                    volume.getName()
+                        + (volume.getNodeName().isEmpty()
+                                || Volumes.isSingle(state, volume.getName())
+                            ? ""
+                            : " --from=" + volume.getNodeName())));
     String command =
         saved
             .filter(_ -> choose.random().percent(60))
-            .map(
-                volume ->
-                    "swarm volume restore "
-                        + volume
-                        + choose.maybe(40, "--node=" + choose.host())
-                        + choose.maybe(10, "--as=copy"))
+            .map(volume ->
+                "swarm volume restore "
+                    + volume
+                    + choose.maybe(40, "--node=" + choose.host())
+                    + choose.maybe(10, "--as=copy"))
             .orElseGet(
                 () -> choose.random().oneIn(12) ? "swarm backup disable" : "swarm backup run");
     return command + choose.maybe(50, "&") + "\n";

@@ -28,12 +28,11 @@ class BackupRemedyTest extends SimRemedyScenario {
         "",
         () -> {
           run(DATABASE.formatted(""));
-          repair(
-              remedy ->
-                  remedy
-                      .with("REPOSITORY", "s3:https://store/bucket")
-                      .with("FILE", folder.resolve("recovery"))
-                      .run());
+          repair(remedy ->
+              remedy
+                  .with("REPOSITORY", "s3:https://store/bucket")
+                  .with("FILE", folder.resolve("recovery"))
+                  .run());
         });
   }
 
@@ -73,12 +72,11 @@ class BackupRemedyTest extends SimRemedyScenario {
           run(DATABASE.formatted("--reschedule-after=never") + ENABLE_BACKUPS);
           SimWorkerHost host = dataHost();
           run("fault crash --for=200s " + host + "\nsleep 20s\nswarm backup run");
-          repair(
-              remedy -> {
-                remedy.obey("fix the cause", host::start);
-                run("idle");
-                remedy.run();
-              });
+          repair(remedy -> {
+            remedy.obey("fix the cause", host::start);
+            run("idle");
+            remedy.run();
+          });
         });
   }
 
@@ -122,13 +120,12 @@ class BackupRemedyTest extends SimRemedyScenario {
                   + "idle\n"
                   + "swarm restore --finish\n"
                   + "idle");
-          repair(
-              remedy ->
-                  remedy
-                      .completing(
-                          "swarm backup enable",
-                          "s3:https://store/second --recovery-file " + folder.resolve("recovery"))
-                      .run());
+          repair(remedy ->
+              remedy
+                  .completing(
+                      "swarm backup enable",
+                      "s3:https://store/second --recovery-file " + folder.resolve("recovery"))
+                  .run());
         });
   }
 
@@ -140,11 +137,10 @@ class BackupRemedyTest extends SimRemedyScenario {
         () -> {
           run(DATABASE.formatted("") + ENABLE_BACKUPS);
           recordDamage();
-          repair(
-              remedy ->
-                  remedy.obey(
-                      "enable backups in a new repository",
-                      () -> run("swarm backup enable s3:https://store/second")));
+          repair(remedy ->
+              remedy.obey(
+                  "enable backups in a new repository",
+                  () -> run("swarm backup enable s3:https://store/second")));
         });
   }
 

@@ -29,34 +29,32 @@ class BackupStopSimulationTest {
     "cancel, incomplete"
   })
   void faultCostsAtMostTheVolume(String fault, String outcome) {
-    simulation.simulate(
-        () -> {
-          simulation.repository().fails = _ -> false;
-          Script.of(
-                  """
-                  cluster
-                  swarm service create --name=db --mount=target=/data,source=data,volume-label=dev.swarm.volume.backup=stop db:0 serve
-                  idle
-                  """)
-              .steps()
-              .forEach(new ScriptRunner(simulation)::run);
-          simulation.start("swarm backup enable s3:https://store/bucket");
-          await(this::isHeld);
-          switch (fault) {
-            case "leader" ->
-                simulation.start("fault crash --for=20s " + simulation.raft().leaderId());
-            case "daemon" -> simulation.start("fault crash --for=1s host-0");
-            case "upload" -> simulation.repository().fails = _ -> isHeld();
-            case "trial" ->
-                simulation.repository().fails =
-                    _ -> !isHeld() && operation().getPhase() == Phase.SAVING_VOLUMES;
-            default -> simulation.start("swarm volume move --cancel data");
-          }
-          await(() -> operation().getPhase() == Phase.DONE);
-          assertTrue(operation().getMessage().contains(outcome), operation().getMessage());
-          assertEquals(!outcome.equals("succeeded"), operation().getIncomplete());
-          assertFalse(isHeld());
-        });
+    simulation.simulate(() -> {
+      simulation.repository().fails = _ -> false;
+      Script.of(
+              """
+              cluster
+              swarm service create --name=db --mount=target=/data,source=data,volume-label=dev.swarm.volume.backup=stop db:0 serve
+              idle
+              """)
+          .steps()
+          .forEach(new ScriptRunner(simulation)::run);
+      simulation.start("swarm backup enable s3:https://store/bucket");
+      await(this::isHeld);
+      switch (fault) {
+        case "leader" -> simulation.start("fault crash --for=20s " + simulation.raft().leaderId());
+        case "daemon" -> simulation.start("fault crash --for=1s host-0");
+        case "upload" -> simulation.repository().fails = _ -> isHeld();
+        case "trial" ->
+            simulation.repository().fails =
+                _ -> !isHeld() && operation().getPhase() == Phase.SAVING_VOLUMES;
+        default -> simulation.start("swarm volume move --cancel data");
+      }
+      await(() -> operation().getPhase() == Phase.DONE);
+      assertTrue(operation().getMessage().contains(outcome), operation().getMessage());
+      assertEquals(!outcome.equals("succeeded"), operation().getIncomplete());
+      assertFalse(isHeld());
+    });
   }
 
   private boolean isHeld() {

@@ -27,12 +27,11 @@ final class CanaryBugInjector {
           command instanceof Command.Create create
               ? now.services().find(create.service()).filter(found -> found.stable().isPresent())
               : Optional.empty();
-      service.ifPresent(
-          found ->
-              plan.add(
-                  make(
-                      new Change.PutService(
-                          found.withUpdateStatus(UpdateStatus.getDefaultInstance())))));
+      service.ifPresent(found ->
+          plan.add(
+              make(
+                  new Change.PutService(
+                      found.withUpdateStatus(UpdateStatus.getDefaultInstance())))));
       plan.add(command);
       service.ifPresent(found -> plan.add(make(new Change.PutService(found))));
     }

@@ -116,11 +116,10 @@ final class CanaryInvariant implements InvariantChecker.Invariant {
   private boolean isBeingPromoted(Service service) {
     return simulation
         .commandsSince(simulation.elapsed())
-        .anyMatch(
-            one ->
-                one.is("swarm service promote", "swarm stack promote")
-                    && one.concerns(service.name())
-                    && !one.hasEnded());
+        .anyMatch(one ->
+            one.is("swarm service promote", "swarm stack promote")
+                && one.concerns(service.name())
+                && !one.hasEnded());
   }
 
   private static boolean isPromotionDue(Snapshot before, Service was, Snapshot after) {
@@ -128,17 +127,14 @@ final class CanaryInvariant implements InvariantChecker.Invariant {
         && CanaryPolicy.of(was.spec())
             .promoteAfter()
             .map(after.at()::minus)
-            .filter(
-                since ->
-                    was.canaries().stream()
-                        .allMatch(
-                            slot ->
-                                before.tasksIn(was.id(), new Slot.Replica(slot)).stream()
-                                    .anyMatch(
-                                        task ->
-                                            task.isRunnable()
-                                                && task.attempt().hasRun()
-                                                && !task.runningSince().isAfter(since))))
+            .filter(since ->
+                was.canaries().stream()
+                    .allMatch(slot ->
+                        before.tasksIn(was.id(), new Slot.Replica(slot)).stream()
+                            .anyMatch(task ->
+                                task.isRunnable()
+                                    && task.attempt().hasRun()
+                                    && !task.runningSince().isAfter(since))))
             .isPresent();
   }
 
@@ -149,13 +145,12 @@ final class CanaryInvariant implements InvariantChecker.Invariant {
         || is.spec().getAnnotations().getLabelsOrDefault(CanaryPolicy.COUNT_LABEL, "0").equals("0")
         || simulation
             .commandsSince(simulation.elapsed())
-            .anyMatch(
-                one ->
-                    one.concerns(is.name())
-                        && (one.is("swarm service promote", "swarm stack promote")
-                            || (!is.spec().equals(was.spec())
-                                && (one.is("swarm stack rollback")
-                                    || one.line().has("rollback")
-                                    || one.line().has("rollback-on-failure")))));
+            .anyMatch(one ->
+                one.concerns(is.name())
+                    && (one.is("swarm service promote", "swarm stack promote")
+                        || (!is.spec().equals(was.spec())
+                            && (one.is("swarm stack rollback")
+                                || one.line().has("rollback")
+                                || one.line().has("rollback-on-failure")))));
   }
 }

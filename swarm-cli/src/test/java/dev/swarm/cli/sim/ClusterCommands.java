@@ -30,17 +30,14 @@ record ClusterCommands(SimClient client) {
     Simulation simulation = client.simulation();
     return switch (line.name()) {
       case "swarm update" ->
-          update(
-              spec -> {
-                line.duration("dispatcher-heartbeat")
-                    .map(Durations::toWire)
-                    .ifPresent(spec.getDispatcherBuilder()::setHeartbeatPeriod);
-                line.value("data-path-encryption")
-                    .ifPresent(
-                        value ->
-                            spec.getAnnotationsBuilder()
-                                .putLabels(DataPathEncryption.LABEL, value));
-              });
+          update(spec -> {
+            line.duration("dispatcher-heartbeat")
+                .map(Durations::toWire)
+                .ifPresent(spec.getDispatcherBuilder()::setHeartbeatPeriod);
+            line.value("data-path-encryption")
+                .ifPresent(value ->
+                    spec.getAnnotationsBuilder().putLabels(DataPathEncryption.LABEL, value));
+          });
       case "swarm ca" -> {
         // With role changes, the managers are nodes, but have no agent to renew a certificate.
         if (!line.has("rotate")
@@ -48,21 +45,19 @@ record ClusterCommands(SimClient client) {
             || simulation.has(Feature.ROLE_CHANGES)) {
           throw SimClient.refusal("the simulator cannot rotate this root CA");
         }
-        yield update(
-            spec ->
-                spec.getCaConfigBuilder().setForceRotate(spec.getCaConfig().getForceRotate() + 1));
+        yield update(spec ->
+            spec.getCaConfigBuilder().setForceRotate(spec.getCaConfig().getForceRotate() + 1));
       }
       case "swarm health" ->
           client
               .services()
-              .thenApply(
-                  _ -> {
-                    HealthReport report = client.leader().api().diagnose(_ -> true).report();
-                    simulation.note("health: " + report.problems());
-                    return report.status() == HealthReport.Status.HEALTHY
-                        ? Result.SUCCEEDED
-                        : Result.FAILED;
-                  });
+              .thenApply(_ -> {
+                HealthReport report = client.leader().api().diagnose(_ -> true).report();
+                simulation.note("health: " + report.problems());
+                return report.status() == HealthReport.Status.HEALTHY
+                    ? Result.SUCCEEDED
+                    : Result.FAILED;
+              });
       case "swarm whatif" -> {
         WhatIfRequest.Builder request =
             WhatIfRequest.newBuilder().addAllDrain(line.values("drain"));
@@ -77,13 +72,12 @@ record ClusterCommands(SimClient client) {
           client
               .call(RecoveryGrpc.getReadIndexMethod(), ReadIndexRequest.getDefaultInstance())
               .thenCompose(_ -> done(simulation.membership()::backUp))
-              .thenCompose(
-                  result ->
-                      client
-                          .submit(
-                              RecoveryGrpc.getRecordBackupMethod(),
-                              RecordBackupRequest.getDefaultInstance())
-                          .exceptionally(_ -> result));
+              .thenCompose(result ->
+                  client
+                      .submit(
+                          RecoveryGrpc.getRecordBackupMethod(),
+                          RecordBackupRequest.getDefaultInstance())
+                      .exceptionally(_ -> result));
       case "swarm restore" ->
           line.operands().isEmpty()
               ? client
@@ -91,22 +85,20 @@ record ClusterCommands(SimClient client) {
                   .api()
                   .describeRestore()
                   .thenAccept(client.operation()::exchanged)
-                  .thenCompose(
-                      _ ->
-                          client.submit(
-                              RecoveryGrpc.getFinishRestoreMethod(),
-                              FinishRestoreRequest.getDefaultInstance()))
+                  .thenCompose(_ ->
+                      client.submit(
+                          RecoveryGrpc.getFinishRestoreMethod(),
+                          FinishRestoreRequest.getDefaultInstance()))
               : done(simulation.membership()::restore);
       case "swarm init" ->
-          done(
-              () ->
-                  simulation
-                      .membership()
-                      .forceNewCluster(
-                          simulation
-                              .manager(line.target())
-                              .orElseThrow(() -> SimClient.refusal("no such manager")),
-                          client.operation()));
+          done(() ->
+              simulation
+                  .membership()
+                  .forceNewCluster(
+                      simulation
+                          .manager(line.target())
+                          .orElseThrow(() -> SimClient.refusal("no such manager")),
+                      client.operation()));
       case "disk snapshot" ->
           done(() -> simulation.host(line.target()).ifPresent(SimWorkerHost::takeDiskSnapshot));
       case "upgrade" ->

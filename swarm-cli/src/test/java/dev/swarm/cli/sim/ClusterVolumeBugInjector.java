@@ -54,12 +54,11 @@ final class ClusterVolumeBugInjector {
     return (state, key, sound) ->
         key instanceof VolumeKey(String name) && sound.commands().isEmpty()
             ? ClusterVolumes.named(state, name)
-                .flatMap(
-                    volume -> {
-                      ClusterVolumeState.Builder next = volume.state().toBuilder();
-                      edit.accept(state, next);
-                      return Optional.of(next).filter(_ -> !next.build().equals(volume.state()));
-                    })
+                .flatMap(volume -> {
+                  ClusterVolumeState.Builder next = volume.state().toBuilder();
+                  edit.accept(state, next);
+                  return Optional.of(next).filter(_ -> !next.build().equals(volume.state()));
+                })
                 .map(next -> new Command.Make(ClusterVolumes.put(next), Cause.Plain.VOLUME_CHANGED))
                 .map(command -> Plan.builder().add(command).build())
                 .orElse(sound)

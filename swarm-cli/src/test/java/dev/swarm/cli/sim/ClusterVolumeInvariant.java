@@ -78,10 +78,9 @@ final class ClusterVolumeInvariant implements InvariantChecker.Invariant {
   boolean mayHaveForgotten() {
     return simulation
         .commandsSince(Duration.ZERO)
-        .anyMatch(
-            one ->
-                one.is("swarm restore", "swarm init")
-                    || (one.is("swarm volume rm") && one.line().has("force")));
+        .anyMatch(one ->
+            one.is("swarm restore", "swarm init")
+                || (one.is("swarm volume rm") && one.line().has("force")));
   }
 
   void detaching(Disk disk, SimWorkerHost host) {
@@ -131,11 +130,10 @@ final class ClusterVolumeInvariant implements InvariantChecker.Invariant {
         .newest()
         .nodes()
         .find(host.nodeId())
-        .map(
-            _ ->
-                simulation
-                    .commandsSince(Duration.ZERO)
-                    .anyMatch(command -> drainsDuringOutage(command, host)))
+        .map(_ ->
+            simulation
+                .commandsSince(Duration.ZERO)
+                .anyMatch(command -> drainsDuringOutage(command, host)))
         .orElse(true);
   }
 
@@ -171,9 +169,8 @@ final class ClusterVolumeInvariant implements InvariantChecker.Invariant {
         .filter(other -> other.reaches(disk) && !isAbandoned(other))
         .filter(other -> !other.task().getId().equals(bind.task().getId()))
         .filter(other -> disk.forbids(bind.writes(), other.writes(), bind.host() == other.host()))
-        .forEach(
-            other ->
-                simulation.reportViolation(
-                    "%s %s of %s, beside %s".formatted(bind, SHARED, disk, other)));
+        .forEach(other ->
+            simulation.reportViolation(
+                "%s %s of %s, beside %s".formatted(bind, SHARED, disk, other)));
   }
 }

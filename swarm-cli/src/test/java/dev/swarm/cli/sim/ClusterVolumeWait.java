@@ -31,11 +31,10 @@ record ClusterVolumeWait(Simulation simulation, Snapshot now, Task task) {
         .matcher(task.status().err())
         .results()
         .map(found -> found.group(1))
-        .filter(
-            stated ->
-                simulation.hosts().stream()
-                    .flatMap(host -> mounts().flatMap(mount -> reasons(mount, host)))
-                    .noneMatch(stated::startsWith))
+        .filter(stated ->
+            simulation.hosts().stream()
+                .flatMap(host -> mounts().flatMap(mount -> reasons(mount, host)))
+                .noneMatch(stated::startsWith))
         .findFirst();
   }
 

@@ -51,13 +51,12 @@ final class CollectionSizeScanner {
 
   static List<String> grown(Map<String, Integer> before, Map<String, Integer> after, int slack) {
     List<String> grown = new ArrayList<>();
-    after.forEach(
-        (field, size) -> {
-          int known = before.getOrDefault(field, 0);
-          if (size > known + slack) {
-            grown.add("%s held %d and holds %d".formatted(field, known, size));
-          }
-        });
+    after.forEach((field, size) -> {
+      int known = before.getOrDefault(field, 0);
+      if (size > known + slack) {
+        grown.add("%s held %d and holds %d".formatted(field, known, size));
+      }
+    });
     return grown;
   }
 
@@ -71,11 +70,10 @@ final class CollectionSizeScanner {
     switch (object) {
       case Map<?, ?> map -> {
         sizes.merge(field, map.size(), Integer::sum);
-        map.forEach(
-            (key, value) -> {
-              visit(key, field);
-              visit(value, field);
-            });
+        map.forEach((key, value) -> {
+          visit(key, field);
+          visit(value, field);
+        });
       }
       case Table<?, ?> table -> {
         sizes.merge(field, table.size(), Integer::sum);

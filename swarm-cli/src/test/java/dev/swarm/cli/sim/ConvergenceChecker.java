@@ -100,9 +100,8 @@ final class ConvergenceChecker {
       return "a volume is still being moved or exported";
     }
     return ClusterVolumes.all(now)
-        .flatMap(
-            volume ->
-                missing(now, volume).map(what -> "volume " + volume.name() + " " + what).stream())
+        .flatMap(volume ->
+            missing(now, volume).map(what -> "volume " + volume.name() + " " + what).stream())
         .findFirst()
         .orElseGet(() -> missingOnHosts(now));
   }
@@ -118,13 +117,11 @@ final class ConvergenceChecker {
         .forEach(task -> users.add(now.nodeName(task.node())));
     return simulation.disks().withId(volume.state().getInfo().getVolumeId()).stream()
         .filter(_ -> !simulation.disks().invariant().mayHaveForgotten())
-        .flatMap(
-            disk ->
-                simulation.hosts().stream()
-                    .filter(
-                        host ->
-                            disk.attachedTo.contains(host.toString())
-                                || host.engine().plugins().hasStaged(disk)))
+        .flatMap(disk ->
+            simulation.hosts().stream()
+                .filter(host ->
+                    disk.attachedTo.contains(host.toString())
+                        || host.engine().plugins().hasStaged(disk)))
         .filter(host -> !users.contains(host.toString()))
         .map(host -> "stays on " + host + " without a task")
         .findFirst();
@@ -227,13 +224,12 @@ final class ConvergenceChecker {
       case PAUSED, ROLLBACK_PAUSED -> "";
       case UNKNOWN, COMPLETED, ROLLBACK_COMPLETED, UNRECOGNIZED ->
           now.tasks().stream()
-                  .anyMatch(
-                      task ->
-                          task.serviceId().equals(service.id())
-                              && isWanted(task)
-                              && !isGlobalOnPausedNode(now, task)
-                              && !image(task)
-                                  .equals(service.spec().getTask().getContainer().getImage()))
+                  .anyMatch(task ->
+                      task.serviceId().equals(service.id())
+                          && isWanted(task)
+                          && !isGlobalOnPausedNode(now, task)
+                          && !image(task)
+                              .equals(service.spec().getTask().getContainer().getImage()))
               ? "it has tasks of an old spec"
               : "";
     };
@@ -287,9 +283,8 @@ final class ConvergenceChecker {
 
     Task last =
         newestLast.reversed().stream()
-            .filter(
-                task ->
-                    task == newestLast.getLast() || task.meta().version() >= service.specVersion())
+            .filter(task ->
+                task == newestLast.getLast() || task.meta().version() >= service.specVersion())
             .filter(task -> hasCurrentSpec(service, task))
             .findFirst()
             .orElse(newestLast.getLast());
@@ -326,14 +321,12 @@ final class ConvergenceChecker {
     return simulation
         .history()
         .startedTasks()
-        .filter(
-            task ->
-                removed.contains(task.getId()) && task.getServiceId().equals(service.id().value()))
-        .anyMatch(
-            task ->
-                older.slot().equals(new Slot.Replica((int) task.getSlot()))
-                    && Container.image(task.getSpec())
-                        .equals(Container.image(service.spec().getTask())));
+        .filter(task ->
+            removed.contains(task.getId()) && task.getServiceId().equals(service.id().value()))
+        .anyMatch(task ->
+            older.slot().equals(new Slot.Replica((int) task.getSlot()))
+                && Container.image(task.getSpec())
+                    .equals(Container.image(service.spec().getTask())));
   }
 
   /** A stand-in that was stopped before it ran leaves the outcome to the original. */
@@ -382,14 +375,11 @@ final class ConvergenceChecker {
         && pending
             .holders()
             .filter(holder -> !holder.id().equals(node.id()))
-            .filter(
-                holder ->
-                    listedCopies(now, task, holder)
-                            .noneMatch(
-                                copy ->
-                                    copy.departs(service.name(), NodeVolume.Departure.WITHOUT_DATA))
-                        || PlacementInvariant.meets(
-                            holder, service.spec().getTask().getPlacement()))
+            .filter(holder ->
+                listedCopies(now, task, holder)
+                        .noneMatch(
+                            copy -> copy.departs(service.name(), NodeVolume.Departure.WITHOUT_DATA))
+                    || PlacementInvariant.meets(holder, service.spec().getTask().getPlacement()))
             .allMatch(holder -> mayLeave(now, service, task, holder, node));
   }
 
@@ -414,9 +404,8 @@ final class ConvergenceChecker {
             .filter(holder -> !holder.id().equals(node.id()) && !holder.isDrained())
             .filter(
                 holder -> PlacementInvariant.meets(holder, service.spec().getTask().getPlacement()))
-            .anyMatch(
-                holder ->
-                    new PendingTask(simulation, now, task).waitsFor(Reason.HOST_PATH, holder));
+            .anyMatch(holder ->
+                new PendingTask(simulation, now, task).waitsFor(Reason.HOST_PATH, holder));
   }
 
   /** Whether the node's engine, or {@code swarm volume ls}, has one of the task's volumes there. */
@@ -424,10 +413,8 @@ final class ConvergenceChecker {
     return listedCopies(now, task, node).findAny().isPresent()
         || simulation
             .host(node.id())
-            .filter(
-                host ->
-                    Mounts.localVolumes(task, node.id())
-                        .anyMatch(host.engine().data()::containsKey))
+            .filter(host ->
+                Mounts.localVolumes(task, node.id()).anyMatch(host.engine().data()::containsKey))
             .isPresent();
   }
 
@@ -457,17 +444,13 @@ final class ConvergenceChecker {
   /** Whether another replica writes one of the task's volumes, so that a timeout would split it. */
   static boolean sharesVolume(Snapshot now, Service service, Task task, Node holder) {
     return now.services().stream()
-        .anyMatch(
-            other ->
-                Mounts.written(other.spec().getTask())
-                    .filter(
-                        mount ->
-                            !other.id().equals(service.id())
-                                || mount.getVolumeOptions().getLabelsCount() > 0)
-                    .anyMatch(
-                        mount ->
-                            Mounts.localVolumes(task, holder.id())
-                                .anyMatch(mount.getSource()::equals)));
+        .anyMatch(other ->
+            Mounts.written(other.spec().getTask())
+                .filter(mount ->
+                    !other.id().equals(service.id())
+                        || mount.getVolumeOptions().getLabelsCount() > 0)
+                .anyMatch(mount ->
+                    Mounts.localVolumes(task, holder.id()).anyMatch(mount.getSource()::equals)));
   }
 
   static boolean hasRoom(Snapshot now, Service service, Task waiting, Node node) {

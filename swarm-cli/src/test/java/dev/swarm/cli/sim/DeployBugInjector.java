@@ -51,11 +51,10 @@ final class DeployBugInjector {
     return deploy(now, key)
         .filter(deploy -> deploy.getEarlierCount() > 0 && !DeployReport.isActive(deploy))
         .flatMap(deploy -> StackMembers.services(now, deploy.getStack()).stream().findFirst())
-        .map(
-            service ->
-                Plan.builder()
-                    .add(new Command.Make(new Change.RemoveService(service.id()), Cause.Plain.NONE))
-                    .build())
+        .map(service ->
+            Plan.builder()
+                .add(new Command.Make(new Change.RemoveService(service.id()), Cause.Plain.NONE))
+                .build())
         .orElse(plan);
   }
 
@@ -66,13 +65,12 @@ final class DeployBugInjector {
             .filter(
                 deploy -> deploy.getPendingCount() > 0 && deploy.getPending(0).getKind() == kind)
             .map(deploy -> new Deploy(Meta.NONE, deploy.toBuilder().removePending(0).build()))
-            .map(
-                next ->
-                    Plan.builder()
-                        .add(
-                            new Command.Make(
-                                new Change.Put<>(StoredKinds.DEPLOYS, next), Cause.Plain.NONE))
-                        .build())
+            .map(next ->
+                Plan.builder()
+                    .add(
+                        new Command.Make(
+                            new Change.Put<>(StoredKinds.DEPLOYS, next), Cause.Plain.NONE))
+                    .build())
             .orElse(plan);
   }
 

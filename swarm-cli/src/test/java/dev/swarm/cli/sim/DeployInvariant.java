@@ -85,13 +85,11 @@ final class DeployInvariant implements InvariantChecker.Invariant {
   /** A deploy waits for a paused update and, without a timeout, for a task that fits nowhere. */
   private static boolean mayWait(Snapshot now, Deployment deploy) {
     return StackMembers.services(now, deploy.getStack()).stream()
-        .anyMatch(
-            service ->
-                ConvergenceChecker.isPaused(service)
-                    || (Durations.toJava(deploy.getTimeout()).isZero()
-                        && TaskViews.of(now, service.id())
-                            .anyMatch(
-                                task -> task.isRunnable() && task.state() == TaskState.PENDING)));
+        .anyMatch(service ->
+            ConvergenceChecker.isPaused(service)
+                || (Durations.toJava(deploy.getTimeout()).isZero()
+                    && TaskViews.of(now, service.id())
+                        .anyMatch(task -> task.isRunnable() && task.state() == TaskState.PENDING)));
   }
 
   @Override
@@ -138,15 +136,13 @@ final class DeployInvariant implements InvariantChecker.Invariant {
       require(
           found.size() == specs(baseline, deploy).stream().filter(judged).count()
               && found.stream()
-                  .allMatch(
-                      spec ->
-                          wasCompleted(spec, baseline)
-                              || deploy.getWarningsList().stream()
-                                  .anyMatch(
-                                      warning ->
-                                          warning.contains(
-                                              spec.getAnnotations().getName()
-                                                  + " keeps its current constraints"))),
+                  .allMatch(spec ->
+                      wasCompleted(spec, baseline)
+                          || deploy.getWarningsList().stream()
+                              .anyMatch(warning ->
+                                  warning.contains(
+                                      spec.getAnnotations().getName()
+                                          + " keeps its current constraints"))),
           "deploy " + deploy.getId() + " " + WRONG_ROLLBACK);
       return;
     }
@@ -161,11 +157,9 @@ final class DeployInvariant implements InvariantChecker.Invariant {
         writers.stream().flatMap(id -> request(id).stream()).toList());
     if (deploy.getState() == State.SUCCEEDED && !deploy.equals(old)) {
       request(deploy.getId())
-          .ifPresent(
-              request ->
-                  require(
-                      matches(after, request, began),
-                      "deploy " + deploy.getId() + " " + WRONG_RESULT));
+          .ifPresent(request ->
+              require(
+                  matches(after, request, began), "deploy " + deploy.getId() + " " + WRONG_RESULT));
     }
   }
 
@@ -173,10 +167,8 @@ final class DeployInvariant implements InvariantChecker.Invariant {
     return simulation
         .history()
         .operations()
-        .filter(
-            one ->
-                one.messages(DeployRequest.class)
-                    .anyMatch(request -> request.getId().equals(deploy)))
+        .filter(one ->
+            one.messages(DeployRequest.class).anyMatch(request -> request.getId().equals(deploy)))
         .findFirst();
   }
 
@@ -188,17 +180,16 @@ final class DeployInvariant implements InvariantChecker.Invariant {
   private boolean isEdited(ServiceSpec spec, Duration since) {
     return simulation
         .commandsSince(since)
-        .anyMatch(
-            one ->
-                one.concerns(spec.getAnnotations().getName())
-                    && Stream.of(
-                            CreateServiceRequest.class,
-                            UpdateServiceRequest.class,
-                            RemoveServiceRequest.class,
-                            RollBackStackRequest.class,
-                            CancelDeployRequest.class,
-                            RotateDataRequest.class)
-                        .anyMatch(type -> one.messages(type).findAny().isPresent()));
+        .anyMatch(one ->
+            one.concerns(spec.getAnnotations().getName())
+                && Stream.of(
+                        CreateServiceRequest.class,
+                        UpdateServiceRequest.class,
+                        RemoveServiceRequest.class,
+                        RollBackStackRequest.class,
+                        CancelDeployRequest.class,
+                        RotateDataRequest.class)
+                    .anyMatch(type -> one.messages(type).findAny().isPresent()));
   }
 
   private void checkWriters(
@@ -312,10 +303,9 @@ final class DeployInvariant implements InvariantChecker.Invariant {
                         .find(old.id().value())
                         .flatMap(RolloutHistory::completed)
                         .stream())
-                .anyMatch(
-                    spec ->
-                        build(spec).equals(build(restored))
-                            && withoutIds(spec).getTask().equals(task)));
+                .anyMatch(spec ->
+                    build(spec).equals(build(restored))
+                        && withoutIds(spec).getTask().equals(task)));
   }
 
   /**
@@ -330,10 +320,9 @@ final class DeployInvariant implements InvariantChecker.Invariant {
         && Volumes.awaitedBy(state, service).isEmpty()
         && !tasks.isEmpty()
         && tasks.stream()
-            .allMatch(
-                task ->
-                    task.state() == TaskState.RUNNING
-                        && task.runningSince().isBefore(monitored)
-                        && task.template().spec().equals(service.spec().getTask()));
+            .allMatch(task ->
+                task.state() == TaskState.RUNNING
+                    && task.runningSince().isBefore(monitored)
+                    && task.template().spec().equals(service.spec().getTask()));
   }
 }

@@ -54,13 +54,12 @@ final class DrainInvariant implements InvariantChecker.Invariant {
   private static Optional<Drain> drainOf(Snapshot before, Snapshot after, NodeId id) {
     List<Optional<Drain>> drains =
         Stream.of(before, after)
-            .map(
-                snapshot ->
-                    snapshot
-                        .nodes()
-                        .find(id)
-                        .filter(node -> node.isDrained() && !node.isDown())
-                        .flatMap(Node::drain))
+            .map(snapshot ->
+                snapshot
+                    .nodes()
+                    .find(id)
+                    .filter(node -> node.isDrained() && !node.isDown())
+                    .flatMap(Node::drain))
             .distinct()
             .toList();
     return drains.size() == 1
@@ -100,10 +99,9 @@ final class DrainInvariant implements InvariantChecker.Invariant {
     return state.featureLevel() >= Mounts.SAFE_LEVEL
         && (Mounts.localVolumes(spec).findAny().isPresent()
             || Mounts.written(spec)
-                .anyMatch(
-                    mount ->
-                        WrittenData.isSingleReplica(service.spec())
-                            || mount.getSource().contains("{{")));
+                .anyMatch(mount ->
+                    WrittenData.isSingleReplica(service.spec())
+                        || mount.getSource().contains("{{")));
   }
 
   private static boolean serves(Task task) {

@@ -29,11 +29,10 @@ class ExceptionContainmentTest {
             // These runs move no volumes and have no cluster volumes, so two controllers are idle.
             .filter(controller -> !(controller instanceof ClusterVolumeController))
             .filter(controller -> !(controller instanceof VolumeMoveController))
-            .map(
-                controller ->
-                    Named.of(
-                        controller.keys().getSimpleName(),
-                        () -> ExceptionInjector.in(controller.keys()))),
+            .map(controller ->
+                Named.of(
+                    controller.keys().getSimpleName(),
+                    () -> ExceptionInjector.in(controller.keys()))),
         Stream.of(
             Named.of("decisions", ExceptionInjector::inDecisions),
             Named.of("apply", ExceptionInjector::inApply)));

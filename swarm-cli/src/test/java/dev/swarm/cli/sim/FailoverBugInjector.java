@@ -76,10 +76,9 @@ final class FailoverBugInjector {
             snapshot.nodes().keys().stream()
                 .sorted()
                 .filter(node -> task.node().isNone() && assign.networks().isEmpty())
-                .filter(
-                    node ->
-                        !node.equals(assign.node())
-                            && VolumeAffinityInvariant.canTake(snapshot, node, task))
+                .filter(node ->
+                    !node.equals(assign.node())
+                        && VolumeAffinityInvariant.canTake(snapshot, node, task))
                 .findFirst()
                 .map(node -> new Change.AssignTask(task.id(), node))
                 .orElse(assign));
@@ -136,22 +135,19 @@ final class FailoverBugInjector {
       Snapshot snapshot, Plan plan, BiFunction<Task, Change.AssignTask, Change.AssignTask> change) {
     List<Command> commands =
         plan.commands().stream()
-            .map(
-                command ->
-                    command instanceof Command.Make(Change.AssignTask assign, Cause cause)
-                        ? snapshot
-                            .tasks()
-                            .find(assign.id())
-                            .filter(
-                                task ->
-                                    Mounts.Kind.of(task.template().spec()).isLocal()
-                                        || SimHostPaths.written(task.template().spec())
-                                            .findAny()
-                                            .isPresent())
-                            .<Command>map(
-                                task -> new Command.Make(change.apply(task, assign), cause))
-                            .orElse(command)
-                        : command)
+            .map(command ->
+                command instanceof Command.Make(Change.AssignTask assign, Cause cause)
+                    ? snapshot
+                        .tasks()
+                        .find(assign.id())
+                        .filter(task ->
+                            Mounts.Kind.of(task.template().spec()).isLocal()
+                                || SimHostPaths.written(task.template().spec())
+                                    .findAny()
+                                    .isPresent())
+                        .<Command>map(task -> new Command.Make(change.apply(task, assign), cause))
+                        .orElse(command)
+                    : command)
             .toList();
     return new Plan(commands, plan.wakeAt(), plan.more());
   }

@@ -65,11 +65,10 @@ final class FakeCertificateAuthority implements ClusterSecrets {
   static NodeTLSInfo tlsInfo(ByteString pem) {
     return ALL.stream()
         .filter(root -> pem(root).equals(pem))
-        .map(
-            root ->
-                NodeTLSInfo.newBuilder()
-                    .setCertIssuerPublicKey(ByteString.copyFrom(root.publicKey()))
-                    .build())
+        .map(root ->
+            NodeTLSInfo.newBuilder()
+                .setCertIssuerPublicKey(ByteString.copyFrom(root.publicKey()))
+                .build())
         .findFirst()
         .orElseThrow();
   }

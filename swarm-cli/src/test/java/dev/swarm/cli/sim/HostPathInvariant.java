@@ -51,10 +51,9 @@ final class HostPathInvariant implements InvariantChecker.Invariant {
   /** Returns the nodes that may have data in one of the task's paths. */
   Stream<NodeId> assignedNodes(Task task) {
     return SimHostPaths.written(task.template().spec())
-        .flatMap(
-            path ->
-                assigned.entrySet().stream()
-                    .filter(entry -> SimHostPaths.overlap(path, entry.getKey())))
+        .flatMap(path ->
+            assigned.entrySet().stream()
+                .filter(entry -> SimHostPaths.overlap(path, entry.getKey())))
         .flatMap(entry -> entry.getValue().stream());
   }
 
@@ -63,21 +62,16 @@ final class HostPathInvariant implements InvariantChecker.Invariant {
 
     after.tasks().stream()
         .filter(Task::isDispatched)
-        .forEach(
-            task ->
-                SimHostPaths.written(task.template().spec())
-                    .forEach(
-                        path ->
-                            assigned.computeIfAbsent(path, _ -> new HashSet<>()).add(task.node())));
+        .forEach(task ->
+            SimHostPaths.written(task.template().spec())
+                .forEach(
+                    path -> assigned.computeIfAbsent(path, _ -> new HashSet<>()).add(task.node())));
     for (Service service : after.services().values()) {
       if (service.spec().getAnnotations().containsLabels("swarm.compose.project")) {
         releaseIfExcluded(after, service);
         after.tasks().stream()
-            .filter(
-                task ->
-                    task.serviceId().equals(service.id())
-                        && task.isRunnable()
-                        && task.occupiesNode())
+            .filter(task ->
+                task.serviceId().equals(service.id()) && task.isRunnable() && task.occupiesNode())
             .forEach(task -> check(before, after, service, task));
       }
     }
@@ -89,10 +83,9 @@ final class HostPathInvariant implements InvariantChecker.Invariant {
     if (!given.equals(constraints.put(service.name(), given))) {
       homes
           .entrySet()
-          .removeIf(
-              home ->
-                  home.getKey().service().equals(service.name())
-                      && !home.getValue().stream().allMatch(node -> meets(now, node, service)));
+          .removeIf(home ->
+              home.getKey().service().equals(service.name())
+                  && !home.getValue().stream().allMatch(node -> meets(now, node, service)));
     }
   }
 

@@ -30,40 +30,37 @@ class HostReportSimulationTest {
 
   @Test
   void lowMemoryIsAProblemAfterAMinuteAndSurvivesAnElection() {
-    simulation.simulate(
-        () -> {
-          List<String> low = List.of("HostMemoryLow node/host-0");
-          host(0).setAvailableMemory(5);
-          assertEquals(List.of(), problemsAfter(50));
-          assertEquals(low, problemsAfter(30));
-          simulation.start("fault election managers");
-          assertEquals(low, problemsAfter(20));
-          host(0).setAvailableMemory(50);
-          assertEquals(low, problemsAfter(50));
-          assertEquals(List.of(), problemsAfter(30));
-        });
+    simulation.simulate(() -> {
+      List<String> low = List.of("HostMemoryLow node/host-0");
+      host(0).setAvailableMemory(5);
+      assertEquals(List.of(), problemsAfter(50));
+      assertEquals(low, problemsAfter(30));
+      simulation.start("fault election managers");
+      assertEquals(low, problemsAfter(20));
+      host(0).setAvailableMemory(50);
+      assertEquals(low, problemsAfter(50));
+      assertEquals(List.of(), problemsAfter(30));
+    });
   }
 
   @Test
   void blockedPathIsAProblemUntilItWorksAgain() {
-    simulation.simulate(
-        () -> {
-          host(0).blockOverlayPath(host(1));
-          assertEquals(List.of(), problemsAfter(25));
-          assertEquals(List.of("OverlayPathFailed path/blocked"), problemsAfter(20));
-          host(0).unblockOverlayPath();
-          assertEquals(List.of(), problemsAfter(10));
-        });
+    simulation.simulate(() -> {
+      host(0).blockOverlayPath(host(1));
+      assertEquals(List.of(), problemsAfter(25));
+      assertEquals(List.of("OverlayPathFailed path/blocked"), problemsAfter(20));
+      host(0).unblockOverlayPath();
+      assertEquals(List.of(), problemsAfter(10));
+    });
   }
 
   @Test
   void probesThatADeadNodeLostAreNoProblemWhenItReturns() {
-    simulation.simulate(
-        () -> {
-          simulation.start("fault power-off --for=100s host-1");
-          host(0).blockOverlayPath(host(1));
-          assertEquals(List.of("NodeDown node/host-1"), problemsAfter(90));
-          assertEquals(List.of(), problemsAfter(25));
-        });
+    simulation.simulate(() -> {
+      simulation.start("fault power-off --for=100s host-1");
+      host(0).blockOverlayPath(host(1));
+      assertEquals(List.of("NodeDown node/host-1"), problemsAfter(90));
+      assertEquals(List.of(), problemsAfter(25));
+    });
   }
 }

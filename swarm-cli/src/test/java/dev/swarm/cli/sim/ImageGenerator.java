@@ -39,10 +39,8 @@ final class ImageGenerator {
       case "swarm stack deploy", "docker stack deploy" ->
           Stream.of("web", "api", "migrate")
               .filter(name -> line.values("compose-file").contains(name + ".yml"))
-              .map(
-                  name ->
-                      "--stack=%s %s:%s"
-                          .formatted(line.target(), name, line.variables().get("TAG")));
+              .map(name ->
+                  "--stack=%s %s:%s".formatted(line.target(), name, line.variables().get("TAG")));
       default -> Stream.empty();
     };
   }

@@ -305,16 +305,15 @@ enum InjectedBug {
 
       @Override
       public <R> CompletionStage<R> submit(Decision<R> decision) {
-        return sound.submit(
-            (draft, context) -> {
-              List<Change> silent =
-                  draft.nodes().stream()
-                      .filter(node -> !node.isReady())
-                      .<Change>map(node -> new Change.RemoveNode(node.id()))
-                      .toList();
-              Snapshot others = draft.apply(draft.index() + 1, context.now(), silent).snapshot();
-              return decision.decide(others, context);
-            });
+        return sound.submit((draft, context) -> {
+          List<Change> silent =
+              draft.nodes().stream()
+                  .filter(node -> !node.isReady())
+                  .<Change>map(node -> new Change.RemoveNode(node.id()))
+                  .toList();
+          Snapshot others = draft.apply(draft.index() + 1, context.now(), silent).snapshot();
+          return decision.decide(others, context);
+        });
       }
     };
   }
@@ -375,9 +374,8 @@ enum InjectedBug {
 
   private static Plan collectNeededImages(Snapshot snapshot, Key key, Plan sound) {
     return snapshot.table(StoredKinds.PUSHED_IMAGES).stream()
-        .filter(
-            image ->
-                key instanceof PushedImageCollector.AllImages && image.unusedSinceMillis() == 0)
+        .filter(image ->
+            key instanceof PushedImageCollector.AllImages && image.unusedSinceMillis() == 0)
         .map(image -> new Change.Remove(StoredKinds.PUSHED_IMAGES, image.id()))
         .map(removal -> Plan.builder().add(new Command.Make(removal, Cause.Plain.DUE)).build())
         .findFirst()

@@ -164,11 +164,8 @@ final class LinearizabilityClients {
         state
             .configs()
             .find(lastIds.getOrDefault(name, ""))
-            .or(
-                () ->
-                    state.configs().stream()
-                        .filter(config -> config.name().equals(name))
-                        .findFirst());
+            .or(() ->
+                state.configs().stream().filter(config -> config.name().equals(name)).findFirst());
     found.ifPresent(config -> lastIds.put(name, config.id()));
     operationHistory.read(name, called, now(), found.map(LinearizabilityClients::seen));
     if (simRandom.percent(ONLY_READS_PERCENT)) {
@@ -241,17 +238,15 @@ final class LinearizabilityClients {
           }
         };
     manager.atDeath(dies);
-    manager.arrives(
-        () ->
-            request
-                .get()
-                .whenComplete(
-                    (answer, error) -> {
-                      if (!over[0]) {
-                        over[0] = true;
-                        manager.forgetAtDeath(dies);
-                        then.accept(answer, error);
-                      }
-                    }));
+    manager.arrives(() ->
+        request
+            .get()
+            .whenComplete((answer, error) -> {
+              if (!over[0]) {
+                over[0] = true;
+                manager.forgetAtDeath(dies);
+                then.accept(answer, error);
+              }
+            }));
   }
 }

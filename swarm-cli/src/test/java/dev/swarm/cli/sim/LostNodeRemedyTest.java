@@ -43,14 +43,13 @@ class LostNodeRemedyTest extends SimRemedyScenario {
           // A simulated host runs no Raft member, so it can have the role only while it is off.
           run("swarm node promote " + lost + "\nsleep 10s");
           simulation.membership().reinstall(lost);
-          repair(
-              remedy -> {
-                Remedy steps = remedy.from("if the node is permanently gone");
-                assertEquals(
-                    List.of("volume restore data", "node demote " + former, "node rm " + former),
-                    AdvisedCommand.in(steps.text()));
-                steps.run();
-              });
+          repair(remedy -> {
+            Remedy steps = remedy.from("if the node is permanently gone");
+            assertEquals(
+                List.of("volume restore data", "node demote " + former, "node rm " + former),
+                AdvisedCommand.in(steps.text()));
+            steps.run();
+          });
         });
   }
 
@@ -67,14 +66,13 @@ class LostNodeRemedyTest extends SimRemedyScenario {
                   + "idle\n"
                   + ENABLE_BACKUPS);
           NodeId former = reinstall(host(0));
-          repair(
-              remedy -> {
-                Remedy steps = remedy.from("if the node is permanently gone");
-                assertEquals(
-                    List.of("volume restore data", "volume restore files", "node rm " + former),
-                    AdvisedCommand.in(steps.text()));
-                steps.run();
-              });
+          repair(remedy -> {
+            Remedy steps = remedy.from("if the node is permanently gone");
+            assertEquals(
+                List.of("volume restore data", "volume restore files", "node rm " + former),
+                AdvisedCommand.in(steps.text()));
+            steps.run();
+          });
         });
   }
 
@@ -88,12 +86,11 @@ class LostNodeRemedyTest extends SimRemedyScenario {
           SimWorkerHost lost = dataHost();
           run("fault power-off --for=40s " + lost + "\nsleep 30s");
           NodeId former = reinstall(lost);
-          repair(
-              remedy -> {
-                assertEquals("volume restore data", AdvisedCommand.in(remedy.text()).getFirst());
-                remedy.before("to accept that").run();
-                remedy.from("if the node is permanently gone").run();
-              });
+          repair(remedy -> {
+            assertEquals("volume restore data", AdvisedCommand.in(remedy.text()).getFirst());
+            remedy.before("to accept that").run();
+            remedy.from("if the node is permanently gone").run();
+          });
           assertFalse(state().nodes().contains(former));
         });
   }
@@ -119,14 +116,13 @@ class LostNodeRemedyTest extends SimRemedyScenario {
           run(DATABASE.formatted("--reschedule-after=never"));
           SimWorkerHost lost = dataHost();
           run("fault power-off --for=90s " + lost);
-          repair(
-              remedy -> {
-                assertTrue(
-                    remedy.text().contains("remove it, which gives up its copy of volume data"),
-                    remedy.text());
-                assertFalse(remedy.text().contains("drain"), remedy.text());
-                remedy.obey("start its daemon", lost::start);
-              });
+          repair(remedy -> {
+            assertTrue(
+                remedy.text().contains("remove it, which gives up its copy of volume data"),
+                remedy.text());
+            assertFalse(remedy.text().contains("drain"), remedy.text());
+            remedy.obey("start its daemon", lost::start);
+          });
         });
   }
 
@@ -139,19 +135,15 @@ class LostNodeRemedyTest extends SimRemedyScenario {
           run(DATABASE.formatted(""));
           reinstall(dataHost());
           giveUp("data");
-          repair(
-              remedy -> {
-                remedy
-                    .from("if the node is permanently gone")
-                    .before("follow 'swarm health'")
-                    .run();
-                remedy.obey(
-                    "follow 'swarm health'",
-                    () -> {
-                      run("sleep 90s");
-                      remedy(problems().getFirst().getRemedy()).from("or start without").run();
-                    });
-              });
+          repair(remedy -> {
+            remedy.from("if the node is permanently gone").before("follow 'swarm health'").run();
+            remedy.obey(
+                "follow 'swarm health'",
+                () -> {
+                  run("sleep 90s");
+                  remedy(problems().getFirst().getRemedy()).from("or start without").run();
+                });
+          });
         });
   }
 
@@ -180,15 +172,14 @@ class LostNodeRemedyTest extends SimRemedyScenario {
           SimWorkerHost lost = host(host(0).engine().running().isEmpty() ? 1 : 0);
           run("fault power-off --for=200s " + lost);
           giveUp("data");
-          repair(
-              remedy -> {
-                alternative.apply(remedy).run();
-                run("sleep 20s");
-                assertEquals(1, otherHost(lost).engine().running().size());
-                if (mount.equals("source=data")) {
-                  run("swarm volume resolve data");
-                }
-              });
+          repair(remedy -> {
+            alternative.apply(remedy).run();
+            run("sleep 20s");
+            assertEquals(1, otherHost(lost).engine().running().size());
+            if (mount.equals("source=data")) {
+              run("swarm volume resolve data");
+            }
+          });
         });
   }
 
@@ -200,11 +191,10 @@ class LostNodeRemedyTest extends SimRemedyScenario {
         () -> {
           run("swarm service create --name=web --replicas=5 web:0 serve\nidle");
           run("fault power-off --for=90s host-0 host-1 host-2 host-3");
-          repair(
-              remedy ->
-                  remedy.obey(
-                      "unless the nodes return",
-                      () -> simulation.hosts().forEach(SimWorkerHost::start)));
+          repair(remedy ->
+              remedy.obey(
+                  "unless the nodes return",
+                  () -> simulation.hosts().forEach(SimWorkerHost::start)));
         });
   }
 

@@ -20,12 +20,11 @@ enum MachinePast {
           marks.replaceAll((_, mark) -> mark.toBuilder().setDataId(mark.getDataId() / 2).build());
       case UNMARKED -> marks.clear();
       case EARLIER_RESTORE ->
-          marks.replaceAll(
-              (_, mark) ->
-                  mark.toBuilder()
-                      .setGeneration(mark.getGeneration() + 1)
-                      .setBranch(mark.getGeneration() + 1)
-                      .build());
+          marks.replaceAll((_, mark) ->
+              mark.toBuilder()
+                  .setGeneration(mark.getGeneration() + 1)
+                  .setBranch(mark.getGeneration() + 1)
+                  .build());
       case HALF_RESTORED ->
           marks.keySet().forEach(name -> engine.marks().unfinished().put(name, 1L));
     }

@@ -19,11 +19,10 @@ class ManagerRemedyTest extends SimRemedyScenario {
         "--managers=3",
         () -> {
           run(DATABASE.formatted("") + "fault crash --for=60s manager-1 manager-2");
-          repair(
-              remedy ->
-                  remedy.obey(
-                      "start the daemons of manager-1, manager-2",
-                      () -> simulation.managers().forEach(SimManager::start)));
+          repair(remedy ->
+              remedy.obey(
+                  "start the daemons of manager-1, manager-2",
+                  () -> simulation.managers().forEach(SimManager::start)));
         });
   }
 
@@ -45,10 +44,8 @@ class ManagerRemedyTest extends SimRemedyScenario {
         "--managers=3",
         () -> {
           run("fault raft-partition --for=30s manager-1\nsleep 10s");
-          repair(
-              remedy ->
-                  remedy.obey(
-                      "Check that it can reach the other managers", () -> run("sleep 20s")));
+          repair(remedy ->
+              remedy.obey("Check that it can reach the other managers", () -> run("sleep 20s")));
         });
   }
 
@@ -71,11 +68,10 @@ class ManagerRemedyTest extends SimRemedyScenario {
         "",
         () -> {
           health.raftDisk = new ManagerHealth.Disk(GIB / 4, 10 * GIB, GIB);
-          repair(
-              remedy ->
-                  remedy.obey(
-                      "free up space",
-                      () -> health.raftDisk = new ManagerHealth.Disk(3 * GIB, 10 * GIB, GIB)));
+          repair(remedy ->
+              remedy.obey(
+                  "free up space",
+                  () -> health.raftDisk = new ManagerHealth.Disk(3 * GIB, 10 * GIB, GIB)));
         });
   }
 
@@ -98,10 +94,8 @@ class ManagerRemedyTest extends SimRemedyScenario {
         "",
         () -> {
           run("fault set-clock --ahead=10s manager-0");
-          repair(
-              remedy ->
-                  remedy.obey(
-                      "enable time synchronization", () -> run("fault set-clock manager-0")));
+          repair(remedy ->
+              remedy.obey("enable time synchronization", () -> run("fault set-clock manager-0")));
         });
   }
 
@@ -150,11 +144,10 @@ class ManagerRemedyTest extends SimRemedyScenario {
         () -> {
           simulation.receiversFail = true;
           run("swarm alert add --heartbeat ops https://hooks.test/ops");
-          repair(
-              remedy -> {
-                remedy.obey("check the receiver", () -> simulation.receiversFail = false);
-                remedy.run();
-              });
+          repair(remedy -> {
+            remedy.obey("check the receiver", () -> simulation.receiversFail = false);
+            remedy.run();
+          });
         });
   }
 }

@@ -99,13 +99,12 @@ final class Mounts {
   /** Returns the least time for which the task waits for a Down node. */
   static Duration rescheduleDelay(Snapshot state, ServiceSpec service, Task task) {
     return delay(service.getAnnotations())
-        .orElseGet(
-            () ->
-                switch (Kind.of(task.template().spec())) {
-                  case NONE -> Duration.ZERO;
-                  case SHARED -> Duration.ofSeconds(30);
-                  case LOCAL -> swarmDelay(state);
-                });
+        .orElseGet(() ->
+            switch (Kind.of(task.template().spec())) {
+              case NONE -> Duration.ZERO;
+              case SHARED -> Duration.ofSeconds(30);
+              case LOCAL -> swarmDelay(state);
+            });
   }
 
   /** Returns the delay for a local volume of a service that sets none. */

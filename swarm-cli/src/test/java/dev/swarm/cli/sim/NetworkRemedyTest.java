@@ -35,11 +35,10 @@ class NetworkRemedyTest extends SimRemedyScenario {
           run(
               "swarm network create --subnet=10.50.0.0/29 small\n"
                   + "swarm service create --name=web --replicas=4 --network=small web:0 serve");
-          repair(
-              remedy ->
-                  remedy.obey(
-                      "move its services to a network with a larger --subnet",
-                      () -> run("swarm service update --network-add=back --network-rm=small web")));
+          repair(remedy ->
+              remedy.obey(
+                  "move its services to a network with a larger --subnet",
+                  () -> run("swarm service update --network-add=back --network-rm=small web")));
         });
   }
 
@@ -51,13 +50,12 @@ class NetworkRemedyTest extends SimRemedyScenario {
         () -> {
           run(DATABASE.formatted("--network=front"));
           host(0).dataPlane().hostNetworks = List.of("10.101.0.7/24");
-          repair(
-              remedy ->
-                  remedy
-                      .with("UNUSED_SUBNET", "10.200.0.0/24")
-                      .with("NEW", "fresh")
-                      .with("SERVICE", "db")
-                      .run());
+          repair(remedy ->
+              remedy
+                  .with("UNUSED_SUBNET", "10.200.0.0/24")
+                  .with("NEW", "fresh")
+                  .with("SERVICE", "db")
+                  .run());
         });
   }
 
@@ -69,13 +67,12 @@ class NetworkRemedyTest extends SimRemedyScenario {
         () -> {
           run(DATABASE.formatted("--publish=80:80"));
           host(0).dataPlane().hostNetworks = List.of("10.100.0.7/24");
-          repair(
-              remedy ->
-                  remedy
-                      .with("UNUSED_SUBNET", "10.200.0.0/24")
-                      .with("PORT", 80)
-                      .with("SERVICE", "db")
-                      .run());
+          repair(remedy ->
+              remedy
+                  .with("UNUSED_SUBNET", "10.200.0.0/24")
+                  .with("PORT", 80)
+                  .with("SERVICE", "db")
+                  .run());
         });
   }
 
@@ -97,11 +94,10 @@ class NetworkRemedyTest extends SimRemedyScenario {
         "--networks",
         () -> {
           run("swarm proxy enable\n" + SITE.formatted("shop.late.test"));
-          repair(
-              remedy -> {
-                remedy.obey("remove the cause", () -> simulation.runFor(SimProxyHost.DNS_CHANGE));
-                remedy.run();
-              });
+          repair(remedy -> {
+            remedy.obey("remove the cause", () -> simulation.runFor(SimProxyHost.DNS_CHANGE));
+            remedy.run();
+          });
         });
   }
 
@@ -134,11 +130,10 @@ class NetworkRemedyTest extends SimRemedyScenario {
           host(0).engine().setDefect(EngineOffer::away);
           run("idle");
           run("swarm proxy update --health-path=/up");
-          repair(
-              remedy -> {
-                remedy.run();
-                host(0).engine().setDefect(UnaryOperator.identity());
-              });
+          repair(remedy -> {
+            remedy.run();
+            host(0).engine().setDefect(UnaryOperator.identity());
+          });
         });
   }
 

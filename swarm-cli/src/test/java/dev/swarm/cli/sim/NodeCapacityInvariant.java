@@ -45,16 +45,15 @@ final class NodeCapacityInvariant implements InvariantChecker.Invariant {
         }
       }
     }
-    reserved.forEach(
-        (id, sum) -> {
-          Node node = after.nodes().get(id);
-          Resources has = node == null ? Resources.getDefaultInstance() : resources(node);
-          if (node != null && (sum[0] > has.getNanoCpus() || sum[1] > has.getMemoryBytes())) {
-            simulation.reportViolation(
-                "tasks reserve %d nanoCpus and %d bytes on node %s, which has %d and %d"
-                    .formatted(sum[0], sum[1], id, has.getNanoCpus(), has.getMemoryBytes()));
-          }
-        });
+    reserved.forEach((id, sum) -> {
+      Node node = after.nodes().get(id);
+      Resources has = node == null ? Resources.getDefaultInstance() : resources(node);
+      if (node != null && (sum[0] > has.getNanoCpus() || sum[1] > has.getMemoryBytes())) {
+        simulation.reportViolation(
+            "tasks reserve %d nanoCpus and %d bytes on node %s, which has %d and %d"
+                .formatted(sum[0], sum[1], id, has.getNanoCpus(), has.getMemoryBytes()));
+      }
+    });
   }
 
   /** Returns whether this is a fixed host-mode port, which only one task per node can use. */

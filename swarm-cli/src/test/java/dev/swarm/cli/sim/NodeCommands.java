@@ -35,17 +35,14 @@ record NodeCommands(SimClient client) {
     ScriptLine line = client.line();
     return switch (line.name()) {
       case "swarm node update", "docker node update" ->
-          update(
-              spec -> {
-                line.value("availability")
-                    .ifPresent(
-                        value ->
-                            spec.setAvailability(
-                                Availability.valueOf(value.toUpperCase(Locale.ROOT))));
-                line.value("label-add")
-                    .map(label -> label.split("="))
-                    .ifPresent(label -> spec.getAnnotationsBuilder().putLabels(label[0], label[1]));
-              });
+          update(spec -> {
+            line.value("availability")
+                .ifPresent(value ->
+                    spec.setAvailability(Availability.valueOf(value.toUpperCase(Locale.ROOT))));
+            line.value("label-add")
+                .map(label -> label.split("="))
+                .ifPresent(label -> spec.getAnnotationsBuilder().putLabels(label[0], label[1]));
+          });
       case "swarm node promote" -> update(spec -> spec.setDesiredRole(NodeRole.MANAGER));
       case "swarm node demote" -> update(spec -> spec.setDesiredRole(NodeRole.WORKER));
       case "swarm node rm" ->
@@ -65,18 +62,17 @@ record NodeCommands(SimClient client) {
     String id = client.nodeId(client.line().target());
     return client
         .call(ControlGrpc.getGetNodeMethod(), GetNodeRequest.newBuilder().setNodeId(id).build())
-        .thenCompose(
-            reply -> {
-              NodeSpec.Builder spec = reply.getNode().getSpec().toBuilder();
-              edit.accept(spec);
-              return client.submit(
-                  ControlGrpc.getUpdateNodeMethod(),
-                  UpdateNodeRequest.newBuilder()
-                      .setNodeId(id)
-                      .setNodeVersion(reply.getNode().getMeta().getVersion())
-                      .setSpec(spec)
-                      .build());
-            });
+        .thenCompose(reply -> {
+          NodeSpec.Builder spec = reply.getNode().getSpec().toBuilder();
+          edit.accept(spec);
+          return client.submit(
+              ControlGrpc.getUpdateNodeMethod(),
+              UpdateNodeRequest.newBuilder()
+                  .setNodeId(id)
+                  .setNodeVersion(reply.getNode().getMeta().getVersion())
+                  .setSpec(spec)
+                  .build());
+        });
   }
 
   private CompletionStage<Result> drain(ScriptLine line, String id) {
@@ -90,12 +86,11 @@ record NodeCommands(SimClient client) {
     line.duration("deadline").map(Durations::toWire).ifPresent(request::setDeadline);
     return client
         .call(DrainsGrpc.getDrainNodeMethod(), request.build())
-        .thenCompose(
-            _ ->
-                client.await(
-                    DrainsGrpc.getGetDrainStatusMethod(),
-                    GetDrainStatusRequest.newBuilder().setNodeId(id).build(),
-                    DrainProgress::of));
+        .thenCompose(_ ->
+            client.await(
+                DrainsGrpc.getGetDrainStatusMethod(),
+                GetDrainStatusRequest.newBuilder().setNodeId(id).build(),
+                DrainProgress::of));
   }
 
   private CompletionStage<Result> maintain(ScriptLine line) {
@@ -128,24 +123,22 @@ record NodeCommands(SimClient client) {
   private CompletionStage<Result> advance(MaintenanceStatus first) {
     AdvanceMaintenanceRequest.Builder request =
         AdvanceMaintenanceRequest.newBuilder().setClientId(first.getClientId());
-    return client.await(
-        () ->
-            client
-                .call(MaintenanceGrpc.getAdvanceMaintenanceMethod(), request.build())
-                .thenApply(
-                    status -> {
-                      if (status.getCurrent().getPhase() == NodeMaintenance.Phase.COMMAND) {
-                        request.setReport(
-                            CommandReport.newBuilder()
-                                .setNodeId(status.getCurrent().getId())
-                                .setResult(
-                                    request.hasReport()
-                                        ? CommandReport.Result.EXITED
-                                        : CommandReport.Result.RUNNING));
-                      }
-                      return SimClient.progress(
-                          status.getState() != MaintenanceRun.State.RUNNING,
-                          status.getState() != MaintenanceRun.State.COMPLETED);
-                    }));
+    return client.await(() ->
+        client
+            .call(MaintenanceGrpc.getAdvanceMaintenanceMethod(), request.build())
+            .thenApply(status -> {
+              if (status.getCurrent().getPhase() == NodeMaintenance.Phase.COMMAND) {
+                request.setReport(
+                    CommandReport.newBuilder()
+                        .setNodeId(status.getCurrent().getId())
+                        .setResult(
+                            request.hasReport()
+                                ? CommandReport.Result.EXITED
+                                : CommandReport.Result.RUNNING));
+              }
+              return SimClient.progress(
+                  status.getState() != MaintenanceRun.State.RUNNING,
+                  status.getState() != MaintenanceRun.State.COMPLETED);
+            }));
   }
 }

@@ -136,11 +136,10 @@ class NodeConditionRemedyTest extends SimRemedyScenario {
         "",
         () -> {
           host(0).setAvailableMemory(5);
-          repair(
-              remedy -> {
-                remedy.run();
-                remedy.obey("stop other programs", () -> host(0).setAvailableMemory(50));
-              });
+          repair(remedy -> {
+            remedy.run();
+            remedy.obey("stop other programs", () -> host(0).setAvailableMemory(50));
+          });
         });
   }
 
@@ -170,13 +169,12 @@ class NodeConditionRemedyTest extends SimRemedyScenario {
           run(DATABASE.formatted(""));
           SimWorkerHost host = dataHost();
           report(host, Kind.LEGACY_NETWORK, "blue");
-          repair(
-              remedy -> {
-                remedy.before("disconnect").run();
-                assertEquals(Set.of(), host.engine().running());
-                heal(host); // the daemon replaces a network that no container uses
-                remedy.from("disconnect").run();
-              });
+          repair(remedy -> {
+            remedy.before("disconnect").run();
+            assertEquals(Set.of(), host.engine().running());
+            heal(host); // the daemon replaces a network that no container uses
+            remedy.from("disconnect").run();
+          });
         });
   }
 

@@ -78,15 +78,14 @@ record ObjectCommands(SimClient client) {
   private CompletionStage<Result> rotate(RotateDataRequest.Builder request) {
     return client
         .call(RevisionsGrpc.getRotateDataMethod(), request.build())
-        .thenCompose(
-            reply ->
-                SimClient.each(
-                    reply.getServicesList(),
-                    one ->
-                        client.awaitService(
-                            ServiceProgressRequest.newBuilder()
-                                .setServiceId(one.getService().getId())
-                                .setSince(one.getBefore().getMeta().getVersion().getIndex()))));
+        .thenCompose(reply ->
+            SimClient.each(
+                reply.getServicesList(),
+                one ->
+                    client.awaitService(
+                        ServiceProgressRequest.newBuilder()
+                            .setServiceId(one.getService().getId())
+                            .setSince(one.getBefore().getMeta().getVersion().getIndex()))));
   }
 
   CompletionStage<Result> create(NetworkSpec spec) {
@@ -110,30 +109,28 @@ record ObjectCommands(SimClient client) {
   CompletionStage<Result> createOrUpdate(SecretSpec spec) {
     return client
         .secret(spec.getAnnotations().getName())
-        .map(
-            old ->
-                client.submit(
-                    ControlGrpc.getUpdateSecretMethod(),
-                    UpdateSecretRequest.newBuilder()
-                        .setSecretId(old.id())
-                        .setSecretVersion(ToWire.version(old.meta().version()))
-                        .setSpec(spec)
-                        .build()))
+        .map(old ->
+            client.submit(
+                ControlGrpc.getUpdateSecretMethod(),
+                UpdateSecretRequest.newBuilder()
+                    .setSecretId(old.id())
+                    .setSecretVersion(ToWire.version(old.meta().version()))
+                    .setSpec(spec)
+                    .build()))
         .orElseGet(() -> create(spec));
   }
 
   CompletionStage<Result> createOrUpdate(ConfigSpec spec) {
     return client
         .config(spec.getAnnotations().getName())
-        .map(
-            old ->
-                client.submit(
-                    ControlGrpc.getUpdateConfigMethod(),
-                    UpdateConfigRequest.newBuilder()
-                        .setConfigId(old.id())
-                        .setConfigVersion(ToWire.version(old.meta().version()))
-                        .setSpec(spec)
-                        .build()))
+        .map(old ->
+            client.submit(
+                ControlGrpc.getUpdateConfigMethod(),
+                UpdateConfigRequest.newBuilder()
+                    .setConfigId(old.id())
+                    .setConfigVersion(ToWire.version(old.meta().version()))
+                    .setSpec(spec)
+                    .build()))
         .orElseGet(() -> create(spec));
   }
 }

@@ -37,15 +37,14 @@ final class OperatorGenerator {
       case DRAINS -> Optional.of(drain(state));
       case TASK_MOVES ->
           service(state)
-              .map(
-                  name ->
-                      choose.of(
-                          "swarm rebalance",
-                          "swarm rebalance " + name,
-                          (random.percent(30) ? "client service start" : "swarm service restart")
-                              + choose.maybe(40, "--node=" + choose.host())
-                              + " "
-                              + name));
+              .map(name ->
+                  choose.of(
+                      "swarm rebalance",
+                      "swarm rebalance " + name,
+                      (random.percent(30) ? "client service start" : "swarm service restart")
+                          + choose.maybe(40, "--node=" + choose.host())
+                          + " "
+                          + name));
       case MAINTENANCE ->
           Optional.of(
               "swarm node maintain "
@@ -60,16 +59,15 @@ final class OperatorGenerator {
                   : data("secret", state.secrets().stream().map(Secret::name)));
       case OTHER_OBJECTS ->
           service(state)
-              .map(
-                  name ->
-                      choose.of(
-                          "swarm network create extra",
-                          "swarm update --data-path-encryption="
-                              + choose.of("on", "off", "private-only"),
-                          "swarm image push app:1",
-                          "swarm image rm app:1",
-                          "swarm network rm " + choose.of("extra", "back"),
-                          "client task rm " + name));
+              .map(name ->
+                  choose.of(
+                      "swarm network create extra",
+                      "swarm update --data-path-encryption="
+                          + choose.of("on", "off", "private-only"),
+                      "swarm image push app:1",
+                      "swarm image rm app:1",
+                      "swarm network rm " + choose.of("extra", "back"),
+                      "client task rm " + name));
       case RESTORES -> Optional.of(restore(state));
       case CA_ROTATIONS -> Optional.of("swarm ca --rotate");
       case HEARTBEAT_CHANGES ->
@@ -98,10 +96,9 @@ final class OperatorGenerator {
             state.services().stream()
                 .filter(service -> service.spec().hasReplicated())
                 .map(Service::name))
-        .map(
-            name ->
-                "swarm whatif --scale=%1$s=%2$d\nswarm service update --replicas=%2$d %1$s"
-                    .formatted(name, random.below(7)));
+        .map(name ->
+            "swarm whatif --scale=%1$s=%2$d\nswarm service update --replicas=%2$d %1$s"
+                .formatted(name, random.below(7)));
   }
 
   private String drain(Snapshot state) {
@@ -136,10 +133,9 @@ final class OperatorGenerator {
         choose
             .among(
                 Volumes.all(state).stream()
-                    .filter(
-                        one ->
-                            state.nodes().contains(one.node())
-                                && !(onlyWritten && one.services().isEmpty()))
+                    .filter(one ->
+                        state.nodes().contains(one.node())
+                            && !(onlyWritten && one.services().isEmpty()))
                     .map(one -> one.name() + " " + state.nodeName(one.node())))
             .orElse("")
             .split(" ");
@@ -189,11 +185,10 @@ final class OperatorGenerator {
         + kind
         + choose
             .among(names.filter(name -> !name.contains("@") && !name.startsWith("config-")))
-            .map(
-                name ->
-                    random.oneIn(4)
-                        ? " rm " + name
-                        : " rotate" + choose.maybe(30, "--rerun-jobs") + " " + name + file)
+            .map(name ->
+                random.oneIn(4)
+                    ? " rm " + name
+                    : " rotate" + choose.maybe(30, "--rerun-jobs") + " " + name + file)
             .orElse(" create key" + file);
   }
 

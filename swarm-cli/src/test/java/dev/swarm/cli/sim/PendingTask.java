@@ -74,12 +74,9 @@ record PendingTask(Simulation simulation, Snapshot now, Task task) {
     return waitsForRemovedPath()
         || waitsForLostPath()
         || namedNodes()
-            .anyMatch(
-                holder ->
-                    waitsFor(Reason.RIVAL_PATHS, holder)
-                        || (states(Reason.HOST_PATH)
-                            && !holder.equals(node)
-                            && staysWithPath(holder)))
+            .anyMatch(holder ->
+                waitsFor(Reason.RIVAL_PATHS, holder)
+                    || (states(Reason.HOST_PATH) && !holder.equals(node) && staysWithPath(holder)))
         || (task.status().err().contains("which has not reported")
             && namedNodes().anyMatch(Node::isDown));
   }
@@ -100,13 +97,12 @@ record PendingTask(Simulation simulation, Snapshot now, Task task) {
         && now.table(StoredKinds.VOLUMES).stream()
             .filter(copy -> !now.nodes().contains(copy.node()))
             .filter(copy -> Mounts.localVolumes(task, copy.node()).anyMatch(copy.name()::equals))
-            .anyMatch(
-                copy ->
-                    task.status()
-                        .err()
-                        .contains(
-                            "%s, which has volume %s but was removed"
-                                .formatted(copy.node().value(), copy.name())));
+            .anyMatch(copy ->
+                task.status()
+                    .err()
+                    .contains(
+                        "%s, which has volume %s but was removed"
+                            .formatted(copy.node().value(), copy.name())));
   }
 
   /** Whether the task writes a shared mount that the node cannot report. */
@@ -175,10 +171,9 @@ record PendingTask(Simulation simulation, Snapshot now, Task task) {
     return switch (reason) {
       case VOLUME ->
           volumes.stream()
-              .anyMatch(
-                  name ->
-                      contents(name, node).isPresent()
-                          || (listed(name, node).isPresent() && isLost(name, node)));
+              .anyMatch(name ->
+                  contents(name, node).isPresent()
+                      || (listed(name, node).isPresent() && isLost(name, node)));
       case RIVAL_COPIES -> volumes.stream().anyMatch(name -> hasRival(name, node));
       case VOLUMES_APART ->
           volumes.size() > 1 && volumes.stream().anyMatch(name -> differsElsewhere(name, node));
@@ -209,10 +204,9 @@ record PendingTask(Simulation simulation, Snapshot now, Task task) {
       case PREVIOUS_TASK ->
           engine(node).stream()
               .flatMap(engine -> engine.running().stream())
-              .anyMatch(
-                  id ->
-                      now.tasksIn(task.serviceId(), task.slot()).stream()
-                          .anyMatch(previous -> previous.id().value().equals(id)));
+              .anyMatch(id ->
+                  now.tasksIn(task.serviceId(), task.slot()).stream()
+                      .anyMatch(previous -> previous.id().value().equals(id)));
     };
   }
 

@@ -53,44 +53,37 @@ final class PlacementInvariant implements InvariantChecker.Invariant {
   private void check(Snapshot before, Snapshot after, Task task) {
     boolean fits =
         Stream.of(before, after)
-            .anyMatch(
-                nodes ->
-                    Stream.of(before, after)
-                        .anyMatch(
-                            services ->
-                                fits(nodes.nodes().get(task.node()), versionFor(task, services))));
+            .anyMatch(nodes ->
+                Stream.of(before, after)
+                    .anyMatch(services ->
+                        fits(nodes.nodes().get(task.node()), versionFor(task, services))));
     if (!fits && !staysWithData(before, task) && !staysWithData(after, task)) {
       simulation.reportViolation(
           "task %s was given to node %s, unfit for it".formatted(task.id(), task.node()));
     }
     long limit =
         Stream.of(before, after)
-            .mapToLong(
-                snapshot -> {
-                  Service service = versionFor(task, snapshot);
-                  long max =
-                      service == null
-                          ? 0
-                          : service.spec().getTask().getPlacement().getMaxReplicas();
-                  return max == 0 ? Long.MAX_VALUE : max;
-                })
+            .mapToLong(snapshot -> {
+              Service service = versionFor(task, snapshot);
+              long max =
+                  service == null ? 0 : service.spec().getTask().getPlacement().getMaxReplicas();
+              return max == 0 ? Long.MAX_VALUE : max;
+            })
             .max()
             .orElseThrow();
     long here =
         after.tasks().stream()
-            .filter(
-                other ->
-                    other.serviceId().equals(task.serviceId())
-                        && other.node().equals(task.node())
-                        && NodeCapacityInvariant.reservesResources(other)
-                        && other.desired().number() <= TaskState.RUNNING.number())
+            .filter(other ->
+                other.serviceId().equals(task.serviceId())
+                    && other.node().equals(task.node())
+                    && NodeCapacityInvariant.reservesResources(other)
+                    && other.desired().number() <= TaskState.RUNNING.number())
             // The same entry may later assign a task of another version, under that version's
             // limit.
-            .filter(
-                other ->
-                    before.tasks().find(other.id()).filter(Task::isDispatched).isPresent()
-                        || other.template().spec().getPlacement().getMaxReplicas()
-                            == task.template().spec().getPlacement().getMaxReplicas())
+            .filter(other ->
+                before.tasks().find(other.id()).filter(Task::isDispatched).isPresent()
+                    || other.template().spec().getPlacement().getMaxReplicas()
+                        == task.template().spec().getPlacement().getMaxReplicas())
             .count();
     if (here > limit) {
       simulation.reportViolation(
@@ -115,12 +108,11 @@ final class PlacementInvariant implements InvariantChecker.Invariant {
     return Mounts.localVolumes(task.template().spec())
         .map(mount -> NodeVolume.id(Mounts.source(mount, task, task.node()), task.node()))
         .flatMap(id -> state.table(StoredKinds.VOLUMES).find(id).stream())
-        .anyMatch(
-            copy ->
-                copy.state() != NodeVolume.State.LEFT_BEHIND
-                    && (drained
-                        || copy.departs(
-                            task.template().service().getName(), NodeVolume.Departure.WITH_DATA)));
+        .anyMatch(copy ->
+            copy.state() != NodeVolume.State.LEFT_BEHIND
+                && (drained
+                    || copy.departs(
+                        task.template().service().getName(), NodeVolume.Departure.WITH_DATA)));
   }
 
   static boolean fits(@Nullable Node node, @Nullable Service service) {
@@ -134,19 +126,18 @@ final class PlacementInvariant implements InvariantChecker.Invariant {
   /** Evaluates the constraints that the workload uses, independently of the production code. */
   static boolean meets(Node node, Placement placement) {
     return placement.getConstraintsList().stream()
-        .allMatch(
-            constraint -> {
-              if (constraint.startsWith("node.application.version>=")) {
-                return ApplicationVersion.of(node.description())
-                    >= Long.parseLong(constraint.substring(constraint.indexOf('=') + 1));
-              }
-              boolean equal = constraint.contains("==");
-              String[] sides = constraint.split(equal ? "==" : "!=");
-              String actual =
-                  sides[0].equals("node.hostname")
-                      ? node.description().getHostname()
-                      : node.spec().getAnnotations().getLabelsOrDefault("zone", "");
-              return equal == actual.equals(sides[1]);
-            });
+        .allMatch(constraint -> {
+          if (constraint.startsWith("node.application.version>=")) {
+            return ApplicationVersion.of(node.description())
+                >= Long.parseLong(constraint.substring(constraint.indexOf('=') + 1));
+          }
+          boolean equal = constraint.contains("==");
+          String[] sides = constraint.split(equal ? "==" : "!=");
+          String actual =
+              sides[0].equals("node.hostname")
+                  ? node.description().getHostname()
+                  : node.spec().getAnnotations().getLabelsOrDefault("zone", "");
+          return equal == actual.equals(sides[1]);
+        });
   }
 }

@@ -19,11 +19,10 @@ class ProxyStatusSimulationTest {
       new Simulation(Script.of("cluster --seed=1 --managers=3 --workers=2 --networks").setup());
 
   private void simulate(Runnable scenario) {
-    simulation.simulate(
-        () -> {
-          run("swarm proxy enable", 20);
-          scenario.run();
-        });
+    simulation.simulate(() -> {
+      run("swarm proxy enable", 20);
+      scenario.run();
+    });
   }
 
   private void run(String command, int seconds) {
@@ -52,98 +51,92 @@ class ProxyStatusSimulationTest {
 
   @Test
   void wrongPortFailsAfterAGracePeriodAndASteadyResultWritesNothing() {
-    simulate(
-        () -> {
-          deploy("shop", "shop.test", 30);
-          deploy("blog", "blog.test", 30);
-          assertEquals(Progresses.done(), progress("shop.test"));
-          run("swarm service update --detach --label-add=dev.swarm.domain=shop.test:81 shop", 25);
-          assertEquals(Progress.State.WAITING, progress("shop.test").getState());
-          simulation.runFor(Duration.ofMinutes(5));
-          assertEquals(
-              Progresses.failed("the proxy gets no response from service shop on port 81"),
-              progress("shop.test"));
-          assertEquals(Progresses.done(), progress("blog.test"));
-          assertTrue(simulation.isQuietFor(Duration.ofMinutes(3)));
+    simulate(() -> {
+      deploy("shop", "shop.test", 30);
+      deploy("blog", "blog.test", 30);
+      assertEquals(Progresses.done(), progress("shop.test"));
+      run("swarm service update --detach --label-add=dev.swarm.domain=shop.test:81 shop", 25);
+      assertEquals(Progress.State.WAITING, progress("shop.test").getState());
+      simulation.runFor(Duration.ofMinutes(5));
+      assertEquals(
+          Progresses.failed("the proxy gets no response from service shop on port 81"),
+          progress("shop.test"));
+      assertEquals(Progresses.done(), progress("blog.test"));
+      assertTrue(simulation.isQuietFor(Duration.ofMinutes(3)));
 
-          run("fault election managers", 15);
-          assertEquals(Progress.State.FAILED, progress("shop.test").getState());
-          run("swarm service update --detach --label-add=dev.swarm.domain=shop.test shop", 1);
-          assertEquals(Progress.State.WAITING, progress("shop.test").getState());
-          simulation.runFor(Duration.ofSeconds(20));
-          assertEquals(Progresses.done(), progress("shop.test"));
-        });
+      run("fault election managers", 15);
+      assertEquals(Progress.State.FAILED, progress("shop.test").getState());
+      run("swarm service update --detach --label-add=dev.swarm.domain=shop.test shop", 1);
+      assertEquals(Progress.State.WAITING, progress("shop.test").getState());
+      simulation.runFor(Duration.ofSeconds(20));
+      assertEquals(Progresses.done(), progress("shop.test"));
+    });
   }
 
   @Test
   void backendThatHangsIsFailedUntilItRecovers() {
-    simulate(
-        () -> {
-          deploy("shop", "shop.flaky.test", 30);
-          assertEquals(Progresses.done(), progress("shop.flaky.test"));
-          runUntil(SimProxyHost.OUTAGE_START.plusSeconds(100));
-          assertEquals(Progress.State.FAILED, progress("shop.flaky.test").getState());
-          runUntil(SimProxyHost.OUTAGE_END.plusSeconds(20));
-          assertEquals(Progresses.done(), progress("shop.flaky.test"));
-        });
+    simulate(() -> {
+      deploy("shop", "shop.flaky.test", 30);
+      assertEquals(Progresses.done(), progress("shop.flaky.test"));
+      runUntil(SimProxyHost.OUTAGE_START.plusSeconds(100));
+      assertEquals(Progress.State.FAILED, progress("shop.flaky.test").getState());
+      runUntil(SimProxyHost.OUTAGE_END.plusSeconds(20));
+      assertEquals(Progresses.done(), progress("shop.flaky.test"));
+    });
   }
 
   @Test
   void lateDnsRecordIsServedWithinAMinuteAndAFailingProbeDelaysNoFirstOrder() {
-    simulate(
-        () -> {
-          deploy("shop", "shop.late.test", 0);
-          deploy("blog", "blog.nat.test", 30);
-          assertEquals(Progresses.done(), progress("blog.nat.test"));
-          runUntil(SimProxyHost.DNS_CHANGE);
-          assertEquals(Progress.State.FAILED, progress("shop.late.test").getState());
-          assertTrue(simulation.isQuietFor(Duration.ofMinutes(5)));
-          simulation.runFor(Duration.ofMinutes(1));
-          assertEquals(Progresses.done(), progress("shop.late.test"));
-        });
+    simulate(() -> {
+      deploy("shop", "shop.late.test", 0);
+      deploy("blog", "blog.nat.test", 30);
+      assertEquals(Progresses.done(), progress("blog.nat.test"));
+      runUntil(SimProxyHost.DNS_CHANGE);
+      assertEquals(Progress.State.FAILED, progress("shop.late.test").getState());
+      assertTrue(simulation.isQuietFor(Duration.ofMinutes(5)));
+      simulation.runFor(Duration.ofMinutes(1));
+      assertEquals(Progresses.done(), progress("shop.late.test"));
+    });
   }
 
   @Test
   void siteIsServedWhileOtherSitesKeepArriving() {
-    simulate(
-        () -> {
-          deploy("shop", "shop.test", 0);
-          for (int i = 0; i < 20; i++) {
-            deploy("other" + i, "other" + i + ".test", 2);
-            if (i >= 15) {
-              assertEquals(Progresses.done(), progress("shop.test"));
-            }
-          }
-        });
+    simulate(() -> {
+      deploy("shop", "shop.test", 0);
+      for (int i = 0; i < 20; i++) {
+        deploy("other" + i, "other" + i + ".test", 2);
+        if (i >= 15) {
+          assertEquals(Progresses.done(), progress("shop.test"));
+        }
+      }
+    });
   }
 
   @Test
   void siteIsServedWhileAnotherSiteChangesFasterThanProxiesStart() {
-    simulate(
-        () -> {
-          deploy("blog", "blog.test", 30);
-          deploy("shop", "shop.test", 0);
-          for (int port = 1000; port < 1100; port++) {
-            simulation.start(
-                "swarm service update --detach --label-add=dev.swarm.domain=blog.test:%d blog"
-                    .formatted(port));
-            simulation.runFor(Duration.ofMillis(250));
-          }
-          assertEquals(Progresses.done(), progress("shop.test"));
-        });
+    simulate(() -> {
+      deploy("blog", "blog.test", 30);
+      deploy("shop", "shop.test", 0);
+      for (int port = 1000; port < 1100; port++) {
+        simulation.start(
+            "swarm service update --detach --label-add=dev.swarm.domain=blog.test:%d blog"
+                .formatted(port));
+        simulation.runFor(Duration.ofMillis(250));
+      }
+      assertEquals(Progresses.done(), progress("shop.test"));
+    });
   }
 
   @Test
   void wildcardServesALaterDomainUntilItIsRemoved() {
-    simulate(
-        () -> {
-          run("swarm proxy certificate '*.test'", 5);
-          deploy("shop", "shop.test", 30);
-          assertEquals(Progresses.done(), progress("shop.test"));
-          assertEquals("wildcard-chain", status().getDomains(0).getCertificateSecret());
-          run("swarm proxy renew '*.test'", 30);
-          assertEquals(Progresses.done(), progress("shop.test"));
-          assertTrue(status().getDomains(0).hasNextOrderAt());
-        });
+    simulate(() -> {
+      run("swarm proxy certificate '*.test'", 5);
+      deploy("shop", "shop.test", 30);
+      assertEquals(Progresses.done(), progress("shop.test"));
+      assertEquals("wildcard-chain", status().getDomains(0).getCertificateSecret());
+      run("swarm proxy renew '*.test'", 30);
+      assertEquals(Progresses.done(), progress("shop.test"));
+      assertTrue(status().getDomains(0).hasNextOrderAt());
+    });
   }
 }

@@ -59,12 +59,11 @@ class RequestCoverageTest {
     Set<String> missing = declaredMethods();
     NOT_GENERATED.values().stream()
         .flatMap(names -> Stream.of(names.split(" ")))
-        .forEach(
-            name ->
-                assertTrue(
-                    missing.removeIf(
-                        method -> method.endsWith("." + name) || method.contains("." + name + "/")),
-                    name + " does not exist"));
+        .forEach(name ->
+            assertTrue(
+                missing.removeIf(
+                    method -> method.endsWith("." + name) || method.contains("." + name + "/")),
+                name + " does not exist"));
     String reference = Files.readString(Path.of("../docs/reference/cli.md"));
     for (long seed = 1; seed <= SEEDS_MAX && !missing.isEmpty(); seed++) {
       ScriptGenerator generator = new ScriptGenerator(seed, featuresFor(missing.iterator().next()));
@@ -119,10 +118,9 @@ class RequestCoverageTest {
       assertTrue(start >= 0, () -> "the CLI lacks " + line.name());
       String section = reference.substring(start, reference.indexOf("\n#", start));
       line.flags()
-          .forEach(
-              flag ->
-                  assertTrue(
-                      section.contains(flag.split("=")[0]), () -> line.name() + " lacks " + flag));
+          .forEach(flag ->
+              assertTrue(
+                  section.contains(flag.split("=")[0]), () -> line.name() + " lacks " + flag));
     }
   }
 
@@ -134,14 +132,13 @@ class RequestCoverageTest {
         DECLARATION
             .matcher(Files.readString(file))
             .results()
-            .forEach(
-                found -> {
-                  latest.put(found.group(1), found.group(2));
-                  if (found.group(1).equals("rpc") && !AcknowledgedWrites.isRead(found.group(2))) {
-                    methods.add(
-                        latest.get("package") + "." + latest.get("service") + "/" + found.group(2));
-                  }
-                });
+            .forEach(found -> {
+              latest.put(found.group(1), found.group(2));
+              if (found.group(1).equals("rpc") && !AcknowledgedWrites.isRead(found.group(2))) {
+                methods.add(
+                    latest.get("package") + "." + latest.get("service") + "/" + found.group(2));
+              }
+            });
       }
     }
     return methods;

@@ -53,11 +53,10 @@ final class RescheduleInvariant implements InvariantChecker.Invariant {
       if (old == null && SlotAttempts.isStandIn(task)) {
         after.tasksIn(task.serviceId(), task.slot()).stream()
             .filter(Task::isRunnable)
-            .forEach(
-                original ->
-                    downSince(after, original.node())
-                        .filter(_ -> !original.id().equals(task.id()))
-                        .ifPresent(since -> checkWait(before, after, original, since)));
+            .forEach(original ->
+                downSince(after, original.node())
+                    .filter(_ -> !original.id().equals(task.id()))
+                    .ifPresent(since -> checkWait(before, after, original, since)));
       }
       if (old != null
           && old.isRunnable()
@@ -96,20 +95,18 @@ final class RescheduleInvariant implements InvariantChecker.Invariant {
     boolean fenced = OnDisconnect.of(task.template().service()).isPresent();
     boolean replaced =
         after.tasksIn(task.serviceId(), task.slot()).stream()
-            .anyMatch(
-                other ->
-                    !other.node().isNone()
-                        && !other.node().equals(task.node())
-                        && isLive(before, other));
+            .anyMatch(other ->
+                !other.node().isNone()
+                    && !other.node().equals(task.node())
+                    && isLive(before, other));
     // One entry can hold a stand-in's failure, its removal, and the report that the node rebooted.
     replaced |=
         !after.down().contains(task.node())
             && before.tasksIn(task.serviceId(), task.slot()).stream()
-                .anyMatch(
-                    other ->
-                        SlotAttempts.isStandIn(other)
-                            && other.occupiesNode()
-                            && !after.tasks().contains(other.id()));
+                .anyMatch(other ->
+                    SlotAttempts.isStandIn(other)
+                        && other.occupiesNode()
+                        && !after.tasks().contains(other.id()));
     // A scheduled job gives up on the node if it is global, or if its run is from a backup.
     boolean givesUp =
         (task.slot() instanceof Slot.OnNode || isOfRestoredRun(before, task))

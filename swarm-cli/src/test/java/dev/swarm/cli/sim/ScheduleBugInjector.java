@@ -54,15 +54,14 @@ final class ScheduleBugInjector {
     return key instanceof ScheduleKey(ServiceId id)
         ? now.services()
             .find(id)
-            .filter(
-                job ->
-                    JobRuns.of(job)
-                        .orElse(ScheduleStatus.getDefaultInstance())
-                        .getRunsList()
-                        .reversed()
-                        .stream()
-                        .limit(1)
-                        .anyMatch(run -> run.getState() == latest))
+            .filter(job ->
+                JobRuns.of(job)
+                    .orElse(ScheduleStatus.getDefaultInstance())
+                    .getRunsList()
+                    .reversed()
+                    .stream()
+                    .limit(1)
+                    .anyMatch(run -> run.getState() == latest))
         : Optional.empty();
   }
 

@@ -45,14 +45,12 @@ final class ScheduleInvariant implements InvariantChecker.Invariant {
     first
         .services()
         .values()
-        .forEach(
-            job ->
-                JobRuns.of(job)
-                    .ifPresent(
-                        status ->
-                            status
-                                .getRunsList()
-                                .forEach(run -> history(job).runs.put(run.getNumber(), run))));
+        .forEach(job ->
+            JobRuns.of(job)
+                .ifPresent(status ->
+                    status
+                        .getRunsList()
+                        .forEach(run -> history(job).runs.put(run.getNumber(), run))));
   }
 
   void expect(String job, NavigableSet<Instant> times) {
@@ -152,12 +150,11 @@ final class ScheduleInvariant implements InvariantChecker.Invariant {
 
   /** Faults make the jobs miss or skip times, but the schedules must never stop. */
   void checkYear() {
-    jobs.forEach(
-        (name, history) -> {
-          if (history.ran.stream().noneMatch(Instant.parse("2026-10-01T00:00:00Z")::isBefore)) {
-            simulation.reportViolation("job " + name + " has stopped running: " + history.ran);
-          }
-        });
+    jobs.forEach((name, history) -> {
+      if (history.ran.stream().noneMatch(Instant.parse("2026-10-01T00:00:00Z")::isBefore)) {
+        simulation.reportViolation("job " + name + " has stopped running: " + history.ran);
+      }
+    });
   }
 
   private static long iteration(Service job) {

@@ -95,13 +95,12 @@ final class ScheduleWorkload {
                 .filter(one -> one != Feature.LOST_QUORUMS) // the year is judged on one Raft log
                 .collect(Collectors.toSet()));
     Simulation simulation = new Simulation(faults.setup(), bugs).judgedBy(Set.of());
-    simulation.simulate(
-        () -> {
-          new ScheduleWorkload(simulation, random).begin();
-          while (simulation.elapsed().compareTo(LENGTH) < 0) {
-            simulation.takeTurn(faults);
-          }
-        });
+    simulation.simulate(() -> {
+      new ScheduleWorkload(simulation, random).begin();
+      while (simulation.elapsed().compareTo(LENGTH) < 0) {
+        simulation.takeTurn(faults);
+      }
+    });
   }
 
   private ScheduleWorkload(Simulation simulation, SimRandom random) {

@@ -64,16 +64,15 @@ final class ScriptRunner {
     Snapshot state = simulation.invariants().newest();
     return simulation.isQuietFor(IDLE)
         && state.tasks().stream()
-            .noneMatch(
-                task ->
-                    task.occupiesNode()
-                        && (!task.isRunnable()
-                            || task.state() == TaskState.STARTING
-                            || state
-                                .slot(task.serviceId(), task.slot())
-                                .move()
-                                .filter(move -> move.isDrain() && move.from().equals(task.node()))
-                                .isPresent()));
+            .noneMatch(task ->
+                task.occupiesNode()
+                    && (!task.isRunnable()
+                        || task.state() == TaskState.STARTING
+                        || state
+                            .slot(task.serviceId(), task.slot())
+                            .move()
+                            .filter(move -> move.isDrain() && move.from().equals(task.node()))
+                            .isPresent()));
   }
 
   private boolean await(BooleanSupplier condition) {
@@ -136,14 +135,13 @@ final class ScriptRunner {
         .filter(volume -> volume.state().hasInfo() && !volume.state().getPendingDelete())
         .filter(
             volume -> simulation.disks().withId(volume.state().getInfo().getVolumeId()).isEmpty())
-        .forEach(
-            volume ->
-                commands.add(
-                    (volume.spec().getAvailability() == VolumeAvailability.DRAIN
-                            ? "swarm volume rm "
-                                + (volume.state().getInUseElsewhere() ? "--force " : "")
-                            : "swarm volume update --availability=drain ")
-                        + volume.name()));
+        .forEach(volume ->
+            commands.add(
+                (volume.spec().getAvailability() == VolumeAvailability.DRAIN
+                        ? "swarm volume rm "
+                            + (volume.state().getInUseElsewhere() ? "--force " : "")
+                        : "swarm volume update --availability=drain ")
+                    + volume.name()));
     return commands.stream().sorted().toList();
   }
 }

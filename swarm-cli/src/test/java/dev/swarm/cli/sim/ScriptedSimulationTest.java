@@ -36,9 +36,8 @@ class ScriptedSimulationTest {
         simulation
             .history()
             .operations()
-            .filter(
-                one ->
-                    one.result() == Operation.Result.REFUSED && script.lines().contains(one.line()))
+            .filter(one ->
+                one.result() == Operation.Result.REFUSED && script.lines().contains(one.line()))
             .toList());
   }
 
@@ -53,10 +52,9 @@ class ScriptedSimulationTest {
           swarm service create --name=job --mode=replicated-job --replicas=12 --max-concurrent=3 job:0 finish-slowly &
           """
               + Stream.of(1, 4, 6, 12, 25)
-                  .map(
-                      seconds ->
-                          "sleep 6s\nfault %s --for=%ds %s\nsleep %2$ds\n"
-                              .formatted(fault, seconds, machine))
+                  .map(seconds ->
+                      "sleep 6s\nfault %s --for=%ds %s\nsleep %2$ds\n"
+                          .formatted(fault, seconds, machine))
                   .collect(Collectors.joining()));
     }
   }

@@ -52,16 +52,15 @@ record ServiceCommands(SimClient client) {
       case "swarm rebalance" ->
           client
               .services()
-              .thenCompose(
-                  all ->
-                      client.call(
-                          TaskMovesGrpc.getRebalanceMethod(),
-                          RebalanceRequest.newBuilder()
-                              .addAllServiceIds(
-                                  line.operands().stream()
-                                      .map(name -> named(all, name).getId())
-                                      .toList())
-                              .build()))
+              .thenCompose(all ->
+                  client.call(
+                      TaskMovesGrpc.getRebalanceMethod(),
+                      RebalanceRequest.newBuilder()
+                          .addAllServiceIds(
+                              line.operands().stream()
+                                  .map(name -> named(all, name).getId())
+                                  .toList())
+                          .build()))
               .thenCompose(this::awaitMoves);
       default -> client.services().thenCompose(all -> run(line, named(all, line.target())));
     };
@@ -92,13 +91,12 @@ record ServiceCommands(SimClient client) {
                       .setRollback(UpdateServiceRequest.Rollback.PREVIOUS)
                       .setRollbackAccess(rollbackAccess(line))
                       .build())
-              .thenCompose(
-                  reply ->
-                      client.awaitService(
-                          progress
-                              .setRollout(reply.getRollout())
-                              .clearSince()
-                              .setExpectsRollback(true)));
+              .thenCompose(reply ->
+                  client.awaitService(
+                      progress
+                          .setRollout(reply.getRollout())
+                          .clearSince()
+                          .setExpectsRollback(true)));
       case "docker service update" ->
           resubmit(
               service.toBuilder().setSpec(edited(line, service.getSpec())).build(),
@@ -173,13 +171,12 @@ record ServiceCommands(SimClient client) {
             ControlGrpc.getGetServiceMethod(),
             GetServiceRequest.newBuilder().setServiceId(id).setDockerClient(true).build())
         .thenApply(GetServiceResponse::getService)
-        .thenCompose(
-            seen ->
-                resubmit(
-                    seen,
-                    seen.getPreviousSpec().equals(seen.getSpec())
-                        ? UpdateServiceRequest.Rollback.PREVIOUS
-                        : UpdateServiceRequest.Rollback.NONE));
+        .thenCompose(seen ->
+            resubmit(
+                seen,
+                seen.getPreviousSpec().equals(seen.getSpec())
+                    ? UpdateServiceRequest.Rollback.PREVIOUS
+                    : UpdateServiceRequest.Rollback.NONE));
   }
 
   private static Service named(List<Service> all, String name) {
@@ -219,14 +216,13 @@ record ServiceCommands(SimClient client) {
                   .setSpec(spec)
                   .setKeepData(client.keepData())
                   .build())
-          .thenCompose(
-              reply ->
-                  line.name().startsWith("docker ")
-                      ? CompletableFuture.completedStage(Result.ACCEPTED)
-                      : client.awaitService(
-                          ServiceProgressRequest.newBuilder()
-                              .setServiceId(reply.getService().getId())
-                              .setRollout(reply.getService().getSpecVersion().getIndex())));
+          .thenCompose(reply ->
+              line.name().startsWith("docker ")
+                  ? CompletableFuture.completedStage(Result.ACCEPTED)
+                  : client.awaitService(
+                      ServiceProgressRequest.newBuilder()
+                          .setServiceId(reply.getService().getId())
+                          .setRollout(reply.getService().getSpecVersion().getIndex())));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

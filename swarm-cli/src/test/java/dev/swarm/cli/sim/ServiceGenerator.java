@@ -92,34 +92,31 @@ final class ServiceGenerator {
   /** Promotes, aborts, pauses or resumes an update with canaries, or else starts one. */
   Optional<String> steerUpdate(Snapshot state) {
     return pick(state, service -> service.stable().isPresent())
-        .map(
-            service ->
-                service.name().contains("_") && random.oneIn(4)
-                    ? "swarm stack promote " + service.name().split("_")[0]
-                    : "swarm service "
-                        + choose.of(
-                            "promote",
-                            "promote",
-                            "rollback",
-                            "pause",
-                            "resume",
-                            "update",
-                            "update" + replicas(),
-                            revert(service),
-                            revert(service))
+        .map(service ->
+            service.name().contains("_") && random.oneIn(4)
+                ? "swarm stack promote " + service.name().split("_")[0]
+                : "swarm service "
+                    + choose.of(
+                        "promote",
+                        "promote",
+                        "rollback",
+                        "pause",
+                        "resume",
+                        "update",
+                        "update" + replicas(),
+                        revert(service),
+                        revert(service))
+                    + " "
+                    + service.name())
+        .or(() ->
+            pick(state, service -> service.spec().hasReplicated())
+                .map(service ->
+                    "swarm service update "
+                        + canaries()
+                        + " --image="
+                        + image()
                         + " "
-                        + service.name())
-        .or(
-            () ->
-                pick(state, service -> service.spec().hasReplicated())
-                    .map(
-                        service ->
-                            "swarm service update "
-                                + canaries()
-                                + " --image="
-                                + image()
-                                + " "
-                                + service.name()));
+                        + service.name()));
   }
 
   private static String revert(Service service) {

@@ -29,12 +29,10 @@ class ServiceRemedyTest extends SimRemedyScenario {
         "",
         () -> {
           run("swarm service create --name=web web:0 crash &");
-          repair(
-              remedy -> {
-                remedy.run();
-                remedy.obey(
-                    "update or roll back", () -> run("swarm service update --args=serve web"));
-              });
+          repair(remedy -> {
+            remedy.run();
+            remedy.obey("update or roll back", () -> run("swarm service update --args=serve web"));
+          });
         });
   }
 
@@ -116,11 +114,10 @@ class ServiceRemedyTest extends SimRemedyScenario {
           run(
               DATABASE.formatted("--update-failure-action=pause")
                   + "swarm service update --image=db:1 --args=crash db");
-          repair(
-              remedy -> {
-                remedy.before("then fix it").run();
-                remedy.from("or run").run();
-              });
+          repair(remedy -> {
+            remedy.before("then fix it").run();
+            remedy.from("or run").run();
+          });
         });
   }
 
@@ -156,11 +153,10 @@ class ServiceRemedyTest extends SimRemedyScenario {
         "",
         () -> {
           run(NIGHTLY_JOB.formatted("crash") + "swarm service run job");
-          repair(
-              remedy -> {
-                run("swarm service update --args=finish job");
-                remedy.run();
-              });
+          repair(remedy -> {
+            run("swarm service update --args=finish job");
+            remedy.run();
+          });
         });
   }
 
@@ -193,11 +189,10 @@ client declare app 2 2 1
 idle
 """);
           leap(Duration.ofHours(2));
-          repair(
-              remedy ->
-                  remedy.obey(
-                      "deploy one version to all copies",
-                      () -> run("fault restart --for=1s --version=2 host-1")));
+          repair(remedy ->
+              remedy.obey(
+                  "deploy one version to all copies",
+                  () -> run("fault restart --for=1s --version=2 host-1")));
         });
   }
 }

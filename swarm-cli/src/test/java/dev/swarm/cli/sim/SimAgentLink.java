@@ -170,12 +170,11 @@ final class SimAgentLink implements AgentLink {
 
     @Override
     public void next(T message) {
-      toAgent.send(
-          () -> {
-            if (!over) {
-              receiver.next(message);
-            }
-          });
+      toAgent.send(() -> {
+        if (!over) {
+          receiver.next(message);
+        }
+      });
     }
 
     @Override
@@ -259,10 +258,8 @@ final class SimAgentLink implements AgentLink {
       return () -> {};
     }
     streams.add(stream);
-    toManager.send(
-        () ->
-            admit(
-                LEADER_WAIT, process -> stream.begin(process, call), () -> stream.closed(REFUSED)));
+    toManager.send(() ->
+        admit(LEADER_WAIT, process -> stream.begin(process, call), () -> stream.closed(REFUSED)));
     return () -> {
       stream.over = true;
       streams.remove(stream);
@@ -277,16 +274,14 @@ final class SimAgentLink implements AgentLink {
       return reply;
     }
     calls.add(reply);
-    toManager.send(
-        () ->
-            answer(
-                request,
-                (value, error) ->
-                    toAgent.send(
-                        () -> {
-                          calls.remove(reply);
-                          complete(reply, value, error);
-                        })));
+    toManager.send(() ->
+        answer(
+            request,
+            (value, error) ->
+                toAgent.send(() -> {
+                  calls.remove(reply);
+                  complete(reply, value, error);
+                })));
     return reply;
   }
 
@@ -297,9 +292,8 @@ final class SimAgentLink implements AgentLink {
         LEADER_WAIT,
         process ->
             answerOf(process, request)
-                .whenComplete(
-                    (value, error) ->
-                        reply.accept(Optional.ofNullable(value), Optional.ofNullable(error))),
+                .whenComplete((value, error) ->
+                    reply.accept(Optional.ofNullable(value), Optional.ofNullable(error))),
         () -> reply.accept(Optional.empty(), Optional.of(new IOException(REFUSED))));
   }
 
@@ -350,10 +344,9 @@ final class SimAgentLink implements AgentLink {
   @Override
   public CompletionStage<HeartbeatResponse> heartbeat(HeartbeatRequest request) {
     CompletionStage<HeartbeatResponse> reply =
-        call(
-            process -> {
-              return process.dispatcher().heartbeat(node, request);
-            });
+        call(process -> {
+          return process.dispatcher().heartbeat(node, request);
+        });
     return simulation.hasBug(InjectedBug.JUDGED_BY_NEW_PERIOD)
         ? reply.thenApply(this::previousReply)
         : reply;
@@ -481,11 +474,10 @@ final class SimAgentLink implements AgentLink {
     List.copyOf(calls)
         .forEach(call -> call.completeExceptionally(new IOException("connection is closed")));
     calls.clear();
-    toManager.send(
-        () -> {
-          open.forEach(Stream::cancel);
-          breakDown("closed");
-        });
+    toManager.send(() -> {
+      open.forEach(Stream::cancel);
+      breakDown("closed");
+    });
   }
 
   /** Drops the connection without notifying the manager, as in a power loss. */

@@ -124,12 +124,11 @@ final class SimApi {
         (ServerCallHandler<Q, R>)
             Objects.requireNonNull(methods.get(method.getFullMethodName())).getServerCallHandler();
     process.atDeath(call);
-    process.arrives(
-        () -> {
-          ServerCall.Listener<Q> listener = handler.startCall(call, new Metadata());
-          listener.onMessage(request);
-          listener.onHalfClose();
-        });
+    process.arrives(() -> {
+      ServerCall.Listener<Q> listener = handler.startCall(call, new Metadata());
+      listener.onMessage(request);
+      listener.onHalfClose();
+    });
     return call.reply;
   }
 
@@ -139,15 +138,14 @@ final class SimApi {
         .dispatcher()
         .returned()
         .exceptionally(_ -> List.of()) // finishing then fails too
-        .thenApply(
-            nodes ->
-                DescribeRestoreResponse.newBuilder()
-                    .addAllWarnings(
-                        process.control().snapshot().holdsStill()
-                            ? RestoreForecast.conflicts(
-                                process.control().snapshot(), nodes, clock.now())
-                            : List.of())
-                    .build());
+        .thenApply(nodes ->
+            DescribeRestoreResponse.newBuilder()
+                .addAllWarnings(
+                    process.control().snapshot().holdsStill()
+                        ? RestoreForecast.conflicts(
+                            process.control().snapshot(), nodes, clock.now())
+                        : List.of())
+                .build());
   }
 
   Diagnosis diagnose(Predicate<SimManager> reachable) {
@@ -161,20 +159,16 @@ final class SimApi {
     List<ManagerHealth> managers =
         simulation.managers().stream()
             .filter(one -> simulation.raft().votes(one.index()))
-            .map(
-                one ->
-                    new ManagerHealth(
-                        one.nodeId().value(),
-                        simulation.host(one.nodeId()).map(Object::toString).orElse(one.name()),
-                        Simulation.address(one.index()),
-                        simulation.raft().leads(one.index()),
-                        one.process()
-                            .filter(_ -> reachable.test(one))
-                            .map(
-                                _ ->
-                                    new ManagerHealth.Answer(
-                                        works, works, ManagerHealth.Disk.NONE)),
-                        ""))
+            .map(one ->
+                new ManagerHealth(
+                    one.nodeId().value(),
+                    simulation.host(one.nodeId()).map(Object::toString).orElse(one.name()),
+                    Simulation.address(one.index()),
+                    simulation.raft().leads(one.index()),
+                    one.process()
+                        .filter(_ -> reachable.test(one))
+                        .map(_ -> new ManagerHealth.Answer(works, works, ManagerHealth.Disk.NONE)),
+                    ""))
             .toList();
     List<NodeHealth> nodes =
         NodeHealth.of(state, Map.of()).stream()

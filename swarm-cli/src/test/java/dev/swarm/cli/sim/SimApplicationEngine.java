@@ -151,11 +151,10 @@ final class SimApplicationEngine implements Engine {
     return run == null
         ? CompletableFuture.failedStage(new EngineException(TaskReason.ENGINE_RESTARTED_SUFFIX))
         : run.exitCode()
-            .thenApply(
-                code ->
-                    Exit.of(
-                        new Unit(ContainerStatus.newBuilder().setExitCode(code).build(), List.of()),
-                        ""));
+            .thenApply(code ->
+                Exit.of(
+                    new Unit(ContainerStatus.newBuilder().setExitCode(code).build(), List.of()),
+                    ""));
   }
 
   @Override

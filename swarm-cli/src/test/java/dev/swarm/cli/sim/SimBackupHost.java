@@ -111,19 +111,14 @@ record SimBackupHost(Simulation simulation, Requests control, Repository reposit
 
       @Override
       public <R> CompletionStage<R> submit(Decision<R> step) {
-        return control.submit(
-            (draft, context) -> {
-              BackupCatalog.running(draft).stream()
-                  .filter(operation -> operation.getPhase() == BackupOperation.Phase.INSTALLING)
-                  .flatMap(operation -> operation.getWork().getRestoresList().stream())
-                  .forEach(
-                      restore ->
-                          simulation
-                              .invariants()
-                              .volumes()
-                              .operatorDecides(restore.getName(), draft));
-              return step.decide(draft, context);
-            });
+        return control.submit((draft, context) -> {
+          BackupCatalog.running(draft).stream()
+              .filter(operation -> operation.getPhase() == BackupOperation.Phase.INSTALLING)
+              .flatMap(operation -> operation.getWork().getRestoresList().stream())
+              .forEach(restore ->
+                  simulation.invariants().volumes().operatorDecides(restore.getName(), draft));
+          return step.decide(draft, context);
+        });
       }
     };
   }
@@ -132,9 +127,8 @@ record SimBackupHost(Simulation simulation, Requests control, Repository reposit
   @Override
   public NodeId self() {
     return control.snapshot().nodes().stream()
-        .filter(
-            node ->
-                node.status().state() != Node.State.DOWN && simulation.host(node.id()).isPresent())
+        .filter(node ->
+            node.status().state() != Node.State.DOWN && simulation.host(node.id()).isPresent())
         .min(Comparator.comparing((Node node) -> !node.isReady()).thenComparing(Node::id))
         .map(Node::id)
         .orElse(NodeId.NONE);
@@ -152,15 +146,14 @@ record SimBackupHost(Simulation simulation, Requests control, Repository reposit
               Optional<SimWorkerHost> host =
                   simulation
                       .host(node)
-                      .filter(
-                          one ->
-                              one.isUp()
-                                  && control
-                                      .snapshot()
-                                      .nodes()
-                                      .find(node)
-                                      .filter(Node::isReady)
-                                      .isPresent());
+                      .filter(one ->
+                          one.isUp()
+                              && control
+                                  .snapshot()
+                                  .nodes()
+                                  .find(node)
+                                  .filter(Node::isReady)
+                                  .isPresent());
               if (host.isEmpty()) {
                 answer.completeExceptionally(
                     new AgentRequestException(
@@ -216,14 +209,13 @@ record SimBackupHost(Simulation simulation, Requests control, Repository reposit
       }
       case CHECK_PATHS ->
           job.getPathChecksList()
-              .forEach(
-                  check ->
-                      done.addPathChecks(
-                          check.toBuilder()
-                              .setResult(
-                                  check.getPath().equals(WrittenData.LARGE_PATH)
-                                      ? PathCheck.Result.TOO_LARGE
-                                      : PathCheck.Result.FITS)));
+              .forEach(check ->
+                  done.addPathChecks(
+                      check.toBuilder()
+                          .setResult(
+                              check.getPath().equals(WrittenData.LARGE_PATH)
+                                  ? PathCheck.Result.TOO_LARGE
+                                  : PathCheck.Result.FITS)));
       case SAVE_DIRECTORY -> {
         done.setSnapshot(repository.save(job.getTag(), Set.of()));
         repository.states.put(
@@ -231,12 +223,11 @@ record SimBackupHost(Simulation simulation, Requests control, Repository reposit
             repository.directories.get(Integer.parseInt(job.getDirectory())));
       }
       case LIST ->
-          repository.snapshots.forEach(
-              (id, saved) ->
-                  done.putListed(
-                      id,
-                      saved.tag().equals(job.getTag())
-                          || job.getEarlierTagsList().contains(saved.tag())));
+          repository.snapshots.forEach((id, saved) ->
+              done.putListed(
+                  id,
+                  saved.tag().equals(job.getTag())
+                      || job.getEarlierTagsList().contains(saved.tag())));
       // A move changes only the server.
       case IDENTIFY -> done.setRepositoryId(job.getRepository().getUrl().replaceAll(".*/", ""));
       case FORGET -> forget(job);
@@ -256,14 +247,12 @@ record SimBackupHost(Simulation simulation, Requests control, Repository reposit
         .filter(one -> one.getId().equals(job.getOperationId()))
         .isPresent()) {
       BackupReport.status(state, "").getVolumesList().stream()
-          .filter(
-              volume ->
-                  volume.hasSnapshot()
-                      && !repository.snapshots.containsKey(volume.getSnapshot().getId()))
-          .forEach(
-              volume ->
-                  simulation.reportViolation(
-                      "the last backup of volume " + volume.getName() + " was deleted"));
+          .filter(volume ->
+              volume.hasSnapshot()
+                  && !repository.snapshots.containsKey(volume.getSnapshot().getId()))
+          .forEach(volume ->
+              simulation.reportViolation(
+                  "the last backup of volume " + volume.getName() + " was deleted"));
     }
   }
 

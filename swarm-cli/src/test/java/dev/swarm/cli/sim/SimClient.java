@@ -48,16 +48,15 @@ record SimClient(Simulation simulation, Operation operation) implements ObjectId
   void run() {
     CompletableFuture.completedStage(line())
         .thenCompose(this::dispatch)
-        .whenComplete(
-            (result, error) -> {
-              Result outcome = error == null ? result : failure(error);
-              simulation.note(
-                  operation + ": " + outcome + (error == null ? "" : ", " + error.getMessage()));
-              if (error != null) {
-                operation.setError(String.valueOf(error.getMessage()));
-              }
-              operation.end(outcome, simulation.elapsed());
-            });
+        .whenComplete((result, error) -> {
+          Result outcome = error == null ? result : failure(error);
+          simulation.note(
+              operation + ": " + outcome + (error == null ? "" : ", " + error.getMessage()));
+          if (error != null) {
+            operation.setError(String.valueOf(error.getMessage()));
+          }
+          operation.end(outcome, simulation.elapsed());
+        });
   }
 
   private CompletionStage<Result> dispatch(ScriptLine line) {
@@ -137,15 +136,13 @@ record SimClient(Simulation simulation, Operation operation) implements ObjectId
       MethodDescriptor<Q, R> method, Q request) {
     operation.exchanged(request);
     return send(method, request)
-        .thenApply(
-            reply -> {
-              if (!(simulation.hasBug(InjectedBug.SILENT_DRAIN)
-                  && line().name().contains(" node "))) {
-                operation.exchanged(reply);
-              }
-              simulation.acknowledged().add(operation, method, request, reply);
-              return reply;
-            });
+        .thenApply(reply -> {
+          if (!(simulation.hasBug(InjectedBug.SILENT_DRAIN) && line().name().contains(" node "))) {
+            operation.exchanged(reply);
+          }
+          simulation.acknowledged().add(operation, method, request, reply);
+          return reply;
+        });
   }
 
   <Q, R> CompletionStage<R> send(MethodDescriptor<Q, R> method, Q request) {
@@ -163,14 +160,12 @@ record SimClient(Simulation simulation, Operation operation) implements ObjectId
   /** Polls, also during elections, until the progress is done or failed. */
   <Q, R extends Message> CompletionStage<Result> await(
       MethodDescriptor<Q, R> method, Q request, Function<R, Progress> progress) {
-    return await(
-        () ->
-            send(method, request)
-                .thenApply(
-                    reply -> {
-                      operation.noteWarnings(reply);
-                      return progress.apply(reply);
-                    }));
+    return await(() ->
+        send(method, request)
+            .thenApply(reply -> {
+              operation.noteWarnings(reply);
+              return progress.apply(reply);
+            }));
   }
 
   CompletionStage<Result> await(Supplier<CompletionStage<Progress>> progress) {
@@ -183,20 +178,19 @@ record SimClient(Simulation simulation, Operation operation) implements ObjectId
       Supplier<CompletionStage<Progress>> progress, CompletableFuture<Result> result) {
     pause()
         .thenCompose(_ -> progress.get())
-        .whenComplete(
-            (now, error) -> {
-              if (error != null
-                  ? failure(error) != Result.UNKNOWN
-                  : now.getState() == Progress.State.FAILED) {
-                result.complete(Result.FAILED);
-              } else if (error == null && now.getState() == Progress.State.DONE) {
-                result.complete(Result.SUCCEEDED);
-              } else if (simulation.hasSettledSince(operation.began())) {
-                result.complete(Result.UNKNOWN);
-              } else {
-                poll(progress, result);
-              }
-            });
+        .whenComplete((now, error) -> {
+          if (error != null
+              ? failure(error) != Result.UNKNOWN
+              : now.getState() == Progress.State.FAILED) {
+            result.complete(Result.FAILED);
+          } else if (error == null && now.getState() == Progress.State.DONE) {
+            result.complete(Result.SUCCEEDED);
+          } else if (simulation.hasSettledSince(operation.began())) {
+            result.complete(Result.UNKNOWN);
+          } else {
+            poll(progress, result);
+          }
+        });
   }
 
   static Progress progress(boolean ended, boolean failed) {
@@ -217,14 +211,10 @@ record SimClient(Simulation simulation, Operation operation) implements ObjectId
     CompletionStage<Result> all = CompletableFuture.completedStage(Result.ACCEPTED);
     for (T item : items) {
       all =
-          all.thenCompose(
-              before ->
-                  step.apply(item)
-                      .thenApply(
-                          result ->
-                              before == Result.FAILED || before == Result.UNKNOWN
-                                  ? before
-                                  : result));
+          all.thenCompose(before ->
+              step.apply(item)
+                  .thenApply(result ->
+                      before == Result.FAILED || before == Result.UNKNOWN ? before : result));
     }
     return all;
   }

@@ -192,18 +192,17 @@ final class SimCsiHost implements CsiHost {
     int began = starts;
     return service
         .later(volume.getName(), () -> service.withId(volume.getVolumeId()))
-        .thenAccept(
-            found -> {
-              if (began != starts || disabled > 0 || service.isFlaky(10)) {
-                throw away("the plugin does not answer");
-              }
-              Disk disk = found.orElseThrow(() -> new EngineException("no such disk"));
-              service.invariant().called(disk.spec, secrets);
-              if (disk.isSingleNode() && published.contains(directory(volume, !readOnly))) {
-                simulation.reportViolation("%s is published twice on %s".formatted(disk, host));
-              }
-              mount(disk, volume.getId(), directory(volume, readOnly));
-            });
+        .thenAccept(found -> {
+          if (began != starts || disabled > 0 || service.isFlaky(10)) {
+            throw away("the plugin does not answer");
+          }
+          Disk disk = found.orElseThrow(() -> new EngineException("no such disk"));
+          service.invariant().called(disk.spec, secrets);
+          if (disk.isSingleNode() && published.contains(directory(volume, !readOnly))) {
+            simulation.reportViolation("%s is published twice on %s".formatted(disk, host));
+          }
+          mount(disk, volume.getId(), directory(volume, readOnly));
+        });
   }
 
   /** Like a real driver, does not notice that a file system which it has staged is stale. */

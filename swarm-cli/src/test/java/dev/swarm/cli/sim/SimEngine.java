@@ -169,12 +169,11 @@ final class SimEngine implements Engine {
 
   Set<String> running() {
     Set<String> ids = new java.util.TreeSet<>();
-    containers.forEach(
-        (id, container) -> {
-          if (container.phase == Phase.RUNNING) {
-            ids.add(id);
-          }
-        });
+    containers.forEach((id, container) -> {
+      if (container.phase == Phase.RUNNING) {
+        ids.add(id);
+      }
+    });
     return ids;
   }
 
@@ -246,11 +245,10 @@ final class SimEngine implements Engine {
 
   /** Replaces the disk's contents. */
   void load(Image image) {
-    volumes.forEach(
-        (name, writes) ->
-            writes.stream()
-                .filter(write -> !image.volumes().getOrDefault(name, Set.of()).contains(write))
-                .forEach(write -> noteLoss(write, image)));
+    volumes.forEach((name, writes) ->
+        writes.stream()
+            .filter(write -> !image.volumes().getOrDefault(name, Set.of()).contains(write))
+            .forEach(write -> noteLoss(write, image)));
     volumes.clear();
     image.volumes().forEach((name, writes) -> volumes.put(name, new HashSet<>(writes)));
     marks.marks().clear();
@@ -373,11 +371,8 @@ final class SimEngine implements Engine {
       container.observed().read(bind.diskId(), bind.contents());
     }
     mounted(container.task)
-        .forEach(
-            name ->
-                container
-                    .observed()
-                    .read(name, volumes.computeIfAbsent(name, _ -> new HashSet<>())));
+        .forEach(name ->
+            container.observed().read(name, volumes.computeIfAbsent(name, _ -> new HashSet<>())));
   }
 
   boolean hasPath(String path) {
@@ -399,23 +394,18 @@ final class SimEngine implements Engine {
         .filter(SimCsiHost.Bind::writes)
         .flatMap(bind -> bind.staged().stream())
         .filter(staged -> !staged.stale)
-        .forEach(
-            staged ->
-                staged.disk.writes.add(
-                    simulation
-                        .history()
-                        .wrote(container.observed(), staged.disk.id, simulation.elapsed())));
+        .forEach(staged ->
+            staged.disk.writes.add(
+                simulation
+                    .history()
+                    .wrote(container.observed(), staged.disk.id, simulation.elapsed())));
     Mounts.written(container.task.getSpec())
         .filter(Mounts::isLocalVolume)
         .map(mount -> Mounts.source(mount, container.task))
-        .forEach(
-            name ->
-                volumes
-                    .computeIfAbsent(name, _ -> new HashSet<>())
-                    .add(
-                        simulation
-                            .history()
-                            .wrote(container.observed(), name, simulation.elapsed())));
+        .forEach(name ->
+            volumes
+                .computeIfAbsent(name, _ -> new HashSet<>())
+                .add(simulation.history().wrote(container.observed(), name, simulation.elapsed())));
   }
 
   boolean isInUse(String volume) {
@@ -430,12 +420,9 @@ final class SimEngine implements Engine {
   /** Whether a container is about to become healthy or to exit. */
   boolean isBusy() {
     return containers.values().stream()
-        .anyMatch(
-            one ->
-                one.phase == Phase.RUNNING
-                    && (one.stopping
-                        || !one.healthy.isDone()
-                        || one.program().startsWith("finish")));
+        .anyMatch(one ->
+            one.phase == Phase.RUNNING
+                && (one.stopping || !one.healthy.isDone() || one.program().startsWith("finish")));
   }
 
   void crash() {
@@ -516,11 +503,10 @@ final class SimEngine implements Engine {
       return CompletableFuture.failedStage(EngineException.notYet(prepareWaits));
     }
     Places.missing(task, host.dataPlane().applied())
-        .ifPresent(
-            network ->
-                simulation.reportViolation(
-                    "task %s is made on %s before network %s knows it there"
-                        .formatted(task.getId(), host, network)));
+        .ifPresent(network ->
+            simulation.reportViolation(
+                "task %s is made on %s before network %s knows it there"
+                    .formatted(task.getId(), host, network)));
     Instance made = new Instance(task, simulation.hasBug(InjectedBug.UNHEARD_END));
     made.files = HeldFiles.of(task, dependencies);
     SimSecretDriver.check(simulation, task, made.files);

@@ -127,20 +127,18 @@ final class SimEngineConnection extends ForwardingEngine {
     CompletableFuture<Exit> result = new CompletableFuture<>();
     call(() ->
             super.await(task)
-                .whenComplete(
-                    (exit, _) -> {
-                      if (exit != null && !task.hasJobIteration()) {
-                        checkProcess(result);
-                      }
-                    }))
-        .whenComplete(
-            (exit, failure) -> {
-              if (failure == null) {
-                result.complete(exit);
-              } else {
-                result.completeExceptionally(failure);
-              }
-            });
+                .whenComplete((exit, _) -> {
+                  if (exit != null && !task.hasJobIteration()) {
+                    checkProcess(result);
+                  }
+                }))
+        .whenComplete((exit, failure) -> {
+          if (failure == null) {
+            result.complete(exit);
+          } else {
+            result.completeExceptionally(failure);
+          }
+        });
     return result;
   }
 
@@ -158,11 +156,10 @@ final class SimEngineConnection extends ForwardingEngine {
     if (!returned.isDone() && !hangs) {
       return refused();
     }
-    return returned.thenCompose(
-        _ -> {
-          CompletionStage<T> answer = call.get();
-          return answer.handle((_, _) -> true).thenCompose(_ -> returned).thenCompose(_ -> answer);
-        });
+    return returned.thenCompose(_ -> {
+      CompletionStage<T> answer = call.get();
+      return answer.handle((_, _) -> true).thenCompose(_ -> returned).thenCompose(_ -> answer);
+    });
   }
 
   private static <T> CompletionStage<T> refused() {

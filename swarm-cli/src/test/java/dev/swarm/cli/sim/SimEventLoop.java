@@ -37,12 +37,11 @@ final class SimEventLoop implements EventLoop {
   public Cancellable schedule(Duration delay, Runnable task) {
     if (delay.isZero() || delay.isNegative()) {
       boolean[] cancelled = new boolean[1];
-      execute(
-          () -> {
-            if (!cancelled[0]) {
-              task.run();
-            }
-          });
+      execute(() -> {
+        if (!cancelled[0]) {
+          task.run();
+        }
+      });
       return () -> cancelled[0] = true;
     }
     Timer timer = new Timer(task);

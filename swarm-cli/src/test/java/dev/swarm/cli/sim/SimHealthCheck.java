@@ -89,9 +89,8 @@ final class SimHealthCheck {
 
   private Map<NodeId, NodeHealth.Beat> heartbeats(SimManager.Process process) {
     Map<NodeId, NodeHealth.Beat> heartbeats = new HashMap<>(process.dispatcher().heard().all());
-    heartbeats.replaceAll(
-        (_, last) ->
-            new NodeHealth.Beat(last.ago(), last.clockAhead().map(leaped::plus), last.copies()));
+    heartbeats.replaceAll((_, last) ->
+        new NodeHealth.Beat(last.ago(), last.clockAhead().map(leaped::plus), last.copies()));
     return heartbeats;
   }
 }

@@ -42,12 +42,9 @@ record SimHostPaths(Simulation simulation) {
     HostPathsResponse.Builder answer = HostPathsResponse.newBuilder();
     request
         .getPathsList()
-        .forEach(
-            path ->
-                answer.addContents(
-                    hasData(node, path)
-                        ? HostPathContent.PATH_DATA
-                        : HostPathContent.PATH_MISSING));
+        .forEach(path ->
+            answer.addContents(
+                hasData(node, path) ? HostPathContent.PATH_DATA : HostPathContent.PATH_MISSING));
     return CompletableFuture.completedStage(answer.build());
   }
 }

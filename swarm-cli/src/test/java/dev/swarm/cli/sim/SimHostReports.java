@@ -27,9 +27,8 @@ final class SimHostReports {
     Map<NodeId, NodeHealth.Beat> heartbeats = new HashMap<>();
     heard
         .all()
-        .forEach(
-            (node, beat) ->
-                heartbeats.put(node, new NodeHealth.Beat(beat.ago(), Optional.empty())));
+        .forEach((node, beat) ->
+            heartbeats.put(node, new NodeHealth.Beat(beat.ago(), Optional.empty())));
     Set<NodeId> known = facts.nodes().stream().map(NodeHealth::id).collect(Collectors.toSet());
     List<NodeHealth> nodes =
         NodeHealth.of(state, heartbeats).stream()

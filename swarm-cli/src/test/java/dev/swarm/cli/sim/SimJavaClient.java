@@ -81,15 +81,14 @@ final class SimJavaClient extends Channel {
       return unanswered
           .request
           .get()
-          .thenCompose(
-              reply -> {
-                // The client would retry in real time.
-                if (SimClient.isTransient(reply.status())) {
-                  return client.pause().thenCompose(_ -> replay(method));
-                }
-                replies.add(reply);
-                return replay(method);
-              });
+          .thenCompose(reply -> {
+            // The client would retry in real time.
+            if (SimClient.isTransient(reply.status())) {
+              return client.pause().thenCompose(_ -> replay(method));
+            }
+            replies.add(reply);
+            return replay(method);
+          });
     } catch (RuntimeException thrown) {
       return CompletableFuture.failedStage(thrown);
     }
@@ -128,17 +127,16 @@ final class SimJavaClient extends Channel {
     private CompletionStage<Reply> send(Q request) {
       return client
           .send(method, request)
-          .handle(
-              (reply, error) -> {
-                if (error != null) {
-                  return new Reply(null, Status.fromThrowable(error));
-                }
-                client
-                    .simulation()
-                    .acknowledged()
-                    .add(client.operation(), method, (Message) request, (Message) reply);
-                return new Reply(reply, Status.OK);
-              });
+          .handle((reply, error) -> {
+            if (error != null) {
+              return new Reply(null, Status.fromThrowable(error));
+            }
+            client
+                .simulation()
+                .acknowledged()
+                .add(client.operation(), method, (Message) request, (Message) reply);
+            return new Reply(reply, Status.OK);
+          });
     }
 
     @Override

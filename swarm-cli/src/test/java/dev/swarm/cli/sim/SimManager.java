@@ -170,14 +170,13 @@ final class SimManager {
    * @param powerless whether unsynced log entries can be lost
    */
   void crash(boolean powerless) {
-    process.ifPresent(
-        running -> {
-          simulation.note("m" + index + (powerless ? " loses its power" : " crashes"));
-          up = false;
-          process = Optional.empty();
-          running.kill();
-          log.crash(powerless);
-        });
+    process.ifPresent(running -> {
+      simulation.note("m" + index + (powerless ? " loses its power" : " crashes"));
+      up = false;
+      process = Optional.empty();
+      running.kill();
+      log.crash(powerless);
+    });
   }
 
   void leap(Duration span) {
@@ -347,16 +346,14 @@ final class SimManager {
 
     private List<WeightedPeer> peers() {
       return log.peers().stream()
-          .map(
-              peer ->
-                  WeightedPeer.newBuilder()
-                      .setPeer(
-                          Peer.newBuilder()
-                              .setNodeId(
-                                  simulation.manager(peer.id()).orElseThrow().nodeId().value())
-                              .setAddr(peer.address()))
-                      .setWeight(10)
-                      .build())
+          .map(peer ->
+              WeightedPeer.newBuilder()
+                  .setPeer(
+                      Peer.newBuilder()
+                          .setNodeId(simulation.manager(peer.id()).orElseThrow().nodeId().value())
+                          .setAddr(peer.address()))
+                  .setWeight(10)
+                  .build())
           .toList();
     }
 

@@ -45,10 +45,8 @@ final class SimMembership {
 
   /** Creates the swarm with its nodes and networks, unless it exists. */
   void init() {
-    simulation.submit(
-        (draft, _) ->
-            Verdict.accept(
-                draft.cluster().isPresent() ? List.of() : firstObjects(draft), _ -> true));
+    simulation.submit((draft, _) ->
+        Verdict.accept(draft.cluster().isPresent() ? List.of() : firstObjects(draft), _ -> true));
   }
 
   private List<Change> firstObjects(Snapshot empty) {
@@ -63,12 +61,8 @@ final class SimMembership {
     simulation
         .setup()
         .rescheduleAfter()
-        .ifPresent(
-            delay ->
-                cluster
-                    .getSpecBuilder()
-                    .getAnnotationsBuilder()
-                    .putLabels(Mounts.DELAY_LABEL, delay));
+        .ifPresent(delay ->
+            cluster.getSpecBuilder().getAnnotationsBuilder().putLabels(Mounts.DELAY_LABEL, delay));
     List<Change> changes =
         new ArrayList<>(
             List.of(new Change.PutCluster(new Cluster("cluster", Meta.NONE, cluster.build()))));
@@ -78,9 +72,8 @@ final class SimMembership {
     if (simulation.has(Feature.ROLE_CHANGES)) {
       simulation
           .managers()
-          .forEach(
-              manager ->
-                  changes.add(new Change.PutNode(node(manager.nodeId(), NodeRole.MANAGER, false))));
+          .forEach(manager ->
+              changes.add(new Change.PutNode(node(manager.nodeId(), NodeRole.MANAGER, false))));
     }
     if (simulation.has(Feature.NETWORKS)) {
       changes.add(network("ingress", NetworkPlan.ingress().toBuilder(), 0, empty));
@@ -237,12 +230,11 @@ final class SimMembership {
     List<Change> managers = new ArrayList<>(List.of(new Change.RemoveNode(restorer.id())));
     simulation
         .managers()
-        .forEach(
-            manager ->
-                state()
-                    .nodes()
-                    .find(manager.nodeId())
-                    .ifPresent(node -> managers.add(new Change.PutNode(node))));
+        .forEach(manager ->
+            state()
+                .nodes()
+                .find(manager.nodeId())
+                .ifPresent(node -> managers.add(new Change.PutNode(node))));
     continueFrom(begun.apply(begun.index() + 1, begun.at(), managers).snapshot());
   }
 

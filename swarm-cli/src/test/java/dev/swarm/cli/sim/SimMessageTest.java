@@ -115,14 +115,13 @@ class SimMessageTest extends SimRemedyScenario implements Terminal {
   private String tasksOf(Service service) {
     return TaskViews.of(state(), service.id())
         .filter(task -> task.isRunnable() || service.mode().isJob())
-        .map(
-            task ->
-                "%s %s on %s: %s"
-                    .formatted(
-                        task.template().spec().getContainer().getImage(),
-                        task.state(),
-                        task.node().isNone() ? "no node" : state().nodeName(task.node()),
-                        task.status().err()))
+        .map(task ->
+            "%s %s on %s: %s"
+                .formatted(
+                    task.template().spec().getContainer().getImage(),
+                    task.state(),
+                    task.node().isNone() ? "no node" : state().nodeName(task.node()),
+                    task.status().err()))
         .collect(Collectors.joining("\n"));
   }
 

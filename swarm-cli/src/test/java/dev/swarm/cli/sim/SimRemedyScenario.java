@@ -76,12 +76,11 @@ abstract class SimRemedyScenario extends RemedyScenario {
     simulation.repository().fails = _ -> false;
     simulation.repository().failsBetweenVolumes = _ -> false;
     health = new SimHealthCheck(simulation);
-    simulation.simulate(
-        () -> {
-          scenario.run();
-          run("idle");
-          requireData();
-        });
+    simulation.simulate(() -> {
+      scenario.run();
+      run("idle");
+      requireData();
+    });
   }
 
   final void run(String script) {
@@ -159,11 +158,10 @@ abstract class SimRemedyScenario extends RemedyScenario {
 
     problems.stream()
         .flatMap(problem -> AdvisedCommand.in(problem.getRemedy()).stream())
-        .forEach(
-            command ->
-                assertTrue(
-                    Stream.of(command.split(" ")).allMatch(word -> simulation.host(word).isEmpty()),
-                    "ambiguous node, use NodeNames.argument: " + command));
+        .forEach(command ->
+            assertTrue(
+                Stream.of(command.split(" ")).allMatch(word -> simulation.host(word).isEmpty()),
+                "ambiguous node, use NodeNames.argument: " + command));
     return problems;
   }
 
@@ -217,18 +215,17 @@ abstract class SimRemedyScenario extends RemedyScenario {
 
   private void requireData() {
     firstWrites.keySet().removeAll(givenUp);
-    firstWrites.forEach(
-        (volume, write) -> {
-          List<SimEngine> users =
-              simulation.hosts().stream()
-                  .map(SimWorkerHost::engine)
-                  .filter(engine -> engine.isInUse(volume))
-                  .toList();
-          assertFalse(users.isEmpty(), "no task uses volume " + volume);
-          assertTrue(
-              users.stream()
-                  .allMatch(engine -> engine.data().getOrDefault(volume, Set.of()).contains(write)),
-              "a task lacks the data of volume " + volume);
-        });
+    firstWrites.forEach((volume, write) -> {
+      List<SimEngine> users =
+          simulation.hosts().stream()
+              .map(SimWorkerHost::engine)
+              .filter(engine -> engine.isInUse(volume))
+              .toList();
+      assertFalse(users.isEmpty(), "no task uses volume " + volume);
+      assertTrue(
+          users.stream()
+              .allMatch(engine -> engine.data().getOrDefault(volume, Set.of()).contains(write)),
+          "a task lacks the data of volume " + volume);
+    });
   }
 }

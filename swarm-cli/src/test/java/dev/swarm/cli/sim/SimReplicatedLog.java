@@ -219,15 +219,14 @@ final class SimReplicatedLog implements ReplicatedLog {
   private void failOverwrittenProposals() {
     awaited
         .entrySet()
-        .removeIf(
-            proposed -> {
-              int index = proposed.getKey() - 1;
-              boolean there = index < copy.size() && copy.get(index) == proposed.getValue().entry;
-              if (!there) {
-                fail(proposed.getValue().reply, simRandom.millis(0, 100));
-              }
-              return !there;
-            });
+        .removeIf(proposed -> {
+          int index = proposed.getKey() - 1;
+          boolean there = index < copy.size() && copy.get(index) == proposed.getValue().entry;
+          if (!there) {
+            fail(proposed.getValue().reply, simRandom.millis(0, 100));
+          }
+          return !there;
+        });
   }
 
   private void notifyIfCurrent(StateMachine running) {

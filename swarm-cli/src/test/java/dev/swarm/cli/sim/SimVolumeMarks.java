@@ -22,43 +22,42 @@ record SimVolumeMarks(
   @Override
   public Optional<Copy> find(String name) {
     return Optional.ofNullable(volumes.get(name))
-        .map(
-            writes ->
-                new Copy() {
-                  @Override
-                  public String name() {
-                    return name;
-                  }
+        .map(writes ->
+            new Copy() {
+              @Override
+              public String name() {
+                return name;
+              }
 
-                  @Override
-                  public boolean isPlain() {
-                    return true;
-                  }
+              @Override
+              public boolean isPlain() {
+                return true;
+              }
 
-                  @Override
-                  public boolean hasFiles() {
-                    return !writes.isEmpty();
-                  }
+              @Override
+              public boolean hasFiles() {
+                return !writes.isEmpty();
+              }
 
-                  @Override
-                  public Optional<VolumeMark> mark() {
-                    return Optional.ofNullable(marks.get(name));
-                  }
+              @Override
+              public Optional<VolumeMark> mark() {
+                return Optional.ofNullable(marks.get(name));
+              }
 
-                  @Override
-                  public long unfinished() {
-                    return unfinished.getOrDefault(name, 0L);
-                  }
+              @Override
+              public long unfinished() {
+                return unfinished.getOrDefault(name, 0L);
+              }
 
-                  @Override
-                  public void storeUnfinished(long attempt) {
-                    unfinished.put(name, attempt);
-                  }
+              @Override
+              public void storeUnfinished(long attempt) {
+                unfinished.put(name, attempt);
+              }
 
-                  @Override
-                  public void store(VolumeMark mark) {
-                    marks.put(name, mark);
-                  }
-                });
+              @Override
+              public void store(VolumeMark mark) {
+                marks.put(name, mark);
+              }
+            });
   }
 }

@@ -55,10 +55,9 @@ final class SimVolumesService extends VolumesGrpc.VolumesImplBase {
     Replies.answer(
         requests
             .read()
-            .thenApply(
-                state ->
-                    VolumeReport.lastMove(state, volume.getName(), node(volume.getNode()))
-                        .orElse(VolumeMove.getDefaultInstance())),
+            .thenApply(state ->
+                VolumeReport.lastMove(state, volume.getName(), node(volume.getNode()))
+                    .orElse(VolumeMove.getDefaultInstance())),
         out);
   }
 

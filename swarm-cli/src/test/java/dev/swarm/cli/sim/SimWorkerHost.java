@@ -181,33 +181,29 @@ final class SimWorkerHost {
         .get()
         .control()
         .submit(NodeAdmission.renew(nodeId, role(), FakeCertificateAuthority.issued(root)))
-        .whenComplete(
-            (done, failure) -> {
-              leader.get().forgetAtDeath(again);
-              if (failure != null) {
-                again.run();
-                return;
-              }
-              simulation
-                  .time()
-                  .after(
-                      simRandom.millis(0, 300),
-                      () -> {
-                        if (loop.filter(still -> still == mine).isPresent()) {
-                          signer = root;
-                          renewed.run();
-                        }
-                      });
-            });
+        .whenComplete((done, failure) -> {
+          leader.get().forgetAtDeath(again);
+          if (failure != null) {
+            again.run();
+            return;
+          }
+          simulation
+              .time()
+              .after(
+                  simRandom.millis(0, 300),
+                  () -> {
+                    if (loop.filter(still -> still == mine).isPresent()) {
+                      signer = root;
+                      renewed.run();
+                    }
+                  });
+        });
   }
 
   private Optional<SimManager.Process> leader() {
     return simulation.managers().stream()
-        .filter(
-            manager ->
-                !simulation
-                    .network()
-                    .isCut(new SimNetwork.WorkerManagerPair(index, manager.index())))
+        .filter(manager ->
+            !simulation.network().isCut(new SimNetwork.WorkerManagerPair(index, manager.index())))
         .flatMap(manager -> manager.process().stream())
         .filter(SimManager.Process::leads)
         .filter(leader -> leader.control().snapshot().cluster().isPresent())
@@ -286,12 +282,11 @@ final class SimWorkerHost {
     agent = Optional.of(built);
     built
         .start()
-        .whenComplete(
-            (done, error) -> {
-              if (error != null) {
-                simulation.reportException(error);
-              }
-            });
+        .whenComplete((done, error) -> {
+          if (error != null) {
+            simulation.reportException(error);
+          }
+        });
   }
 
   private Engine startApplication() {
@@ -390,37 +385,34 @@ final class SimWorkerHost {
   /** Stops the node like an application that embeds it: its tasks end, and it hands them over. */
   void shutDown() {
     Optional<SimApplicationEngine> copy = application;
-    stopAgent(
-        () -> {
-          var request = TakeBreakRequest.newBuilder();
-          request
-              .getEndedBuilder()
-              .setRuntime(
-                  simulation.has(Feature.APPLICATIONS) ? SimApplicationEngine.RUNTIME : "container")
-              .addAllCompletedTaskIds(
-                  copy.map(SimApplicationEngine::completed).orElseGet(engine::completed));
-          if (copy.isEmpty()) {
-            engine.crash();
-          }
-          if (engine.isNative()) {
-            handOver(request.build(), knownManagers);
-          }
-        });
+    stopAgent(() -> {
+      var request = TakeBreakRequest.newBuilder();
+      request
+          .getEndedBuilder()
+          .setRuntime(
+              simulation.has(Feature.APPLICATIONS) ? SimApplicationEngine.RUNTIME : "container")
+          .addAllCompletedTaskIds(
+              copy.map(SimApplicationEngine::completed).orElseGet(engine::completed));
+      if (copy.isEmpty()) {
+        engine.crash();
+      }
+      if (engine.isNative()) {
+        handOver(request.build(), knownManagers);
+      }
+    });
   }
 
   private void handOver(TakeBreakRequest request, List<String> managers) {
     if (!managers.isEmpty() && !isUp()) {
       AgentLink link = connect(managers.getFirst());
       link.takeBreak(request)
-          .whenComplete(
-              (_, error) -> {
-                simulation.note(
-                    this + " hands over its tasks: " + (error == null ? "done" : "failed"));
-                link.close();
-                if (error != null) {
-                  handOver(request, managers.subList(1, managers.size()));
-                }
-              });
+          .whenComplete((_, error) -> {
+            simulation.note(this + " hands over its tasks: " + (error == null ? "done" : "failed"));
+            link.close();
+            if (error != null) {
+              handOver(request, managers.subList(1, managers.size()));
+            }
+          });
     }
   }
 

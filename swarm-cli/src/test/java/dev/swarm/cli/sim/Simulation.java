@@ -333,12 +333,11 @@ final class Simulation {
   }
 
   long simulate(ScriptGenerator generator) {
-    return simulate(
-        () -> {
-          generator.opening().forEach(user::run);
-          IntStream.range(0, generator.turns()).forEach(_ -> takeTurn(generator));
-          generator.ending().forEach(user::run);
-        });
+    return simulate(() -> {
+      generator.opening().forEach(user::run);
+      IntStream.range(0, generator.turns()).forEach(_ -> takeTurn(generator));
+      generator.ending().forEach(user::run);
+    });
   }
 
   /**
@@ -359,10 +358,9 @@ final class Simulation {
           .sorted()
           .flatMap(rule -> rule.violations(history))
           .findFirst()
-          .ifPresent(
-              violation -> {
-                throw new AssertionError(violation);
-              });
+          .ifPresent(violation -> {
+            throw new AssertionError(violation);
+          });
       if (setup.drill().isPresent()) {
         drillBegun = true;
         new SingleFaultScenario(this, random.split(), setup.drill().get()).run();

@@ -44,14 +44,10 @@ final class SimulationTrace {
     StringBuilder out = new StringBuilder();
     notes.stream()
         .skip(Math.max(0, notes.size() - count))
-        .forEach(
-            note ->
-                out.append(
-                    String.format(
-                        java.util.Locale.ROOT,
-                        "%11.4f  %s%n",
-                        note.atNanos / 1e9,
-                        note.text.get())));
+        .forEach(note ->
+            out.append(
+                String.format(
+                    java.util.Locale.ROOT, "%11.4f  %s%n", note.atNanos / 1e9, note.text.get())));
     return out.toString();
   }
 }

@@ -126,10 +126,9 @@ final class SingleFaultScenario {
             (_, after) ->
                 after.down().keys().stream()
                     .filter(id -> simulation.isHost(id) && !start.down().contains(id))
-                    .forEach(
-                        id ->
-                            simulation.reportViolation(
-                                "node %s %s (%s)".formatted(id, FALSE_DOWN, kind))),
+                    .forEach(id ->
+                        simulation.reportViolation(
+                            "node %s %s (%s)".formatted(id, FALSE_DOWN, kind))),
             () -> simulation.runFor(length));
   }
 
@@ -226,9 +225,8 @@ final class SingleFaultScenario {
         && waited.compareTo(Mounts.rescheduleDelay(now, service.spec(), task)) >= 0
         && (OnDisconnect.of(task.template().service()).isPresent()
             || now.nodes().stream()
-                .filter(
-                    other ->
-                        !new ConvergenceChecker(simulation, _ -> false).hasCopy(now, task, other))
+                .filter(other ->
+                    !new ConvergenceChecker(simulation, _ -> false).hasCopy(now, task, other))
                 .anyMatch(other -> VolumeAffinityInvariant.canTake(now, other.id(), task)));
   }
 
@@ -245,10 +243,9 @@ final class SingleFaultScenario {
             || (OnDisconnect.of(labels).isPresent() && node.runsDaemon());
     return Mounts.written(task.template().spec())
         .filter(mount -> !Mounts.isLocalVolume(mount))
-        .anyMatch(
-            mount ->
-                !mayOverlap
-                    || (mount.getType() == Mount.Type.BIND
-                        && !(WrittenData.isOnSharedMount(mount) && node.runsDaemon())));
+        .anyMatch(mount ->
+            !mayOverlap
+                || (mount.getType() == Mount.Type.BIND
+                    && !(WrittenData.isOnSharedMount(mount) && node.runsDaemon())));
   }
 }

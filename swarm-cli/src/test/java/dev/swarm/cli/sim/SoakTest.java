@@ -45,9 +45,8 @@ class SoakTest {
     ScriptGenerator generator = new ScriptGenerator(seed, features);
     Simulation simulation = new Simulation(generator.setup());
     List<Map<String, Integer>> held = new ArrayList<>();
-    simulation.simulate(
-        () ->
-            Stream.of(WARM_UP, length).forEach(span -> held.add(simulation.soak(generator, span))));
+    simulation.simulate(() ->
+        Stream.of(WARM_UP, length).forEach(span -> held.add(simulation.soak(generator, span))));
     Map<String, Integer> first = held.getFirst();
     for (String part : List.of("manager.loop", "manager.dispatcher", "core.store", "worker.task")) {
       assertTrue(first.keySet().stream().anyMatch(f -> f.startsWith("dev.swarm." + part)), part);

@@ -75,11 +75,10 @@ record StackCommands(SimClient client) {
                       .setNumber(
                           line.operands().size() > 1 ? Long.parseLong(line.operands().get(1)) : 0)
                       .build())
-              .thenCompose(
-                  reply ->
-                      reply.getDeployId().isEmpty()
-                          ? CompletableFuture.completedStage(Result.ACCEPTED)
-                          : await(stack, reply.getDeployId()));
+              .thenCompose(reply ->
+                  reply.getDeployId().isEmpty()
+                      ? CompletableFuture.completedStage(Result.ACCEPTED)
+                      : await(stack, reply.getDeployId()));
       case "swarm stack cancel" ->
           client
               .call(
@@ -88,11 +87,10 @@ record StackCommands(SimClient client) {
                       .setStack(stack)
                       .setRollback(line.has("rollback"))
                       .build())
-              .thenCompose(
-                  reply ->
-                      line.has("rollback")
-                          ? await(stack, reply.getDeployment().getId())
-                          : CompletableFuture.completedStage(Result.ACCEPTED));
+              .thenCompose(reply ->
+                  line.has("rollback")
+                      ? await(stack, reply.getDeployment().getId())
+                      : CompletableFuture.completedStage(Result.ACCEPTED));
       case "swarm stack rm" ->
           client
               .call(
@@ -155,15 +153,13 @@ record StackCommands(SimClient client) {
     }
     // The variable stands for a label that the user adds to each service in the files.
     Optional.ofNullable(line.variables().get("CONSENT"))
-        .ifPresent(
-            label ->
-                spec.getServicesBuilderList()
-                    .forEach(
-                        service ->
-                            service
-                                .getSpecBuilder()
-                                .getAnnotationsBuilder()
-                                .putLabels("dev.swarm." + label, "true")));
+        .ifPresent(label ->
+            spec.getServicesBuilderList()
+                .forEach(service ->
+                    service
+                        .getSpecBuilder()
+                        .getAnnotationsBuilder()
+                        .putLabels("dev.swarm." + label, "true")));
     if (!client.simulation().has(Feature.NETWORKS)) {
       spec.clearNetworks()
           .getServicesBuilderList()
@@ -240,66 +236,54 @@ record StackCommands(SimClient client) {
     return client
         .call(RevisionsGrpc.getRecordRevisionMethod(), record.build())
         .thenCompose(_ -> createNetworks(request))
-        .thenCompose(
-            _ ->
-                SimClient.each(
-                    request.getSpec().getSecretsList(),
-                    secret ->
-                        client.submit(
-                            RevisionsGrpc.getApplyDataMethod(),
-                            ApplyDataRequest.newBuilder().setSecret(secret).build())))
-        .thenCompose(
-            _ ->
-                SimClient.each(
-                    request.getSpec().getConfigsList(),
-                    config ->
-                        client.submit(
-                            RevisionsGrpc.getApplyDataMethod(),
-                            ApplyDataRequest.newBuilder().setConfig(config).build())))
+        .thenCompose(_ ->
+            SimClient.each(
+                request.getSpec().getSecretsList(),
+                secret ->
+                    client.submit(
+                        RevisionsGrpc.getApplyDataMethod(),
+                        ApplyDataRequest.newBuilder().setSecret(secret).build())))
+        .thenCompose(_ ->
+            SimClient.each(
+                request.getSpec().getConfigsList(),
+                config ->
+                    client.submit(
+                        RevisionsGrpc.getApplyDataMethod(),
+                        ApplyDataRequest.newBuilder().setConfig(config).build())))
         .thenCompose(_ -> prune(request))
         .thenCompose(_ -> applyServices(request))
-        .thenCompose(
-            _ ->
-                client.call(
-                    RevisionsGrpc.getRecordRevisionMethod(),
-                    record.setCause(StackRevision.Cause.DEPLOY).build()))
-        .thenCompose(
-            revision ->
-                members(request)
-                    .thenCompose(
-                        all ->
-                            SimClient.each(
-                                all,
-                                one ->
-                                    client.awaitService(
-                                        ServiceProgressRequest.newBuilder()
-                                            .setServiceId(one.getId()))))
-                    .thenCompose(
-                        result ->
-                            result == Result.UNKNOWN
-                                ? CompletableFuture.completedStage(result)
-                                : client.submit(
-                                    RevisionsGrpc.getFinishRevisionMethod(),
-                                    FinishRevisionRequest.newBuilder()
-                                        .setStack(request.getStack())
-                                        .setNumber(revision.getNumber())
-                                        .setSucceeded(result == Result.SUCCEEDED)
-                                        .build())));
+        .thenCompose(_ ->
+            client.call(
+                RevisionsGrpc.getRecordRevisionMethod(),
+                record.setCause(StackRevision.Cause.DEPLOY).build()))
+        .thenCompose(revision ->
+            members(request)
+                .thenCompose(all ->
+                    SimClient.each(
+                        all,
+                        one ->
+                            client.awaitService(
+                                ServiceProgressRequest.newBuilder().setServiceId(one.getId()))))
+                .thenCompose(result ->
+                    result == Result.UNKNOWN
+                        ? CompletableFuture.completedStage(result)
+                        : client.submit(
+                            RevisionsGrpc.getFinishRevisionMethod(),
+                            FinishRevisionRequest.newBuilder()
+                                .setStack(request.getStack())
+                                .setNumber(revision.getNumber())
+                                .setSucceeded(result == Result.SUCCEEDED)
+                                .build())));
   }
 
   private CompletionStage<List<Service>> members(DeployRequest request) {
     return client
         .services()
-        .thenApply(
-            all ->
-                all.stream()
-                    .filter(
-                        one ->
-                            one.getSpec()
-                                .getAnnotations()
-                                .getName()
-                                .startsWith(request.getStack() + "_"))
-                    .toList());
+        .thenApply(all ->
+            all.stream()
+                .filter(one ->
+                    one.getSpec().getAnnotations().getName().startsWith(request.getStack() + "_"))
+                .toList());
   }
 
   private CompletionStage<Result> prune(DeployRequest request) {
@@ -308,16 +292,14 @@ record StackCommands(SimClient client) {
             .map(one -> one.getSpec().getAnnotations().getName())
             .toList();
     return members(request)
-        .thenCompose(
-            all ->
-                SimClient.each(
-                    all.stream()
-                        .filter(
-                            one ->
-                                request.getPrune()
-                                    && !kept.contains(one.getSpec().getAnnotations().getName()))
-                        .toList(),
-                    new ServiceCommands(client)::remove));
+        .thenCompose(all ->
+            SimClient.each(
+                all.stream()
+                    .filter(one ->
+                        request.getPrune()
+                            && !kept.contains(one.getSpec().getAnnotations().getName()))
+                    .toList(),
+                new ServiceCommands(client)::remove));
   }
 
   private CompletionStage<Result> createNetworks(DeployRequest request) {
@@ -330,11 +312,9 @@ record StackCommands(SimClient client) {
 
   private CompletionStage<Result> applyServices(DeployRequest request) {
     return members(request)
-        .thenCompose(
-            all ->
-                SimClient.each(
-                    request.getSpec().getServicesList(),
-                    one -> apply(all, one.getSpec().toBuilder())));
+        .thenCompose(all ->
+            SimClient.each(
+                request.getSpec().getServicesList(), one -> apply(all, one.getSpec().toBuilder())));
   }
 
   private CompletionStage<Result> apply(List<Service> existing, ServiceSpec.Builder spec) {
@@ -344,17 +324,15 @@ record StackCommands(SimClient client) {
     spec.getTaskBuilder()
         .getContainerBuilder()
         .getSecretsBuilderList()
-        .forEach(
-            secret ->
-                secret.setSecretId(
-                    client.secretIds(List.of(secret.getSecretName())).get(secret.getSecretName())));
+        .forEach(secret ->
+            secret.setSecretId(
+                client.secretIds(List.of(secret.getSecretName())).get(secret.getSecretName())));
     spec.getTaskBuilder()
         .getContainerBuilder()
         .getConfigsBuilderList()
-        .forEach(
-            config ->
-                config.setConfigId(
-                    client.configIds(List.of(config.getConfigName())).get(config.getConfigName())));
+        .forEach(config ->
+            config.setConfigId(
+                client.configIds(List.of(config.getConfigName())).get(config.getConfigName())));
     Optional<Service> old = ServiceCommands.find(existing, spec.getAnnotations().getName());
     if (old.isEmpty()) {
       return client.submit(

@@ -50,15 +50,14 @@ final class TasksPerSlotInvariant implements InvariantChecker.Invariant {
         counts.merge(new ServiceSlot(task.serviceId(), task.slot()), 1, Integer::sum);
       }
     }
-    counts.forEach(
-        (serviceSlot, count) -> {
-          if (count > known.getOrDefault(serviceSlot, 0)
-              && count > allowed(before, after, serviceSlot)) {
-            simulation.reportViolation(
-                "%d tasks are wanted running in %s.%s"
-                    .formatted(count, serviceSlot.service(), serviceSlot.slot()));
-          }
-        });
+    counts.forEach((serviceSlot, count) -> {
+      if (count > known.getOrDefault(serviceSlot, 0)
+          && count > allowed(before, after, serviceSlot)) {
+        simulation.reportViolation(
+            "%d tasks are wanted running in %s.%s"
+                .formatted(count, serviceSlot.service(), serviceSlot.slot()));
+      }
+    });
     known = counts;
   }
 
@@ -74,10 +73,9 @@ final class TasksPerSlotInvariant implements InvariantChecker.Invariant {
   private static boolean startsFirst(Optional<Service> service) {
     return service
         .map(Service::spec)
-        .filter(
-            spec ->
-                spec.getUpdate().getOrder() == UpdateOrder.START_FIRST
-                    || spec.getRollback().getOrder() == UpdateOrder.START_FIRST)
+        .filter(spec ->
+            spec.getUpdate().getOrder() == UpdateOrder.START_FIRST
+                || spec.getRollback().getOrder() == UpdateOrder.START_FIRST)
         .isPresent();
   }
 

@@ -34,12 +34,11 @@ final class UniqueAddressInvariant implements InvariantChecker.Invariant {
       service
           .endpoint()
           .getVirtualIpsList()
-          .forEach(
-              ip ->
-                  claimAddresses(
-                      List.of(new Attachment(ip.getNetworkId(), List.of(ip.getAddr()))),
-                      "service " + service.id(),
-                      owners));
+          .forEach(ip ->
+              claimAddresses(
+                  List.of(new Attachment(ip.getNetworkId(), List.of(ip.getAddr()))),
+                  "service " + service.id(),
+                  owners));
     }
   }
 

@@ -163,28 +163,25 @@ final class VolumeAffinityInvariant implements InvariantChecker.Invariant {
   /** Follows the moves that the entry completes, and the requests about volumes that it holds. */
   private void followOperator(Snapshot before, Snapshot after) {
     VolumeOperations.all(after)
-        .filter(
-            move ->
-                hasMoved(move)
-                    && VolumeOperations.find(before, move.id())
-                        .filter(VolumeAffinityInvariant::hasMoved)
-                        .isEmpty())
+        .filter(move ->
+            hasMoved(move)
+                && VolumeOperations.find(before, move.id())
+                    .filter(VolumeAffinityInvariant::hasMoved)
+                    .isEmpty())
         .forEach(
             move -> move.volumes().forEach(name -> moved(name, move.source(), move.destination())));
     // Writers follow another writer, or a node's report, to a copy. The data check judges that
     // copy.
-    latestData.replaceAll(
-        (writer, node) ->
-            writer
-                .record(after)
-                .filter(now -> now.redirected() && !writer.record(before).equals(Optional.of(now)))
-                .map(VolumeWriter::node)
-                .orElse(node));
+    latestData.replaceAll((writer, node) ->
+        writer
+            .record(after)
+            .filter(now -> now.redirected() && !writer.record(before).equals(Optional.of(now)))
+            .map(VolumeWriter::node)
+            .orElse(node));
     latestData
         .keySet()
-        .removeIf(
-            writer ->
-                after.serviceNamed(writer.service()).isEmpty() && isBeingRestored(writer.source()));
+        .removeIf(writer ->
+            after.serviceNamed(writer.service()).isEmpty() && isBeingRestored(writer.source()));
     if (decisions.values().stream().noneMatch(index -> index >= before.index())) {
       return;
     }

@@ -36,12 +36,11 @@ record VolumeCommands(SimClient client) {
                           .setVolume(volume)
                           .setDestination(line.operands().getLast())
                           .build())
-                  .thenCompose(
-                      move ->
-                          client.await(
-                              VolumesGrpc.getGetVolumeMoveMethod(),
-                              volume,
-                              latest -> MoveProgress.of(move, latest)));
+                  .thenCompose(move ->
+                      client.await(
+                          VolumesGrpc.getGetVolumeMoveMethod(),
+                          volume,
+                          latest -> MoveProgress.of(move, latest)));
       case "swarm volume rm" ->
           client.submit(
               VolumesGrpc.getRemoveVolumeMethod(),

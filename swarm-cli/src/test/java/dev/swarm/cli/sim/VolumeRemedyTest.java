@@ -25,11 +25,10 @@ class VolumeRemedyTest extends SimRemedyScenario {
         () -> {
           run(DATABASE.formatted("--reschedule-after=5s"));
           run("fault power-off --for=60s " + dataHost() + "\nsleep 70s");
-          repair(
-              remedy -> {
-                String keep = remedy.from("add '").text().split("'", -1)[1];
-                remedy.completing("swarm volume resolve data", keep).run();
-              });
+          repair(remedy -> {
+            String keep = remedy.from("add '").text().split("'", -1)[1];
+            remedy.completing("swarm volume resolve data", keep).run();
+          });
         });
   }
 

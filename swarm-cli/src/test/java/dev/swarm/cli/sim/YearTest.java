@@ -79,42 +79,41 @@ class YearTest {
   void swarmStaysHealthyWithoutCommandsAndItsStateStopsGrowing() {
     int[] largestByMonth = new int[13];
     Set<Long> siteExpiries = new HashSet<>();
-    simulation.simulate(
-        () -> {
-          simulation.hosts().forEach(this::renewCertificatesOf);
-          run("swarm alert add ops http://receiver/ok");
-          simulation.repository().fails = _ -> false;
-          // At the job's time, so that a night takes no more simulated time.
-          run("swarm backup enable s3:https://store/bucket --schedule='0 3 * * *'");
-          run("swarm proxy enable");
-          run("swarm network create blog");
-          run("swarm service create --name=blog --network=blog --domain=blog.test web:1 serve");
-          for (int day = 0; day < 365; day++) {
-            if (day % 7 == 0) {
-              run(
-                  "TAG=%1$d PASSWORD=%2$d swarm stack deploy --compose-file=web.yml --compose-file=db.yml --compose-file=migrate.yml --compose-file=nightly.yml shop"
-                      .formatted(100 + day, 1 + day % 2));
-            }
-            if (day % 30 == 29) {
-              for (int machine = 0; machine < 3; machine++) {
-                run("fault shut-down --for=60s host-" + machine);
-                run("sleep 90s");
-              }
-            }
-            passNight();
-            Diagnosis health = simulation.leader().orElseThrow().api().diagnose(_ -> true);
-            assertEquals(List.of(), health.report().problems(), "day " + day);
-            DomainStatus blog = ProxyReport.status(state(), now()).getDomains(0);
-            assertEquals(DomainStatus.State.SERVING, blog.getState(), "day " + day);
-            siteExpiries.add(blog.getExpiresAt().getSeconds());
-            int month =
-                now().atZone(ZoneOffset.UTC).getYear() > 2026
-                    ? 0
-                    : now().atZone(ZoneOffset.UTC).getMonthValue();
-            largestByMonth[month] = Math.max(largestByMonth[month], stateBytes());
+    simulation.simulate(() -> {
+      simulation.hosts().forEach(this::renewCertificatesOf);
+      run("swarm alert add ops http://receiver/ok");
+      simulation.repository().fails = _ -> false;
+      // At the job's time, so that a night takes no more simulated time.
+      run("swarm backup enable s3:https://store/bucket --schedule='0 3 * * *'");
+      run("swarm proxy enable");
+      run("swarm network create blog");
+      run("swarm service create --name=blog --network=blog --domain=blog.test web:1 serve");
+      for (int day = 0; day < 365; day++) {
+        if (day % 7 == 0) {
+          run(
+              "TAG=%1$d PASSWORD=%2$d swarm stack deploy --compose-file=web.yml --compose-file=db.yml --compose-file=migrate.yml --compose-file=nightly.yml shop"
+                  .formatted(100 + day, 1 + day % 2));
+        }
+        if (day % 30 == 29) {
+          for (int machine = 0; machine < 3; machine++) {
+            run("fault shut-down --for=60s host-" + machine);
+            run("sleep 90s");
           }
-          assertEquals(List.of(), simulation.history().notifications().toList());
-        });
+        }
+        passNight();
+        Diagnosis health = simulation.leader().orElseThrow().api().diagnose(_ -> true);
+        assertEquals(List.of(), health.report().problems(), "day " + day);
+        DomainStatus blog = ProxyReport.status(state(), now()).getDomains(0);
+        assertEquals(DomainStatus.State.SERVING, blog.getState(), "day " + day);
+        siteExpiries.add(blog.getExpiresAt().getSeconds());
+        int month =
+            now().atZone(ZoneOffset.UTC).getYear() > 2026
+                ? 0
+                : now().atZone(ZoneOffset.UTC).getMonthValue();
+        largestByMonth[month] = Math.max(largestByMonth[month], stateBytes());
+      }
+      assertEquals(List.of(), simulation.history().notifications().toList());
+    });
     assertTrue(renewals >= 3 * 6, renewals + " certificates");
     assertEquals(
         1 + 365 / 60, siteExpiries.size(), "a site's certificate is renewed every 60 days");

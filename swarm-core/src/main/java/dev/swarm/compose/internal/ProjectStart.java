@@ -63,11 +63,10 @@ public final class ProjectStart<W> {
     List<Task> tasks = restart ? List.of() : client.tasks(services);
     List<ServiceSpec> starting =
         services.stream()
-            .filter(
-                service ->
-                    restart
-                        || ProjectStops.isStopped(service.getSpec())
-                        || ProjectStops.hasEnded(service, tasks))
+            .filter(service ->
+                restart
+                    || ProjectStops.isStopped(service.getSpec())
+                    || ProjectStops.hasEnded(service, tasks))
             .map(Service::getSpec)
             .toList();
     return run(
@@ -84,10 +83,8 @@ public final class ProjectStart<W> {
   /** A job starts only if {@code create} has left it stopped. */
   private static List<Service> startable(List<Service> services) {
     return services.stream()
-        .filter(
-            service ->
-                ProjectStops.canStop(service.getSpec())
-                    || ProjectStops.isStopped(service.getSpec()))
+        .filter(service ->
+            ProjectStops.canStop(service.getSpec()) || ProjectStops.isStopped(service.getSpec()))
         .toList();
   }
 
@@ -140,10 +137,9 @@ public final class ProjectStart<W> {
   private boolean isStarting(Service service) throws IOException {
     return client.tasks(List.of(service)).stream()
         .filter(task -> task.getServiceId().equals(service.getId()))
-        .anyMatch(
-            task ->
-                task.getDesiredStateValue() <= TaskState.RUNNING_VALUE
-                    && task.getStatus().getState() != TaskState.RUNNING);
+        .anyMatch(task ->
+            task.getDesiredStateValue() <= TaskState.RUNNING_VALUE
+                && task.getStatus().getState() != TaskState.RUNNING);
   }
 
   private static String nameOf(Service service) {

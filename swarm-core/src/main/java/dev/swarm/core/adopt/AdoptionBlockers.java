@@ -149,14 +149,13 @@ final class AdoptionBlockers {
           "Reserve a number of the resource instead, or " + remove);
     }
     SpecNormalizer.constraintProblem(task)
-        .ifPresent(
-            problem ->
-                add(
-                    "invalid-constraint",
-                    subject,
-                    problem,
-                    "Remove the constraint with 'docker service update --constraint-rm', or "
-                        + remove));
+        .ifPresent(problem ->
+            add(
+                "invalid-constraint",
+                subject,
+                problem,
+                "Remove the constraint with 'docker service update --constraint-rm', or "
+                    + remove));
     if (VirtualIps.missing(state, service.spec(), service.endpoint()).isPresent()
         || service.endpoint().getPortsList().stream().anyMatch(ServiceConverter::lacksNumber)) {
       add(

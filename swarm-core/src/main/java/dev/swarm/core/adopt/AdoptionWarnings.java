@@ -84,13 +84,12 @@ final class AdoptionWarnings {
 
   private void settings() {
     ClusterControl.refusalOf(scope.docker().cluster().getSpec())
-        .ifPresent(
-            rejection ->
-                add(
-                    "swarm-setting",
-                    "the swarm",
-                    "'swarm update' will reject a current setting: " + rejection.message(),
-                    "Change the setting with 'docker swarm update' before the adoption."));
+        .ifPresent(rejection ->
+            add(
+                "swarm-setting",
+                "the swarm",
+                "'swarm update' will reject a current setting: " + rejection.message(),
+                "Change the setting with 'docker swarm update' before the adoption."));
   }
 
   private void node(Node node) {
@@ -122,16 +121,15 @@ final class AdoptionWarnings {
     scope.otherManagers().stream()
         .max(Comparator.comparingInt(AdoptionWarnings::majorVersion))
         .filter(newest -> majorVersion(newest) > majorVersion(scope.self()))
-        .ifPresent(
-            newest ->
-                add(
-                    "older-engine",
-                    "node " + scope.self().name(),
-                    ("its Docker Engine %s is older than %s on %s, and drops newer service settings"
-                            + " while it leads")
-                        .formatted(version(scope.self()), version(newest), newest.name()),
-                    "Run the adoption on %s instead, or upgrade this engine first."
-                        .formatted(newest.name())));
+        .ifPresent(newest ->
+            add(
+                "older-engine",
+                "node " + scope.self().name(),
+                ("its Docker Engine %s is older than %s on %s, and drops newer service settings"
+                        + " while it leads")
+                    .formatted(version(scope.self()), version(newest), newest.name()),
+                "Run the adoption on %s instead, or upgrade this engine first."
+                    .formatted(newest.name())));
   }
 
   private static String version(Node node) {
@@ -230,13 +228,12 @@ final class AdoptionWarnings {
   private void previousSpecs() {
     for (var service : scope.docker().services()) {
       SpecNormalizer.constraintProblem(service.getPreviousSpec().getTask())
-          .ifPresent(
-              problem ->
-                  add(
-                      "previous-spec",
-                      "service " + service.getSpec().getAnnotations().getName(),
-                      "its previous spec is not imported: " + problem,
-                      "To change the service, update it instead of rolling it back."));
+          .ifPresent(problem ->
+              add(
+                  "previous-spec",
+                  "service " + service.getSpec().getAnnotations().getName(),
+                  "its previous spec is not imported: " + problem,
+                  "To change the service, update it instead of rolling it back."));
     }
   }
 
@@ -244,20 +241,19 @@ final class AdoptionWarnings {
   private void localTasks() {
     Map<String, Task> byService = new TreeMap<>();
     scope.localTasks().forEach(task -> byService.put(task.template().service().getName(), task));
-    byService.forEach(
-        (name, task) -> {
-          if (scope.keepsLocalTasks()) {
-            restartedTask("service " + name, task);
-          } else if (task.slot() instanceof Slot.Replica
-              && Storage.of(task.template().spec()) == Storage.LOCAL) {
-            add(
-                "volume-left-behind",
-                "service " + name,
-                "its task waits, because this node cannot run it and has its local "
-                    + Storage.describeLocal(task.template().spec()),
-                "Start the daemon without '--engine none', or adopt the swarm on a spare machine.");
-          }
-        });
+    byService.forEach((name, task) -> {
+      if (scope.keepsLocalTasks()) {
+        restartedTask("service " + name, task);
+      } else if (task.slot() instanceof Slot.Replica
+          && Storage.of(task.template().spec()) == Storage.LOCAL) {
+        add(
+            "volume-left-behind",
+            "service " + name,
+            "its task waits, because this node cannot run it and has its local "
+                + Storage.describeLocal(task.template().spec()),
+            "Start the daemon without '--engine none', or adopt the swarm on a spare machine.");
+      }
+    });
   }
 
   private void restartedTask(String subject, Task task) {

@@ -193,24 +193,22 @@ public final class ClusterPlanner {
   }
 
   private Optional<ClusterStep> requireReachable() {
-    return each(
-        machine ->
-            facts.host(machine).isPresent()
-                ? Optional.empty()
-                : stop(
-                    "%s cannot be reached: restore access to it, or remove its node from the swarm"
-                        .formatted(machine.name())));
+    return each(machine ->
+        facts.host(machine).isPresent()
+            ? Optional.empty()
+            : stop(
+                "%s cannot be reached: restore access to it, or remove its node from the swarm"
+                    .formatted(machine.name())));
   }
 
   private Optional<ClusterStep> requireKnownManagers() {
     return otherManagers()
         .filter(node -> record.machine(node.getId()).filter(Machine::manager).isEmpty())
         .findFirst()
-        .flatMap(
-            node ->
-                stop(
-                    "%s has become a manager since the adoption began: demote it"
-                        .formatted(ClusterFacts.name(node))));
+        .flatMap(node ->
+            stop(
+                "%s has become a manager since the adoption began: demote it"
+                    .formatted(ClusterFacts.name(node))));
   }
 
   private Optional<ClusterStep> start(Machine machine) {

@@ -46,13 +46,12 @@ public final class ClusterSurvey {
     // The operator may have changed a node's availability since a completed adoption.
     Stream<Machine> known =
         record.machines().stream()
-            .map(
-                machine ->
-                    facts
-                        .node(machine.id())
-                        .filter(node -> again)
-                        .map(node -> machine(node, machine.manager()))
-                        .orElse(machine));
+            .map(machine ->
+                facts
+                    .node(machine.id())
+                    .filter(node -> again)
+                    .map(node -> machine(node, machine.manager()))
+                    .orElse(machine));
     Optional<Node> first = facts.node(record.first());
     Stream<Machine> added =
         facts.nodes().stream()
@@ -76,12 +75,11 @@ public final class ClusterSurvey {
       ClusterRecord record, Optional<ClusterRecord> earlier, ClusterFacts facts) {
     return record.withMachines(
         record.machines().stream()
-            .filter(
-                machine ->
-                    machine.manager()
-                        || machine.isSpare()
-                        || earlier.flatMap(old -> old.machine(machine.id())).isPresent()
-                        || facts.host(machine).filter(Host::daemonIsMember).isEmpty())
+            .filter(machine ->
+                machine.manager()
+                    || machine.isSpare()
+                    || earlier.flatMap(old -> old.machine(machine.id())).isPresent()
+                    || facts.host(machine).filter(Host::daemonIsMember).isEmpty())
             .toList());
   }
 
@@ -115,10 +113,8 @@ public final class ClusterSurvey {
         .filter(id -> !id.isEmpty() && !id.equals(record.coordinator()))
         .findFirst()
         .map(id -> facts.node(id).map(ClusterFacts::name).orElse(id))
-        .ifPresent(
-            name ->
-                found.add(
-                    "an adoption has begun on %s: continue or revert it there".formatted(name)));
+        .ifPresent(name ->
+            found.add("an adoption has begun on %s: continue or revert it there".formatted(name)));
     for (Node node : facts.nodes()) {
       if (ClusterPlanner.isManager(node)
           && !(ClusterFacts.isReady(node) && ClusterPlanner.isReachable(node))) {

@@ -62,10 +62,9 @@ final class DemotionImpact {
   static List<String> restoreCommands(AdoptionScope scope) {
     return scope.services().stream()
         .filter(DemotionImpact::isPrepared)
-        .map(
-            service ->
-                new DemotionImpact(scope, service)
-                    .update("swarm", List.of(LABEL_CONSTRAINT), List.of(MANAGER_CONSTRAINT)))
+        .map(service ->
+            new DemotionImpact(scope, service)
+                .update("swarm", List.of(LABEL_CONSTRAINT), List.of(MANAGER_CONSTRAINT)))
         .toList();
   }
 

@@ -89,21 +89,20 @@ final class FieldCheck {
     }
     message
         .getAllFields()
-        .forEach(
-            (field, value) -> {
-              Optional<StoredFields.Ignored> rule = StoredFields.ignored(parent, field);
-              if (rule.isPresent()) {
-                if (rule.get().isSetTo(value)) {
-                  ignored(subject, path + field.getName(), rule.get());
-                }
-              } else if (StoredFields.isUsed(field)) {
-                for (Object one : value instanceof List<?> list ? list : List.of(value)) {
-                  used(subject, path, field, one);
-                }
-              } else if (!StoredFields.isSkipped(field)) {
-                unknown(subject, path + field.getName());
-              }
-            });
+        .forEach((field, value) -> {
+          Optional<StoredFields.Ignored> rule = StoredFields.ignored(parent, field);
+          if (rule.isPresent()) {
+            if (rule.get().isSetTo(value)) {
+              ignored(subject, path + field.getName(), rule.get());
+            }
+          } else if (StoredFields.isUsed(field)) {
+            for (Object one : value instanceof List<?> list ? list : List.of(value)) {
+              used(subject, path, field, one);
+            }
+          } else if (!StoredFields.isSkipped(field)) {
+            unknown(subject, path + field.getName());
+          }
+        });
   }
 
   private void used(Subject subject, String path, FieldDescriptor field, Object value) {

@@ -107,12 +107,11 @@ public final class LostChanges {
       }
     }
     Set<String> known = original.stream().map(id).collect(Collectors.toSet());
-    unmatched.forEach(
-        (named, created) -> {
-          if (!known.contains(id.apply(created))) {
-            add(kind, named, "was created after the adoption, and will be removed");
-          }
-        });
+    unmatched.forEach((named, created) -> {
+      if (!known.contains(id.apply(created))) {
+        add(kind, named, "was created after the adoption, and will be removed");
+      }
+    });
   }
 
   private <T extends Payload<T>> void comparePayloads(
@@ -272,17 +271,16 @@ public final class LostChanges {
         }
       }
     }
-    stopped.forEach(
-        (id, count) -> {
-          Service service = docker.services().get(id);
-          if (service != null) {
-            add(
-                Kind.TASK,
-                service.name(),
-                "%d of %d will stop; Docker's manager starts replacements as needed%s"
-                    .formatted(count, running.getOrDefault(id, count), volumeRisk(service)));
-          }
-        });
+    stopped.forEach((id, count) -> {
+      Service service = docker.services().get(id);
+      if (service != null) {
+        add(
+            Kind.TASK,
+            service.name(),
+            "%d of %d will stop; Docker's manager starts replacements as needed%s"
+                .formatted(count, running.getOrDefault(id, count), volumeRisk(service)));
+      }
+    });
   }
 
   /** Docker's scheduler does not return a replica to the node that has its volume. */

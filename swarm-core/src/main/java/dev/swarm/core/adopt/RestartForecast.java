@@ -94,15 +94,13 @@ record RestartForecast(List<Restart> restarts, Set<ServiceId> revived) {
     return before
         .nodes()
         .find(create.node())
-        .flatMap(
-            node ->
-                before
-                    .services()
-                    .find(create.service())
-                    .filter(
-                        service ->
-                            service.template().policy().constraints().stream()
-                                .anyMatch(constraint -> !constraint.matches(node))))
+        .flatMap(node ->
+            before
+                .services()
+                .find(create.service())
+                .filter(service ->
+                    service.template().policy().constraints().stream()
+                        .anyMatch(constraint -> !constraint.matches(node))))
         .isPresent();
   }
 

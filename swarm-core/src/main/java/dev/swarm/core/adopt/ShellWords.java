@@ -25,10 +25,9 @@ public final class ShellWords {
         NAME.matcher(node.hostname()).matches()
             && snapshot.nodes().stream()
                 .filter(other -> !other.id().equals(node.id()))
-                .noneMatch(
-                    other ->
-                        other.hostname().equalsIgnoreCase(node.hostname())
-                            || other.id().value().equals(node.hostname()));
+                .noneMatch(other ->
+                    other.hostname().equalsIgnoreCase(node.hostname())
+                        || other.id().value().equals(node.hostname()));
     return usable ? node.hostname() : quote(node.id().value());
   }
 

@@ -181,10 +181,9 @@ final class StoredFields {
    */
   static Optional<Ignored> ignored(@Nullable FieldDescriptor parent, FieldDescriptor field) {
     return Optional.ofNullable(IGNORED.get(name(field)))
-        .or(
-            () ->
-                Optional.ofNullable(parent)
-                    .map(outer -> IGNORED.get(name(outer) + "." + field.getName())));
+        .or(() ->
+            Optional.ofNullable(parent)
+                .map(outer -> IGNORED.get(name(outer) + "." + field.getName())));
   }
 
   private static String name(FieldDescriptor field) {

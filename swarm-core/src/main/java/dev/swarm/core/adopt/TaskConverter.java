@@ -82,24 +82,23 @@ final class TaskConverter {
     }
     List<Task> all = new ArrayList<>();
     List<SlotHistory> slots = new ArrayList<>();
-    bySlot.forEach(
-        (key, history) -> {
-          Service service = services.get(key.service());
-          List<Task> tasks = new ArrayList<>();
-          for (var wire : history) {
-            tasks.add(convert(wire, key.slot(), service, tasks.isEmpty() ? null : tasks.getLast()));
-          }
-          List<Task> edited = editSlot.apply(tasks);
-          all.addAll(edited);
-          slots.add(
-              new SlotHistory(
-                  new ServiceId(key.service()),
-                  key.slot(),
-                  new SlotTasks(
-                      edited.stream().map(Task::id).toList(),
-                      service == null ? List.of() : restarts(service, history, tasks),
-                      service == null ? 0 : service.template().specVersion())));
-        });
+    bySlot.forEach((key, history) -> {
+      Service service = services.get(key.service());
+      List<Task> tasks = new ArrayList<>();
+      for (var wire : history) {
+        tasks.add(convert(wire, key.slot(), service, tasks.isEmpty() ? null : tasks.getLast()));
+      }
+      List<Task> edited = editSlot.apply(tasks);
+      all.addAll(edited);
+      slots.add(
+          new SlotHistory(
+              new ServiceId(key.service()),
+              key.slot(),
+              new SlotTasks(
+                  edited.stream().map(Task::id).toList(),
+                  service == null ? List.of() : restarts(service, history, tasks),
+                  service == null ? 0 : service.template().specVersion())));
+    });
     return new Result(all, slots);
   }
 

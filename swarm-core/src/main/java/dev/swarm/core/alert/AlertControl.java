@@ -39,24 +39,21 @@ public final class AlertControl {
   public static Decision<ReceiverInfo> add(ReceiverSpec spec) {
     Optional<Rejection> wrong =
         NameRules.fileName("receiver", spec.getName())
-            .or(
-                () ->
-                    Checks.refuseIf(
-                        !isWebUrl(spec.getUrl()),
-                        "the URL of an alert receiver must be like https://HOST/PATH or"
-                            + " http://HOST/PATH, with at most "
-                            + URL_CHARS_MAX
-                            + " characters"))
-            .or(
-                () ->
-                    Checks.refuseIf(
-                        spec.getFormat() == ReceiverSpec.Format.UNRECOGNIZED,
-                        "the format of the alert receiver is unknown"))
-            .or(
-                () ->
-                    Checks.refuseIf(
-                        spec.hasAfter() && spec.getFormat() == ReceiverSpec.Format.HEARTBEAT,
-                        "a heartbeat receiver gets no alerts, so it cannot have a delay"))
+            .or(() ->
+                Checks.refuseIf(
+                    !isWebUrl(spec.getUrl()),
+                    "the URL of an alert receiver must be like https://HOST/PATH or"
+                        + " http://HOST/PATH, with at most "
+                        + URL_CHARS_MAX
+                        + " characters"))
+            .or(() ->
+                Checks.refuseIf(
+                    spec.getFormat() == ReceiverSpec.Format.UNRECOGNIZED,
+                    "the format of the alert receiver is unknown"))
+            .or(() ->
+                Checks.refuseIf(
+                    spec.hasAfter() && spec.getFormat() == ReceiverSpec.Format.HEARTBEAT,
+                    "a heartbeat receiver gets no alerts, so it cannot have a delay"))
             .or(() -> checkDuration(spec.getAfter(), "the delay of alerts"));
     return Refuse.unless(wrong, () -> (draft, context) -> add(spec, draft, context.now()));
   }
@@ -99,11 +96,10 @@ public final class AlertControl {
   private static Optional<Rejection> checkDuration(
       com.google.protobuf.Duration value, String what) {
     return Checks.duration(value, what)
-        .or(
-            () ->
-                Checks.refuseIf(
-                    Durations.toJava(value).compareTo(DURATION_MAX) > 0,
-                    what + " must be at most " + DURATION_MAX.toDays() + " days"));
+        .or(() ->
+            Checks.refuseIf(
+                Durations.toJava(value).compareTo(DURATION_MAX) > 0,
+                what + " must be at most " + DURATION_MAX.toDays() + " days"));
   }
 
   public static Decision<ReceiverInfo> remove(String name) {

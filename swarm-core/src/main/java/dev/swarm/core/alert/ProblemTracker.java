@@ -97,18 +97,17 @@ public final class ProblemTracker {
               ? alert.toBuilder().setEndedAt(Durations.toWire(now)).setDelivered(false).build()
               : alert);
     }
-    current.forEach(
-        (key, observation) -> {
-          Alert known = alerts.get(key);
-          int limit =
-              observation.problem().getSeverity() == Problem.Severity.CRITICAL
-                  ? 2 * ALERTS_MAX
-                  : ALERTS_MAX;
-          if ((known == null ? alerts.size() < limit : known.hasEndedAt())
-              && isDue(observation, receiver)) {
-            alerts.put(key, open(observation.problem()));
-          }
-        });
+    current.forEach((key, observation) -> {
+      Alert known = alerts.get(key);
+      int limit =
+          observation.problem().getSeverity() == Problem.Severity.CRITICAL
+              ? 2 * ALERTS_MAX
+              : ALERTS_MAX;
+      if ((known == null ? alerts.size() < limit : known.hasEndedAt())
+          && isDue(observation, receiver)) {
+        alerts.put(key, open(observation.problem()));
+      }
+    });
     return outbox.toBuilder().clearAlerts().addAllAlerts(alerts.values()).build();
   }
 

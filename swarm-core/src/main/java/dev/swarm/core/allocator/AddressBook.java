@@ -43,9 +43,8 @@ public final class AddressBook {
   public Optional<String> draw(Network network, String wanted) {
     NetworkAllocations networkAllocations = page(network);
     Optional<String> drawn = networkAllocations.pool.find(wanted, networkAllocations.taken);
-    drawn.ifPresent(
-        address ->
-            networkAllocations.taken = networkAllocations.taken.plus(Addresses.bare(address)));
+    drawn.ifPresent(address ->
+        networkAllocations.taken = networkAllocations.taken.plus(Addresses.bare(address)));
     return drawn;
   }
 

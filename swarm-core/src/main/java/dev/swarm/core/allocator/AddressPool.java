@@ -69,9 +69,8 @@ final class AddressPool {
     config
         .getReservedMap()
         .values()
-        .forEach(
-            reserved ->
-                Subnet.address(reserved).ifPresent(address -> kept.add(address.getHostAddress())));
+        .forEach(reserved ->
+            Subnet.address(reserved).ifPresent(address -> kept.add(address.getHostAddress())));
     Subnet range = Subnet.parse(config.getRange()).filter(subnet::contains).orElse(subnet);
     parts.add(new SubnetRange(subnet, usableFirst(subnet, range), usableLast(subnet, range), kept));
   }

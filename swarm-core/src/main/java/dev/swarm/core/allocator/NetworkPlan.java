@@ -126,11 +126,10 @@ public record NetworkPlan(docker.swarmkit.v1.Network object, Optional<String> re
           .removedNetworks()
           .filter(this::isStillUsed)
           .sorted(Comparator.comparing(Network::id))
-          .forEach(
-              network -> {
-                subnets(network).forEach(subnetsHeld::add);
-                idsHeld.addAll(network.vxlanIds());
-              });
+          .forEach(network -> {
+            subnets(network).forEach(subnetsHeld::add);
+            idsHeld.addAll(network.vxlanIds());
+          });
     }
 
     /** Whether a removed network still has users other than the proxy's tasks. */

@@ -88,12 +88,11 @@ public enum NetworkReach {
   private static boolean hasServiceTask(Snapshot snapshot, NodeId node, String network) {
     return snapshot.tasksOn(node).tasks().keys().stream()
         .map(snapshot.tasks()::get)
-        .anyMatch(
-            task ->
-                task != null
-                    && !task.serviceId().isNone()
-                    && task.bindsNetworks()
-                    && task.networks().stream().anyMatch(at -> at.network().equals(network)));
+        .anyMatch(task ->
+            task != null
+                && !task.serviceId().isNone()
+                && task.bindsNetworks()
+                && task.networks().stream().anyMatch(at -> at.network().equals(network)));
   }
 
   /** Whether {@code node} is of a kind that this value allows on an overlay network. */

@@ -46,12 +46,11 @@ public final class NodeAttachments {
     }
     return addressBook
         .draw(network)
-        .map(
-            address -> {
-              List<Attachment> attachments = new ArrayList<>(node.networks());
-              attachments.add(new Attachment(network.id(), List.of(address)));
-              return node.withNetworks(attachments);
-            });
+        .map(address -> {
+          List<Attachment> attachments = new ArrayList<>(node.networks());
+          attachments.add(new Attachment(network.id(), List.of(address)));
+          return node.withNetworks(attachments);
+        });
   }
 
   static boolean isOn(Node node, String network) {
@@ -135,17 +134,15 @@ public final class NodeAttachments {
         .tasksOn(node.id())
         .tasks()
         .keys()
-        .forEach(
-            taskId -> {
-              Optional<Task> task = snapshot.tasks().find(taskId).filter(Task::holdsAddresses);
-              task.ifPresent(
-                  found ->
-                      found.networks().stream()
-                          .filter(attachment -> !attachment.addresses().isEmpty())
-                          .map(Attachment::network)
-                          .filter(snapshot.networks()::contains)
-                          .forEach(wanted::add));
-            });
+        .forEach(taskId -> {
+          Optional<Task> task = snapshot.tasks().find(taskId).filter(Task::holdsAddresses);
+          task.ifPresent(found ->
+              found.networks().stream()
+                  .filter(attachment -> !attachment.addresses().isEmpty())
+                  .map(Attachment::network)
+                  .filter(snapshot.networks()::contains)
+                  .forEach(wanted::add));
+        });
     return wanted;
   }
 }

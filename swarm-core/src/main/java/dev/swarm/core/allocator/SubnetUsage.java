@@ -30,12 +30,11 @@ public record SubnetUsage(String subnet, long inUse, long available) {
             .flatMap(addresses -> addresses.stream().flatMap(text -> subnet.find(text).stream()));
     Stream<BigInteger> unusable =
         Stream.of(subnet.first(), subnet.last())
-            .filter(
-                address ->
-                    !isBetween(
-                        address,
-                        AddressPool.usableFirst(subnet, subnet),
-                        AddressPool.usableLast(subnet, subnet)));
+            .filter(address ->
+                !isBetween(
+                    address,
+                    AddressPool.usableFirst(subnet, subnet),
+                    AddressPool.usableLast(subnet, subnet)));
     Set<BigInteger> used = Stream.concat(assigned, unusable).collect(Collectors.toSet());
     Subnet range = Subnet.parse(config.getRange()).filter(subnet::contains).orElse(subnet);
     long usedInRange =

@@ -205,12 +205,8 @@ public final class TaskNetworks {
     return snapshot
         .networks()
         .find(target)
-        .or(
-            () ->
-                snapshot
-                    .networks()
-                    .in(Indexes.NETWORKS_BY_NAME, Indexes.foldCase(target))
-                    .findAny());
+        .or(() ->
+            snapshot.networks().in(Indexes.NETWORKS_BY_NAME, Indexes.foldCase(target)).findAny());
   }
 
   public static Optional<Network> ingress(Snapshot snapshot) {

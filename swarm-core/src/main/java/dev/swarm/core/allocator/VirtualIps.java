@@ -40,10 +40,9 @@ public final class VirtualIps {
    */
   public static Optional<String> missing(Snapshot snapshot, ServiceSpec spec, Endpoint endpoint) {
     return networks(snapshot, spec).stream()
-        .filter(
-            network ->
-                endpoint.getVirtualIpsList().stream()
-                    .noneMatch(ip -> ip.getNetworkId().equals(network.id())))
+        .filter(network ->
+            endpoint.getVirtualIpsList().stream()
+                .noneMatch(ip -> ip.getNetworkId().equals(network.id())))
         .map(Network::name)
         .findFirst();
   }

@@ -126,10 +126,9 @@ public final class BackupCatalog {
     String id = saved.getSnapshot().getId();
     long savedAt =
         BackupHistory.backups(state).stream()
-            .filter(
-                backup ->
-                    backup.getVolumesList().stream()
-                        .anyMatch(one -> one.getSnapshot().getId().equals(id)))
+            .filter(backup ->
+                backup.getVolumesList().stream()
+                    .anyMatch(one -> one.getSnapshot().getId().equals(id)))
             .mapToLong(backup -> Generations.absolute(state, backup.getIndex()))
             .min()
             .orElse(Long.MAX_VALUE);

@@ -104,10 +104,9 @@ final class BackupChooser {
     return listings(chosen.getFirst())
         .limit(1)
         .flatMap(entry -> entry.backup.getVolumesList().stream())
-        .filter(
-            one ->
-                one.hasSnapshot()
-                    && chosen.stream().noneMatch(other -> other.getName().equals(one.getName())))
+        .filter(one ->
+            one.hasSnapshot()
+                && chosen.stream().noneMatch(other -> other.getName().equals(one.getName())))
         .toList();
   }
 
@@ -167,12 +166,10 @@ final class BackupChooser {
     }
     List<List<Entry>> complete =
         eligible(request).stream()
-            .filter(
-                backup ->
-                    wanted.stream().allMatch(all -> all.stream().anyMatch(one -> one.isIn(backup))))
-            .map(
-                backup ->
-                    wanted.stream().flatMap(List::stream).filter(one -> one.isIn(backup)).toList())
+            .filter(backup ->
+                wanted.stream().allMatch(all -> all.stream().anyMatch(one -> one.isIn(backup))))
+            .map(backup ->
+                wanted.stream().flatMap(List::stream).filter(one -> one.isIn(backup)).toList())
             .filter(BackupChooser::isOfOneRun)
             .toList();
     if (complete.isEmpty()) {
@@ -204,15 +201,12 @@ final class BackupChooser {
     Predicate<StartedRestore> comesAlong =
         started ->
             companions.stream()
-                .anyMatch(
-                    copy ->
-                        RepeatedRestores.concerns(
-                            state, started, copy.name(), copy.node().value()));
+                .anyMatch(copy ->
+                    RepeatedRestores.concerns(state, started, copy.name(), copy.node().value()));
     return RepeatedRestores.all(state).stream()
-        .filter(
-            started ->
-                (present.contains(started.getName()) && isRequestedCopy(started, request))
-                    || comesAlong.test(started))
+        .filter(started ->
+            (present.contains(started.getName()) && isRequestedCopy(started, request))
+                || comesAlong.test(started))
         .filter(started -> !started.getSnapshotId().isEmpty() || hasSeveralSnapshots(started))
         .toList();
   }
@@ -321,10 +315,9 @@ final class BackupChooser {
       RestoreVolumeRequest request) {
     StoredBackup newest =
         eligible(request).stream()
-            .filter(
-                backup ->
-                    !request.hasAt()
-                        || backup.getTakenAt().getSeconds() <= request.getAt().getSeconds())
+            .filter(backup ->
+                !request.hasAt()
+                    || backup.getTakenAt().getSeconds() <= request.getAt().getSeconds())
             .findFirst()
             .orElse(chosen.getFirst().backup);
     if (newest.getIndex() < chosen.getFirst().backup.getIndex()
@@ -508,12 +501,11 @@ final class BackupChooser {
     List<Entry> others = entriesOf(other.name());
     // A later backup that failed repeats a snapshot, possibly beside others or for another node.
     return listings(first)
-        .flatMap(
-            same ->
-                Stream.concat(
-                        others.stream().filter(one -> isFrom(one.volume, same.volume.getNodeId())),
-                        others.stream().filter(one -> BackupCatalog.isSameCopy(one.volume, copy)))
-                    .filter(one -> one.isIn(same.backup)))
+        .flatMap(same ->
+            Stream.concat(
+                    others.stream().filter(one -> isFrom(one.volume, same.volume.getNodeId())),
+                    others.stream().filter(one -> BackupCatalog.isSameCopy(one.volume, copy)))
+                .filter(one -> one.isIn(same.backup)))
         .map(Entry::saved)
         .findFirst()
         .or(() -> lastOf(other))

@@ -357,10 +357,9 @@ public record BackupControl(String requestId) {
       return Optional.of("cannot take backups: " + Drill.REASON);
     }
     return BackupCatalog.running(draft)
-        .filter(
-            one ->
-                kind != Kind.RESTORE_SWARM
-                    && !(kind == Kind.RESTORE_VOLUME && one.getKind() == Kind.BACKUP))
+        .filter(one ->
+            kind != Kind.RESTORE_SWARM
+                && !(kind == Kind.RESTORE_VOLUME && one.getKind() == Kind.BACKUP))
         .map(one -> "a backup or a restore is running: wait for it to end; see 'swarm backup ls'");
   }
 }

@@ -52,15 +52,13 @@ public final class BackupCoverage {
   /** Returns the copies with current data, including those that a backup must leave out. */
   static List<NodeVolume> withData(Snapshot state) {
     return Volumes.all(state).stream()
-        .filter(
-            copy ->
-                copy.isLatest()
-                    || (copy.state() == NodeVolume.State.FOUND && !isChallenger(state, copy)))
+        .filter(copy ->
+            copy.isLatest()
+                || (copy.state() == NodeVolume.State.FOUND && !isChallenger(state, copy)))
         .filter(copy -> !Volumes.isShared(state, copy.name(), copy.node()))
-        .filter(
-            copy ->
-                TaskData.named(copy.name()) instanceof TaskData.Volume
-                    && PathCoverage.boundPath(state, copy).isEmpty())
+        .filter(copy ->
+            TaskData.named(copy.name()) instanceof TaskData.Volume
+                && PathCoverage.boundPath(state, copy).isEmpty())
         .toList();
   }
 
@@ -200,11 +198,10 @@ public final class BackupCoverage {
   static Optional<String> unfinishedRestore(Snapshot state, List<NodeVolume> copies) {
     return copies.stream()
         .filter(copy -> state.nodes().contains(copy.node()))
-        .flatMap(
-            copy ->
-                UnfinishedInstalls.obstacle(state, copy.name(), copy.node())
-                    .or(() -> HeldPaths.obstacle(state, copy.name(), copy.node()))
-                    .stream())
+        .flatMap(copy ->
+            UnfinishedInstalls.obstacle(state, copy.name(), copy.node())
+                .or(() -> HeldPaths.obstacle(state, copy.name(), copy.node()))
+                .stream())
         .findFirst();
   }
 

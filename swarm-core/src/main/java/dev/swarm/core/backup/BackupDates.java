@@ -58,10 +58,9 @@ public final class BackupDates {
     BackupCatalog.stored(saved).stream()
         .filter(earlier -> earlier.hasState() && isFuture(of(earlier), of(restored)))
         .findFirst()
-        .map(
-            earlier ->
-                "Warning: the backup of %s was taken before this one, so a clock was wrong. To use that backup, name its date with --at."
-                    .formatted(of(earlier)))
+        .map(earlier ->
+            "Warning: the backup of %s was taken before this one, so a clock was wrong. To use that backup, name its date with --at."
+                .formatted(of(earlier)))
         .ifPresent(warnings::add);
     return warnings;
   }

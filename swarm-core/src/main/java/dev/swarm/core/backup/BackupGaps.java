@@ -229,14 +229,12 @@ public final class BackupGaps {
   private static boolean isUndeclared(Snapshot state, UnsavedData data) {
     return state
         .serviceNamed(data.getService())
-        .filter(
-            service ->
-                service.template().spec().getContainer().getMountsList().stream()
-                    .noneMatch(mount -> declares(mount, data)))
-        .filter(
-            service ->
-                data.getKind() != UnsavedData.Kind.ANONYMOUS_VOLUME
-                    || !UnsavedMounts.isKeptOnceWritten(state, service, data.getName()))
+        .filter(service ->
+            service.template().spec().getContainer().getMountsList().stream()
+                .noneMatch(mount -> declares(mount, data)))
+        .filter(service ->
+            data.getKind() != UnsavedData.Kind.ANONYMOUS_VOLUME
+                || !UnsavedMounts.isKeptOnceWritten(state, service, data.getName()))
         .isPresent();
   }
 
@@ -252,14 +250,12 @@ public final class BackupGaps {
     return state.table(StoredKinds.PROJECTS).stream()
         .map(project -> project.state())
         .filter(ProjectState::hasDirectory)
-        .filter(
-            project ->
-                project.getDirectory().getSourcesList().stream()
-                    .noneMatch(source -> source.getPath().equals(project.getDirectory().getPath())))
-        .map(
-            project ->
-                "the files in %s that project %s does not mount, such as its Compose file and .env"
-                    .formatted(project.getDirectory().getPath(), project.getStack()))
+        .filter(project ->
+            project.getDirectory().getSourcesList().stream()
+                .noneMatch(source -> source.getPath().equals(project.getDirectory().getPath())))
+        .map(project ->
+            "the files in %s that project %s does not mount, such as its Compose file and .env"
+                .formatted(project.getDirectory().getPath(), project.getStack()))
         .sorted();
   }
 
@@ -268,10 +264,9 @@ public final class BackupGaps {
     return Stream.of(service.spec().getTask().getContainer().getImage())
         .filter(
             image -> !image.isEmpty() && !image.contains("@") && !PushedReference.isPushed(image))
-        .map(
-            image ->
-                "image %1$s, which may exist only on a node: if no registry has it, run 'swarm image push %1$s', and deploy again with the image %2$s"
-                    .formatted(image, PushedReference.of(image)));
+        .map(image ->
+            "image %1$s, which may exist only on a node: if no registry has it, run 'swarm image push %1$s', and deploy again with the image %2$s"
+                .formatted(image, PushedReference.of(image)));
   }
 
   /** Returns the nodes to ask for the data that only their engines know of. */
@@ -279,34 +274,32 @@ public final class BackupGaps {
     return state.nodes().stream()
         .filter(node -> state.has(ClusterFeature.PATH_BACKUPS) && node.isReady())
         .map(Node::id)
-        .filter(
-            node ->
-                PathCoverage.nodeObstacle(state, node).isEmpty()
-                    && state.tasksOnInOrder(node).findAny().isPresent())
+        .filter(node ->
+            PathCoverage.nodeObstacle(state, node).isEmpty()
+                && state.tasksOnInOrder(node).findAny().isPresent())
         .sorted()
         .toList();
   }
 
   /** Stores the nodes' answers, which are not trusted. */
   public static Decision<Snapshot> record(BackupSteps steps, List<UnsavedData> answers) {
-    return steps.step(
-        (draft, context, operation) -> {
-          BackupPlan.Builder plan = BackupCatalog.plan(draft).toBuilder().clearUnsaved();
-          answers.stream()
-              .filter(data -> isUndeclared(draft, data))
-              .distinct()
-              .limit(REPORTED_MAX)
-              .map(BackupGaps::sanitize)
-              .forEach(plan::addUnsaved);
-          BackupGaps gaps = new BackupGaps(draft);
-          note(
-              plan.getUnsavedList().stream()
-                  .filter(data -> data.getKind() == UnsavedData.Kind.REPLACED_PATH)
-                  .map(data -> gaps.ofReported(data).describe())
-                  .toList(),
-              operation);
-          return List.of(BackupCatalog.put(plan));
-        });
+    return steps.step((draft, context, operation) -> {
+      BackupPlan.Builder plan = BackupCatalog.plan(draft).toBuilder().clearUnsaved();
+      answers.stream()
+          .filter(data -> isUndeclared(draft, data))
+          .distinct()
+          .limit(REPORTED_MAX)
+          .map(BackupGaps::sanitize)
+          .forEach(plan::addUnsaved);
+      BackupGaps gaps = new BackupGaps(draft);
+      note(
+          plan.getUnsavedList().stream()
+              .filter(data -> data.getKind() == UnsavedData.Kind.REPLACED_PATH)
+              .map(data -> gaps.ofReported(data).describe())
+              .toList(),
+          operation);
+      return List.of(BackupCatalog.put(plan));
+    });
   }
 
   private static UnsavedData sanitize(UnsavedData data) {

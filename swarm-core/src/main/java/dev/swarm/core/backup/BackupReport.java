@@ -48,10 +48,9 @@ public final class BackupReport {
     BackupControl.due(state).map(Durations::toWire).ifPresent(status::setNextAt);
     BackupCatalog.stored(state).stream()
         .filter(StoredBackup::hasState)
-        .map(
-            backup ->
-                summary(backup).toBuilder()
-                    .setEarlierRepository(BackupHistory.earlierRepository(state, backup)))
+        .map(backup ->
+            summary(backup).toBuilder()
+                .setEarlierRepository(BackupHistory.earlierRepository(state, backup)))
         .forEach(status::addBackups);
     Map<String, List<VolumeBackup>> snapshots = BackupHistory.snapshots(state);
     return status
@@ -134,12 +133,11 @@ public final class BackupReport {
       }
     }
     List<String> paths = PathCoverage.all(state).stream().map(PathCopy::path).toList();
-    snapshots.forEach(
-        (name, saved) -> {
-          if (Volumes.named(state, name).isEmpty() && !paths.contains(name)) {
-            volumes.add(saved.getFirst().toBuilder().clearNodeId().clearNodeName().build());
-          }
-        });
+    snapshots.forEach((name, saved) -> {
+      if (Volumes.named(state, name).isEmpty() && !paths.contains(name)) {
+        volumes.add(saved.getFirst().toBuilder().clearNodeId().clearNodeName().build());
+      }
+    });
     return volumes;
   }
 
@@ -148,10 +146,9 @@ public final class BackupReport {
       Snapshot state, VolumeBackup now, Map<String, List<VolumeBackup>> snapshots) {
     return snapshots.getOrDefault(now.getName(), List.of()).stream()
         .findFirst()
-        .filter(
-            saved ->
-                TaskData.named(saved.getName()) instanceof TaskData.HostPath
-                    && PathRestores.home(state, saved).value().equals(now.getNodeId()));
+        .filter(saved ->
+            TaskData.named(saved.getName()) instanceof TaskData.HostPath
+                && PathRestores.home(state, saved).value().equals(now.getNodeId()));
   }
 
   static BackupSummary summary(StoredBackup backup) {

@@ -60,12 +60,11 @@ record BackupRetention(Snapshot state, Map<String, Boolean> listed) {
     kept.addAll(RepeatedRestores.backups(state));
     Map<String, List<VolumeBackup>> newer = new HashMap<>();
     Set<String> unused = new TreeSet<>(plan.getExpiredSnapshotsList());
-    listed.forEach(
-        (id, own) -> {
-          if (own) {
-            unused.add(id);
-          }
-        });
+    listed.forEach((id, own) -> {
+      if (own) {
+        unused.add(id);
+      }
+    });
     stored.stream().flatMap(BackupRetention::snapshots).forEach(unused::add);
     List<Change> changes = new ArrayList<>();
     List<StoredBackup> remaining = new ArrayList<>(stored);
@@ -87,9 +86,8 @@ record BackupRetention(Snapshot state, Map<String, Boolean> listed) {
       }
       backup.getVolumesList().stream()
           .filter(VolumeBackup::hasSnapshot)
-          .forEach(
-              volume ->
-                  newer.computeIfAbsent(volume.getName(), name -> new ArrayList<>()).add(volume));
+          .forEach(volume ->
+              newer.computeIfAbsent(volume.getName(), name -> new ArrayList<>()).add(volume));
       snapshots(backup.build()).forEach(unused::remove);
       if (!backup.hasState() && backup.getVolumesCount() == 0) {
         changes.add(BackupCatalog.remove(stored.get(i)));
@@ -175,11 +173,10 @@ record BackupRetention(Snapshot state, Map<String, Boolean> listed) {
     return backups.stream()
         .flatMap(backup -> emptiedVolumes(backup, plan))
         .distinct()
-        .map(
-            name ->
-                backups.stream()
-                    .filter(backup -> emptiedVolumes(backup, plan).noneMatch(name::equals))
-                    .toList());
+        .map(name ->
+            backups.stream()
+                .filter(backup -> emptiedVolumes(backup, plan).noneMatch(name::equals))
+                .toList());
   }
 
   private static Stream<String> emptiedVolumes(StoredBackup backup, BackupPlanOrBuilder plan) {
@@ -199,11 +196,10 @@ record BackupRetention(Snapshot state, Map<String, Boolean> listed) {
         (count, period) -> {
           Set<LocalDate> periods = new HashSet<>();
           newestFirst.stream()
-              .filter(
-                  backup ->
-                      periods.add(
-                          period.apply(
-                              LocalDate.ofInstant(Durations.toJava(backup.getTakenAt()), zone))))
+              .filter(backup ->
+                  periods.add(
+                      period.apply(
+                          LocalDate.ofInstant(Durations.toJava(backup.getTakenAt()), zone))))
               .limit(count)
               .forEach(backup -> kept.add(backup.getId()));
         };

@@ -79,11 +79,10 @@ public record BackupSteps(String id, Phase phase) {
       BackupTarget.Builder target =
           plan.getTarget().toBuilder().setSettings(operation.getWork().getSettings());
       BackupHistory.movedBy(plan, operation.getWork())
-          .ifPresent(
-              earlier ->
-                  target
-                      .setPassword(earlier.getRepository().getPassword())
-                      .setRepositoryId(earlier.getRepositoryId()));
+          .ifPresent(earlier ->
+              target
+                  .setPassword(earlier.getRepository().getPassword())
+                  .setRepositoryId(earlier.getRepositoryId()));
       return target.build();
     }
     return operation.getKind() == Kind.ENABLE && plan.hasCandidate()
@@ -117,21 +116,19 @@ public record BackupSteps(String id, Phase phase) {
   }
 
   public Decision<Snapshot> advance(Phase next) {
-    return step(
-        (draft, context, operation) -> {
-          operation.setPhase(next);
-          return List.of();
-        });
+    return step((draft, context, operation) -> {
+      operation.setPhase(next);
+      return List.of();
+    });
   }
 
   /** Stores an update's settings, with which the leader has opened the repository. */
   public Decision<Snapshot> updated() {
-    return step(
-        (draft, context, operation) -> {
-          BackupPlan.Builder plan = BackupCatalog.plan(draft).toBuilder();
-          update(draft, operation, plan, context.now());
-          return List.of(BackupCatalog.put(plan));
-        });
+    return step((draft, context, operation) -> {
+      BackupPlan.Builder plan = BackupCatalog.plan(draft).toBuilder();
+      update(draft, operation, plan, context.now());
+      return List.of(BackupCatalog.put(plan));
+    });
   }
 
   /** Moves an update's settings to the plan, and ends the update. */
@@ -157,14 +154,13 @@ public record BackupSteps(String id, Phase phase) {
             .filter(one -> one.getMode() == Mode.PAUSE)
             .map(VolumeBackup::getName)
             .toList();
-    return step(
-        (draft, context, operation) -> {
-          note(
-              operation,
-              "Warning: each backup of volume %s pauses a container with a health check. Docker Engine then calls the container unhealthy until its next check, so a proxy such as Traefik's Docker provider sends it no requests. If you use one, shorten the check's interval."
-                  .formatted(String.join(", ", paused)));
-          return List.of();
-        });
+    return step((draft, context, operation) -> {
+      note(
+          operation,
+          "Warning: each backup of volume %s pauses a container with a health check. Docker Engine then calls the container unhealthy until its next check, so a proxy such as Traefik's Docker provider sends it no requests. If you use one, shorten the check's interval."
+              .formatted(String.join(", ", paused)));
+      return List.of();
+    });
   }
 
   /** Gives each failed volume its last snapshot in the operation's repository. */
@@ -258,24 +254,22 @@ public record BackupSteps(String id, Phase phase) {
    * @param lostImages the pushed images that no manager has
    */
   public Decision<Snapshot> stateSaved(Instant at, ResticSnapshot saved, List<String> lostImages) {
-    return step(
-        (draft, context, operation) -> {
-          String failure = noteLostImages(operation, lostImages);
-          List<Change> changes = recorded(draft, operation, at, saved, failure);
-          Snapshot after = BackupCatalog.after(draft, changes);
-          noteUndecided(after, operation);
-          if (operation.getKind() == Kind.ENABLE) {
-            BackupGaps.note(after, operation);
-            String outcome = outcomeOfEnabling(incompleteness(operation.getWork()));
-            return concat(changes, end(draft, operation, Phase.DONE, outcome, context.now()));
-          }
-          BackupWork.Builder work =
-              operation.setPhase(Phase.VERIFYING).getWorkBuilder().clearSaved();
-          if (!lostImages.isEmpty() && work.getGaps().isEmpty()) {
-            work.setGaps("it lacks a pushed image");
-          }
-          return changes;
-        });
+    return step((draft, context, operation) -> {
+      String failure = noteLostImages(operation, lostImages);
+      List<Change> changes = recorded(draft, operation, at, saved, failure);
+      Snapshot after = BackupCatalog.after(draft, changes);
+      noteUndecided(after, operation);
+      if (operation.getKind() == Kind.ENABLE) {
+        BackupGaps.note(after, operation);
+        String outcome = outcomeOfEnabling(incompleteness(operation.getWork()));
+        return concat(changes, end(draft, operation, Phase.DONE, outcome, context.now()));
+      }
+      BackupWork.Builder work = operation.setPhase(Phase.VERIFYING).getWorkBuilder().clearSaved();
+      if (!lostImages.isEmpty() && work.getGaps().isEmpty()) {
+        work.setGaps("it lacks a pushed image");
+      }
+      return changes;
+    });
   }
 
   private static void noteUndecided(Snapshot state, BackupOperation.Builder operation) {
@@ -353,20 +347,19 @@ public record BackupSteps(String id, Phase phase) {
    * The phase repeats while more data is due. No backup expires while the repository is damaged.
    */
   public Decision<Snapshot> verified(BackupJobStatus result) {
-    return step(
-        (draft, context, operation) -> {
-          BackupPlan.Builder plan = BackupCatalog.plan(draft).toBuilder();
-          if (result.getLocked()) {
-            return finish(draft, operation, plan, true, context.now());
-          }
-          plan.setDamage(result.getDamage());
-          if (!result.getDamage().isEmpty()) {
-            return finish(draft, operation, plan, false, context.now());
-          }
-          boolean moreIsDue = new ReadBackRotation(draft, operation.build()).recordIntact(plan);
-          operation.setPhase(moreIsDue ? Phase.VERIFYING : Phase.EXPIRING);
-          return List.of(BackupCatalog.put(plan));
-        });
+    return step((draft, context, operation) -> {
+      BackupPlan.Builder plan = BackupCatalog.plan(draft).toBuilder();
+      if (result.getLocked()) {
+        return finish(draft, operation, plan, true, context.now());
+      }
+      plan.setDamage(result.getDamage());
+      if (!result.getDamage().isEmpty()) {
+        return finish(draft, operation, plan, false, context.now());
+      }
+      boolean moreIsDue = new ReadBackRotation(draft, operation.build()).recordIntact(plan);
+      operation.setPhase(moreIsDue ? Phase.VERIFYING : Phase.EXPIRING);
+      return List.of(BackupCatalog.put(plan));
+    });
   }
 
   /**
@@ -375,27 +368,25 @@ public record BackupSteps(String id, Phase phase) {
    * @param listed as in {@link BackupJobStatus}
    */
   public Decision<Snapshot> expire(Map<String, Boolean> listed) {
-    return step(
-        (draft, context, operation) -> {
-          if (listed.size() > SNAPSHOTS_MAX) {
-            note(
-                operation,
-                "Warning: the repository has %d snapshots, but Swarm supports %d. Keep fewer backups, or further ones will fail."
-                    .formatted(listed.size(), SNAPSHOTS_MAX));
-          }
-          return new BackupRetention(draft, listed).apply();
-        });
+    return step((draft, context, operation) -> {
+      if (listed.size() > SNAPSHOTS_MAX) {
+        note(
+            operation,
+            "Warning: the repository has %d snapshots, but Swarm supports %d. Keep fewer backups, or further ones will fail."
+                .formatted(listed.size(), SNAPSHOTS_MAX));
+      }
+      return new BackupRetention(draft, listed).apply();
+    });
   }
 
   public Decision<Snapshot> expired(boolean locked) {
-    return step(
-        (draft, context, operation) -> {
-          BackupPlan.Builder plan = BackupCatalog.plan(draft).toBuilder();
-          if (!locked) {
-            plan.clearExpiredSnapshots();
-          }
-          return finish(draft, operation, plan, locked, context.now());
-        });
+    return step((draft, context, operation) -> {
+      BackupPlan.Builder plan = BackupCatalog.plan(draft).toBuilder();
+      if (!locked) {
+        plan.clearExpiredSnapshots();
+      }
+      return finish(draft, operation, plan, locked, context.now());
+    });
   }
 
   private static List<Change> finish(

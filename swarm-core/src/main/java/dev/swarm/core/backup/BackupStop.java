@@ -68,18 +68,16 @@ public final class BackupStop {
   public Decision<Snapshot> begin() {
     VolumeOperation freeze =
         VolumeOperation.of(id, names, node, NodeId.NONE, VolumeOperation.Phase.FROZEN);
-    return steps.step(
-        (draft, context, operation) ->
-            obstacle(draft).isPresent()
-                ? List.of()
-                : List.of(new Change.Put<>(StoredKinds.VOLUME_OPERATIONS, freeze)));
+    return steps.step((draft, context, operation) ->
+        obstacle(draft).isPresent()
+            ? List.of()
+            : List.of(new Change.Put<>(StoredKinds.VOLUME_OPERATIONS, freeze)));
   }
 
   public Decision<Snapshot> end() {
-    return steps.step(
-        (draft, context, operation) ->
-            freeze(draft).isPresent()
-                ? List.of(new Change.Remove(StoredKinds.VOLUME_OPERATIONS, id))
-                : List.of());
+    return steps.step((draft, context, operation) ->
+        freeze(draft).isPresent()
+            ? List.of(new Change.Remove(StoredKinds.VOLUME_OPERATIONS, id))
+            : List.of());
   }
 }

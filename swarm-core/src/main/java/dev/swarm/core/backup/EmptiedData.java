@@ -54,9 +54,8 @@ public final class EmptiedData {
         .flatMap(latest -> latest.getVolumesList().stream())
         .filter(
             saved -> saved.getLacksEarlierData() && isEmpty(saved) && saved.getError().isEmpty())
-        .filter(
-            saved ->
-                Volumes.named(state, saved.getName()).stream().noneMatch(NodeVolume::isUnresolved))
+        .filter(saved ->
+            Volumes.named(state, saved.getName()).stream().noneMatch(NodeVolume::isUnresolved))
         .toList();
   }
 

@@ -57,24 +57,22 @@ public final class LeftoverVolumes {
   static Stream<String> warnings(Snapshot state) {
     return newNodes(state)
         .filter(node -> !canMoveAside(node) && names(state, node).findAny().isPresent())
-        .map(
-            node ->
-                "Node %s runs no current Swarm daemon, so tasks use its existing volumes unless a backup replaces them."
-                    .formatted(NodeNames.distinct(state, node.id())));
+        .map(node ->
+            "Node %s runs no current Swarm daemon, so tasks use its existing volumes unless a backup replaces them."
+                .formatted(NodeNames.distinct(state, node.id())));
   }
 
   /** Tells the operator where the files of the volumes in {@code kept} are. */
   public static Decision<Snapshot> moved(
       BackupSteps steps, List<VolumeRestore> volumes, List<String> kept) {
-    return steps.step(
-        (draft, context, operation) -> {
-          for (VolumeRestore volume : volumes) {
-            if (kept.contains(volume.getName())) {
-              BackupSteps.note(operation, describeMoved(draft, volume));
-            }
-          }
-          return List.of();
-        });
+    return steps.step((draft, context, operation) -> {
+      for (VolumeRestore volume : volumes) {
+        if (kept.contains(volume.getName())) {
+          BackupSteps.note(operation, describeMoved(draft, volume));
+        }
+      }
+      return List.of();
+    });
   }
 
   private static String describeMoved(Snapshot draft, VolumeRestore volume) {
@@ -122,11 +120,10 @@ public final class LeftoverVolumes {
             ? Stream.of(new Slot.OnNode(node.id()))
             : IntStream.rangeClosed(1, Math.clamp(service.replicas(), 1, VolumeMarks.REPORTED_MAX))
                 .mapToObj(Slot.Replica::new);
-    return slots.flatMap(
-        slot -> {
-          TaskTemplate template = service.at(slot).template();
-          return VolumeNames.local(template).stream()
-              .map(mount -> VolumeNames.of(mount, template, slot, node));
-        });
+    return slots.flatMap(slot -> {
+      TaskTemplate template = service.at(slot).template();
+      return VolumeNames.local(template).stream()
+          .map(mount -> VolumeNames.of(mount, template, slot, node));
+    });
   }
 }

@@ -209,9 +209,8 @@ final class NodeDataPlanner {
     List<NodeVolume> used = Volumes.withData(state, copy.name());
     return !used.contains(copy)
         && used.stream()
-            .anyMatch(
-                other ->
-                    next.id().value().equals(work.getSuccessorsMap().get(other.node().value())));
+            .anyMatch(other ->
+                next.id().value().equals(work.getSuccessorsMap().get(other.node().value())));
   }
 
   /** Returns the copy's name on another node, which differs if a template has the node's name. */
@@ -246,15 +245,13 @@ final class NodeDataPlanner {
   /** A successor of several nodes has room for only one of their copies of a path. */
   private Optional<String> otherRestore(VolumeBackup saved, Node next) {
     return operation.getWork().getRestoresList().stream()
-        .filter(
-            one ->
-                one.getName().equals(saved.getName()) && one.getNodeId().equals(next.id().value()))
+        .filter(one ->
+            one.getName().equals(saved.getName()) && one.getNodeId().equals(next.id().value()))
         .map(VolumeRestore::getBackup)
         .filter(other -> !other.getNodeId().equals(saved.getNodeId()))
         .findFirst()
-        .map(
-            other ->
-                "node %s gets the copy of node %s".formatted(next.name(), other.getNodeName()));
+        .map(other ->
+            "node %s gets the copy of node %s".formatted(next.name(), other.getNodeName()));
   }
 
   private List<Change> leaveBehind(PathCopy copy, Optional<VolumeBackup> saved, String why) {
@@ -308,9 +305,8 @@ final class NodeDataPlanner {
 
   private boolean isPlanned(BackupWork work, NodeVolume copy) {
     return work.getRestoresList().stream()
-        .anyMatch(
-            one ->
-                one.getName().equals(copy.name()) && one.getNodeId().equals(copy.node().value()));
+        .anyMatch(one ->
+            one.getName().equals(copy.name()) && one.getNodeId().equals(copy.node().value()));
   }
 
   /** Volumes that share a task must be from one time, so one unusable copy decides for all. */

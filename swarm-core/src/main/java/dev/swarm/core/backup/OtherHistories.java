@@ -120,9 +120,8 @@ public final class OtherHistories {
   /** An unreadable state, as of a copy with a newer version, may list any backup before it. */
   private Stream<StoredBackup> mayBeListed() {
     return histories.unknown().map(Listed::date).min(Comparator.naturalOrder()).stream()
-        .flatMap(
-            oldest ->
-                own.backups().stream().filter(backup -> !BackupDates.of(backup).isAfter(oldest)));
+        .flatMap(oldest ->
+            own.backups().stream().filter(backup -> !BackupDates.of(backup).isAfter(oldest)));
   }
 
   private Change warn(BackupOperation.Builder operation) {

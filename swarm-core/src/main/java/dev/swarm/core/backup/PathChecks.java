@@ -65,15 +65,14 @@ public final class PathChecks {
 
   /** Stores the nodes' answers, which are not trusted. */
   public static Decision<Snapshot> record(BackupSteps steps, Map<NodeId, List<PathCheck>> answers) {
-    return steps.step(
-        (draft, context, operation) -> {
-          BackupPlan.Builder plan = BackupCatalog.plan(draft).toBuilder().clearPathChecks();
-          PathCoverage.toCheck(draft).stream()
-              .limit(CHECKS_MAX)
-              .map(copy -> check(copy).setResult(result(draft, copy, answers)))
-              .forEach(plan::addPathChecks);
-          return List.of(BackupCatalog.put(plan));
-        });
+    return steps.step((draft, context, operation) -> {
+      BackupPlan.Builder plan = BackupCatalog.plan(draft).toBuilder().clearPathChecks();
+      PathCoverage.toCheck(draft).stream()
+          .limit(CHECKS_MAX)
+          .map(copy -> check(copy).setResult(result(draft, copy, answers)))
+          .forEach(plan::addPathChecks);
+      return List.of(BackupCatalog.put(plan));
+    });
   }
 
   /** A path that needs a decision still needs one while its node does not answer. */

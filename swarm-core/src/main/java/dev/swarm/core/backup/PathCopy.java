@@ -56,10 +56,9 @@ record PathCopy(
 
   List<Service> writers() {
     return services.stream()
-        .filter(
-            service ->
-                HostData.mounts(service.spec().getTask())
-                    .anyMatch(mount -> mount.writes() && mount.path().equals(path)))
+        .filter(service ->
+            HostData.mounts(service.spec().getTask())
+                .anyMatch(mount -> mount.writes() && mount.path().equals(path)))
         .toList();
   }
 

@@ -99,11 +99,10 @@ final class PathCoverage {
     return HostData.mounts(service.spec().getTask())
         .filter(mount -> !mount.isSharedBy(service.spec()))
         .filter(mount -> !HostPathRule.isSpecial(HostPaths.of(state, service).get(mount.path())))
-        .flatMap(
-            mount ->
-                nodes(state, service, mount)
-                    .distinct()
-                    .map(node -> copyOn(state, service, mount, node)));
+        .flatMap(mount ->
+            nodes(state, service, mount)
+                .distinct()
+                .map(node -> copyOn(state, service, mount, node)));
   }
 
   private static PathCopy copyOn(
@@ -143,11 +142,10 @@ final class PathCoverage {
     return Stream.concat(
         recorded.stream(),
         state.tasksOf(service.id()).slots().keys().stream()
-            .flatMap(
-                slot ->
-                    slot instanceof Slot.OnNode(NodeId node)
-                        ? Stream.of(node)
-                        : rule.lastNode(slot).stream()));
+            .flatMap(slot ->
+                slot instanceof Slot.OnNode(NodeId node)
+                    ? Stream.of(node)
+                    : rule.lastNode(slot).stream()));
   }
 
   /** A project's paths keep their data while the project is down. */
@@ -203,15 +201,13 @@ final class PathCoverage {
   private static Stream<VolumeBackup> stillSaved(Snapshot state) {
     StoredBackup latest = BackupCatalog.latest(state).orElse(StoredBackup.getDefaultInstance());
     return latest.getVolumesList().stream()
-        .filter(
-            saved ->
-                TaskData.named(saved.getName()) instanceof TaskData.HostPath
-                    && saved.getMode() != Mode.OFF
-                    && (saved.hasSnapshot() || !saved.getByDefault()))
-        .filter(
-            saved ->
-                BackupCatalog.plan(state).getForgottenVolumesOrDefault(saved.getName(), 0)
-                    < latest.getIndex());
+        .filter(saved ->
+            TaskData.named(saved.getName()) instanceof TaskData.HostPath
+                && saved.getMode() != Mode.OFF
+                && (saved.hasSnapshot() || !saved.getByDefault()))
+        .filter(saved ->
+            BackupCatalog.plan(state).getForgottenVolumesOrDefault(saved.getName(), 0)
+                < latest.getIndex());
   }
 
   /** Returns the host path that has a volume's data. Only a plain volume can have a mark. */
@@ -243,10 +239,9 @@ final class PathCoverage {
   static boolean isInDirectory(Snapshot state, List<String> stacks, String path, NodeId node) {
     return stacks.stream()
         .map(stack -> ProjectControl.find(state, stack).getDirectory())
-        .anyMatch(
-            directory ->
-                directory.getNodeId().equals(node.value())
-                    && (path + "/").startsWith(directory.getPath() + "/"));
+        .anyMatch(directory ->
+            directory.getNodeId().equals(node.value())
+                && (path + "/").startsWith(directory.getPath() + "/"));
   }
 
   /** Returns why a node can neither save nor restore a host path. */

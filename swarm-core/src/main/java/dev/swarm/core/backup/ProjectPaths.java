@@ -28,11 +28,10 @@ final class ProjectPaths {
         .filter(
             stack -> PathCoverage.isInDirectory(state, List.of(stack), copy.path(), copy.node()))
         .findFirst()
-        .ifPresent(
-            stack ->
-                backup
-                    .setProject(stack)
-                    .setPathInProject(copy.path().substring(directory(state, stack).length())));
+        .ifPresent(stack ->
+            backup
+                .setProject(stack)
+                .setPathInProject(copy.path().substring(directory(state, stack).length())));
   }
 
   private static String directory(Snapshot state, String stack) {
@@ -44,9 +43,8 @@ final class ProjectPaths {
     StoredBackup.Builder relocated = backup.toBuilder();
     for (VolumeBackup.Builder volume : relocated.getVolumesBuilderList()) {
       presentPath(volume.build())
-          .filter(
-              path ->
-                  backup.getVolumesList().stream().noneMatch(other -> other.getName().equals(path)))
+          .filter(path ->
+              backup.getVolumesList().stream().noneMatch(other -> other.getName().equals(path)))
           .ifPresent(volume::setName);
     }
     return relocated.build();

@@ -61,13 +61,11 @@ final class RepeatedRestores {
 
   private static List<StartedRestore> others(Snapshot state, List<VolumeRestore> restores) {
     return recorded(state)
-        .filter(
-            started ->
-                restores.stream()
-                    .noneMatch(
-                        one ->
-                            concerns(state, started, one.getName(), one.getNodeId())
-                                || concerns(state, started, one.getName(), one.getSourceNodeId())))
+        .filter(started ->
+            restores.stream()
+                .noneMatch(one ->
+                    concerns(state, started, one.getName(), one.getNodeId())
+                        || concerns(state, started, one.getName(), one.getSourceNodeId())))
         .toList();
   }
 
@@ -98,10 +96,9 @@ final class RepeatedRestores {
     List<StartedRestore> unrecorded =
         holds(state)
             .filter(hold -> hasNode(state, hold))
-            .filter(
-                hold ->
-                    byName.getOrDefault(hold.getName(), List.of()).stream()
-                        .noneMatch(one -> concerns(state, one, hold.getName(), hold.getNodeId())))
+            .filter(hold ->
+                byName.getOrDefault(hold.getName(), List.of()).stream()
+                    .noneMatch(one -> concerns(state, one, hold.getName(), hold.getNodeId())))
             .toList();
     return Stream.concat(recorded.stream(), fromOperations(state, unrecorded)).toList();
   }
@@ -180,15 +177,13 @@ final class RepeatedRestores {
     BackupCatalog.operations(state)
         .flatMap(operation -> operation.getWork().getRestoresList().stream())
         .filter(VolumeRestore::hasBackup)
-        .forEach(
-            one ->
-                snapshots.putIfAbsent(
-                    hold(one.getName(), one.getNodeId()), one.getBackup().getSnapshot().getId()));
+        .forEach(one ->
+            snapshots.putIfAbsent(
+                hold(one.getName(), one.getNodeId()), one.getBackup().getSnapshot().getId()));
     return holds.stream()
-        .filter(
-            hold ->
-                snapshots.containsKey(hold)
-                    || TaskData.named(hold.getName()) instanceof TaskData.Volume)
+        .filter(hold ->
+            snapshots.containsKey(hold)
+                || TaskData.named(hold.getName()) instanceof TaskData.Volume)
         .map(hold -> hold.toBuilder().setSnapshotId(snapshots.getOrDefault(hold, "")).build());
   }
 }

@@ -94,24 +94,22 @@ record ReplacementNodeChooser(Snapshot state, List<Node> lost, List<Node> ready)
     Comparator<Node> bestFirst =
         Comparator.comparing((Node node) -> !VolumeGroup.canRestore(node))
             .thenComparing(node -> !node.isActive())
-            .thenComparingInt(
-                node ->
-                    Collections.frequency(successors, node.id()) + (isOld(state, node) ? 1 : 0));
+            .thenComparingInt(node ->
+                Collections.frequency(successors, node.id()) + (isOld(state, node) ? 1 : 0));
     return usable().min(bestFirst);
   }
 
   /** Gives each successor the labels that it lacks. */
   static List<Change> inheritLabels(Map<Node, Node> replacements) {
     Map<NodeId, Node> labelled = new TreeMap<>();
-    replacements.forEach(
-        (old, chosen) -> {
-          Node next = labelled.getOrDefault(chosen.id(), chosen);
-          NodeSpec.Builder spec = next.spec().toBuilder();
-          spec.getAnnotationsBuilder()
-              .putAllLabels(old.spec().getAnnotations().getLabelsMap())
-              .putAllLabels(next.spec().getAnnotations().getLabelsMap());
-          labelled.put(next.id(), next.withSpec(spec.build()));
-        });
+    replacements.forEach((old, chosen) -> {
+      Node next = labelled.getOrDefault(chosen.id(), chosen);
+      NodeSpec.Builder spec = next.spec().toBuilder();
+      spec.getAnnotationsBuilder()
+          .putAllLabels(old.spec().getAnnotations().getLabelsMap())
+          .putAllLabels(next.spec().getAnnotations().getLabelsMap());
+      labelled.put(next.id(), next.withSpec(spec.build()));
+    });
     return labelled.values().stream().<Change>map(Change.PutNode::new).toList();
   }
 
@@ -125,11 +123,10 @@ record ReplacementNodeChooser(Snapshot state, List<Node> lost, List<Node> ready)
         if (constraint.isEmpty()) {
           continue;
         }
-        replacements.forEach(
-            (old, chosen) -> {
-              Node next = labelled.nodes().find(chosen.id()).orElseThrow();
-              explain(labelled, service, text, constraint.get(), old, next).ifPresent(notes::add);
-            });
+        replacements.forEach((old, chosen) -> {
+          Node next = labelled.nodes().find(chosen.id()).orElseThrow();
+          explain(labelled, service, text, constraint.get(), old, next).ifPresent(notes::add);
+        });
       }
     }
     return notes.stream();

@@ -77,28 +77,24 @@ public final class RepositoryIdentity {
 
   /** Stores the ID of the repository that a backup has opened. */
   public static Decision<Snapshot> opened(BackupSteps steps, String id) {
-    return steps.step(
-        (draft, context, operation) -> {
-          operation.setPhase(Phase.SAVING_VOLUMES);
-          if (!draft.has(ClusterFeature.REPOSITORY_IDS)) {
-            return List.of();
-          }
-          BackupPlan.Builder plan = BackupCatalog.plan(draft).toBuilder();
-          BackupTarget.Builder present = plan.getTargetBuilder();
-          if (operation.getKind() != Kind.ENABLE) {
-            present.setRepositoryId(id);
-            return List.of(BackupCatalog.put(plan));
-          }
-          plan.getCandidateBuilder().setRepositoryId(id);
-          if (hasMoved(operation.build())
-              && present.getRepositoryId().isEmpty()
-              && present
-                  .getSettings()
-                  .getRepository()
-                  .equals(operation.getWork().getFormerAddress())) {
-            present.setRepositoryId(id);
-          }
-          return List.of(BackupCatalog.put(plan));
-        });
+    return steps.step((draft, context, operation) -> {
+      operation.setPhase(Phase.SAVING_VOLUMES);
+      if (!draft.has(ClusterFeature.REPOSITORY_IDS)) {
+        return List.of();
+      }
+      BackupPlan.Builder plan = BackupCatalog.plan(draft).toBuilder();
+      BackupTarget.Builder present = plan.getTargetBuilder();
+      if (operation.getKind() != Kind.ENABLE) {
+        present.setRepositoryId(id);
+        return List.of(BackupCatalog.put(plan));
+      }
+      plan.getCandidateBuilder().setRepositoryId(id);
+      if (hasMoved(operation.build())
+          && present.getRepositoryId().isEmpty()
+          && present.getSettings().getRepository().equals(operation.getWork().getFormerAddress())) {
+        present.setRepositoryId(id);
+      }
+      return List.of(BackupCatalog.put(plan));
+    });
   }
 }

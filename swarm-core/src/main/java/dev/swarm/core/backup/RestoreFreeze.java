@@ -104,10 +104,8 @@ final class RestoreFreeze {
   private static List<Change> beginInstalls(Snapshot state, List<VolumeRestore> restores) {
     List<VolumeRestore> installs =
         restores.stream()
-            .filter(
-                restore ->
-                    restore.hasBackup()
-                        && TaskData.named(restore.getName()) instanceof TaskData.Volume)
+            .filter(restore ->
+                restore.hasBackup() && TaskData.named(restore.getName()) instanceof TaskData.Volume)
             .toList();
     List<Change> changes = new ArrayList<>();
     for (VolumeRestore restore : installs) {

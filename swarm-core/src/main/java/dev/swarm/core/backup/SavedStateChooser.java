@@ -138,10 +138,8 @@ public final class SavedStateChooser {
     }
     return chosen
         .map(BackupDates::of)
-        .map(
-            date ->
-                !other.date().isBefore(date)
-                    || (!date.equals(at) && BackupDates.isFuture(date, now)))
+        .map(date ->
+            !other.date().isBefore(date) || (!date.equals(at) && BackupDates.isFuture(date, now)))
         .orElse(true);
   }
 

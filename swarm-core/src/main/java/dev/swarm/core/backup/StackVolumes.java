@@ -66,11 +66,10 @@ final class StackVolumes {
     return TaskData.named(name) instanceof TaskData.Volume
         && Volumes.named(state, name).isEmpty()
         && Volumes.users(state, name).stream()
-            .allMatch(
-                user ->
-                    user.only()
-                        .filter(slot -> state.tasksIn(user.service().id(), slot).isEmpty())
-                        .isPresent());
+            .allMatch(user ->
+                user.only()
+                    .filter(slot -> state.tasksIn(user.service().id(), slot).isEmpty())
+                    .isPresent());
   }
 
   static boolean isAnonymous(String name) {

@@ -159,25 +159,22 @@ public final class SwarmRecovery {
   }
 
   public static Decision<Snapshot> mapNodes(BackupSteps steps) {
-    return steps.step(
-        (draft, context, operation) -> {
-          if (awaited(draft, operation.build()).isPresent()) {
-            return List.of();
-          }
-          BackupWork.Builder work = operation.setPhase(Phase.REPLACING_NODES).getWorkBuilder();
-          if (work.getSuccessorsCount() > 0) {
-            return List.of();
-          }
-          Map<Node, Node> replacements =
-              ReplacementNodeChooser.of(draft).choose(work.getNodes().getNodeMapMap());
-          List<Change> labels = ReplacementNodeChooser.inheritLabels(replacements);
-          ReplacementNodeChooser.changedConstraints(
-                  BackupCatalog.after(draft, labels), replacements)
-              .forEach(note -> BackupSteps.note(operation, note));
-          replacements.forEach(
-              (old, next) -> recordSuccessor(draft, old.id(), next.id(), operation));
-          return labels;
-        });
+    return steps.step((draft, context, operation) -> {
+      if (awaited(draft, operation.build()).isPresent()) {
+        return List.of();
+      }
+      BackupWork.Builder work = operation.setPhase(Phase.REPLACING_NODES).getWorkBuilder();
+      if (work.getSuccessorsCount() > 0) {
+        return List.of();
+      }
+      Map<Node, Node> replacements =
+          ReplacementNodeChooser.of(draft).choose(work.getNodes().getNodeMapMap());
+      List<Change> labels = ReplacementNodeChooser.inheritLabels(replacements);
+      ReplacementNodeChooser.changedConstraints(BackupCatalog.after(draft, labels), replacements)
+          .forEach(note -> BackupSteps.note(operation, note));
+      replacements.forEach((old, next) -> recordSuccessor(draft, old.id(), next.id(), operation));
+      return labels;
+    });
   }
 
   private static void recordSuccessor(
@@ -198,25 +195,23 @@ public final class SwarmRecovery {
 
   /** Hands one lost node's volumes to its successor and removes it, or ends the phase. */
   public static Decision<Snapshot> replaceNode(BackupSteps steps) {
-    return steps.step(
-        (draft, context, operation) -> {
-          Optional<NodeId> removed = nextRemoved(draft, operation.getWork());
-          if (removed.isPresent()) {
-            return replaceRemoved(draft, context, operation, removed.get());
-          }
-          Node old = nextLost(draft, operation.getWork()).orElse(null);
-          if (old == null) {
-            operation.setPhase(Phase.INSTALLING);
-            LeftoverVolumes.warnings(draft).forEach(note -> BackupSteps.note(operation, note));
-            return new NodeDataPlanner(draft, context, operation).checkSurvivors();
-          }
-          String successor = operation.getWork().getSuccessorsOrThrow(old.id().value());
-          Node next = draft.nodes().find(new NodeId(successor)).orElseThrow();
-          List<Change> changes = new NodeDataPlanner(draft, context, operation).handOver(old, next);
-          return BackupSteps.concat(
-              changes,
-              NodeControl.removal(old, BackupCatalog.after(draft, changes), context.now()));
-        });
+    return steps.step((draft, context, operation) -> {
+      Optional<NodeId> removed = nextRemoved(draft, operation.getWork());
+      if (removed.isPresent()) {
+        return replaceRemoved(draft, context, operation, removed.get());
+      }
+      Node old = nextLost(draft, operation.getWork()).orElse(null);
+      if (old == null) {
+        operation.setPhase(Phase.INSTALLING);
+        LeftoverVolumes.warnings(draft).forEach(note -> BackupSteps.note(operation, note));
+        return new NodeDataPlanner(draft, context, operation).checkSurvivors();
+      }
+      String successor = operation.getWork().getSuccessorsOrThrow(old.id().value());
+      Node next = draft.nodes().find(new NodeId(successor)).orElseThrow();
+      List<Change> changes = new NodeDataPlanner(draft, context, operation).handOver(old, next);
+      return BackupSteps.concat(
+          changes, NodeControl.removal(old, BackupCatalog.after(draft, changes), context.now()));
+    });
   }
 
   /** Returns a node that the operator has removed after this restore gave it data. */

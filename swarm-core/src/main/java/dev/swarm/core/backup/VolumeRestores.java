@@ -56,20 +56,19 @@ public final class VolumeRestores {
 
   /** Stops the tasks that use the old copies, or the destination's. */
   public static Decision<Snapshot> freeze(BackupSteps steps) {
-    return steps.step(
-        (draft, context, operation) -> {
-          List<VolumeRestore> restores = operation.getWork().getRestoresList();
-          for (VolumeRestore restore : restores) {
-            Optional<String> obstacle = RestoreFreeze.obstacle(draft, restore);
-            if (obstacle.isPresent()) {
-              return BackupSteps.failure(draft, operation, obstacle.get(), context.now());
-            }
-          }
-          operation.setPhase(Phase.INSTALLING);
-          List<Change> frozen = RestoreFreeze.begin(draft, steps.id(), restores);
-          return BackupSteps.concat(
-              frozen, RepeatedRestores.begin(BackupCatalog.after(draft, frozen), restores));
-        });
+    return steps.step((draft, context, operation) -> {
+      List<VolumeRestore> restores = operation.getWork().getRestoresList();
+      for (VolumeRestore restore : restores) {
+        Optional<String> obstacle = RestoreFreeze.obstacle(draft, restore);
+        if (obstacle.isPresent()) {
+          return BackupSteps.failure(draft, operation, obstacle.get(), context.now());
+        }
+      }
+      operation.setPhase(Phase.INSTALLING);
+      List<Change> frozen = RestoreFreeze.begin(draft, steps.id(), restores);
+      return BackupSteps.concat(
+          frozen, RepeatedRestores.begin(BackupCatalog.after(draft, frozen), restores));
+    });
   }
 
   /** Returns the end of a failed restore's message; empty if no tasks wait for the restore. */
@@ -111,26 +110,25 @@ public final class VolumeRestores {
    */
   public static Decision<Snapshot> installed(
       BackupSteps steps, List<VolumeRestore> restores, List<String> kept) {
-    return steps.step(
-        (draft, context, operation) -> {
-          List<Change> changes = new ArrayList<>();
-          for (VolumeRestore restore : restores) {
-            if (!draft.nodes().contains(new NodeId(restore.getNodeId()))) {
-              return BackupSteps.failure(draft, operation, "the node was removed", context.now());
-            }
-            changes.addAll(recordInstall(draft, restore, kept, operation));
-          }
-          changes.addAll(RepeatedRestores.end(draft, restores));
-          BackupWork.Builder work = operation.getWorkBuilder();
-          List<VolumeRestore> left =
-              work.getRestoresList().stream().filter(one -> !restores.contains(one)).toList();
-          work.clearRestores().addAllRestores(left);
-          if (operation.getKind() == BackupOperation.Kind.RESTORE_VOLUME) {
-            changes.addAll(
-                BackupSteps.end(draft, operation, Phase.DONE, summary(restores), context.now()));
-          }
-          return changes;
-        });
+    return steps.step((draft, context, operation) -> {
+      List<Change> changes = new ArrayList<>();
+      for (VolumeRestore restore : restores) {
+        if (!draft.nodes().contains(new NodeId(restore.getNodeId()))) {
+          return BackupSteps.failure(draft, operation, "the node was removed", context.now());
+        }
+        changes.addAll(recordInstall(draft, restore, kept, operation));
+      }
+      changes.addAll(RepeatedRestores.end(draft, restores));
+      BackupWork.Builder work = operation.getWorkBuilder();
+      List<VolumeRestore> left =
+          work.getRestoresList().stream().filter(one -> !restores.contains(one)).toList();
+      work.clearRestores().addAllRestores(left);
+      if (operation.getKind() == BackupOperation.Kind.RESTORE_VOLUME) {
+        changes.addAll(
+            BackupSteps.end(draft, operation, Phase.DONE, summary(restores), context.now()));
+      }
+      return changes;
+    });
   }
 
   private static List<Change> recordInstall(

@@ -128,10 +128,8 @@ public final class Copies {
     return state
         .services()
         .find(task.serviceId())
-        .filter(
-            service ->
-                task.isRunnable()
-                    && (task.slot() instanceof Slot.Replica || service.mode().isJob()))
+        .filter(service ->
+            task.isRunnable() && (task.slot() instanceof Slot.Replica || service.mode().isJob()))
         .map(service -> VolumeRule.delay(state, service, task).endsAt(node.status().since()));
   }
 }

@@ -91,12 +91,11 @@ public final class PeerCensus {
     return open.stream()
         .filter(PeerCensus::isLed)
         .min(BY_AGE)
-        .or(
-            () ->
-                open.stream()
-                    .max(
-                        Comparator.comparingInt(
-                            offer -> Collections.frequency(tokens, offer.getWorkerToken()))));
+        .or(() ->
+            open.stream()
+                .max(
+                    Comparator.comparingInt(
+                        offer -> Collections.frequency(tokens, offer.getWorkerToken()))));
   }
 
   private static boolean isLed(BootstrapSwarm offer) {

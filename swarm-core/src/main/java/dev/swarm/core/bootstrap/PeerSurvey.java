@@ -177,11 +177,10 @@ public final class PeerSurvey {
     }
     return ownName(member)
         .or(() -> Optional.of(present).filter(name -> !name.isEmpty()))
-        .or(
-            () ->
-                nameIn(
-                    lists.stream().flatMap(Set::stream).collect(Collectors.toSet()),
-                    member.getNodeId()));
+        .or(() ->
+            nameIn(
+                lists.stream().flatMap(Set::stream).collect(Collectors.toSet()),
+                member.getNodeId()));
   }
 
   boolean leadsTo(String name, String nodeId) {

@@ -23,14 +23,13 @@ public final class Seats {
   public static List<BootstrapSeat> of(Snapshot state, Voters voters) {
     return state.nodes().stream()
         .filter(Seats::isOrWasPeer)
-        .map(
-            node ->
-                BootstrapSeat.newBuilder()
-                    .setNodeId(node.id().value())
-                    .setName(nameOf(node))
-                    .setVotes(voters.votes(node.id()))
-                    .setDemoted(node.spec().getDesiredRole() == NodeRole.WORKER)
-                    .build())
+        .map(node ->
+            BootstrapSeat.newBuilder()
+                .setNodeId(node.id().value())
+                .setName(nameOf(node))
+                .setVotes(voters.votes(node.id()))
+                .setDemoted(node.spec().getDesiredRole() == NodeRole.WORKER)
+                .build())
         .toList();
   }
 

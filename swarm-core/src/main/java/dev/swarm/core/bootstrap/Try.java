@@ -118,11 +118,10 @@ public record Try(String self, int needed, Question question, Map<String, Heard>
    */
   private String bootstrapNode() {
     return answers.values().stream()
-        .flatMap(
-            reply ->
-                reply.answer() instanceof Answer.Promised(Optional<Memory.Accepted> accepted)
-                    ? accepted.stream()
-                    : Optional.<Memory.Accepted>empty().stream())
+        .flatMap(reply ->
+            reply.answer() instanceof Answer.Promised(Optional<Memory.Accepted> accepted)
+                ? accepted.stream()
+                : Optional.<Memory.Accepted>empty().stream())
         .max(Comparator.comparing(Memory.Accepted::ballot))
         .map(Memory.Accepted::founder)
         .orElse(self);
@@ -134,11 +133,10 @@ public record Try(String self, int needed, Question question, Map<String, Heard>
     }
     Optional<Ballot> later =
         answers.values().stream()
-            .flatMap(
-                reply ->
-                    reply.answer() instanceof Answer.Overtaken(Ballot promised)
-                        ? Optional.of(promised).stream()
-                        : Optional.<Ballot>empty().stream())
+            .flatMap(reply ->
+                reply.answer() instanceof Answer.Overtaken(Ballot promised)
+                    ? Optional.of(promised).stream()
+                    : Optional.<Ballot>empty().stream())
             .max(Comparator.naturalOrder());
     if (later.isPresent()) {
       return new State.Overtaken(later.get());

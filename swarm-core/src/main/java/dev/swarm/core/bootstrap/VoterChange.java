@@ -123,12 +123,11 @@ public final class VoterChange {
     return candidates()
         .filter(survey::isDue)
         .filter(member -> survey.hasSeat(member) || !mayHaveFormerNode(member))
-        .flatMap(
-            member -> {
-              Node worker = nodeOf(member).orElseThrow();
-              return survey.seatFor(member, Seats.nameOf(worker)).stream()
-                  .flatMap(name -> withRole(Seats.with(worker, name), NodeRole.MANAGER).stream());
-            })
+        .flatMap(member -> {
+          Node worker = nodeOf(member).orElseThrow();
+          return survey.seatFor(member, Seats.nameOf(worker)).stream()
+              .flatMap(name -> withRole(Seats.with(worker, name), NodeRole.MANAGER).stream());
+        })
         .findFirst()
         .map(node -> step("promoting node %s to manager, because it is a bootstrap peer", node));
   }
@@ -138,11 +137,10 @@ public final class VoterChange {
     String hostname = nodeOf(member).orElseThrow().hostname();
     boolean full = managers.size() >= survey.agreedList().map(Set::size).orElse(0);
     return managers.stream()
-        .anyMatch(
-            manager ->
-                Seats.nameOf(manager).isEmpty()
-                    ? isAbsent(manager) && (full || manager.hostname().equals(hostname))
-                    : survey.leadsTo(Seats.nameOf(manager), member.getNodeId()));
+        .anyMatch(manager ->
+            Seats.nameOf(manager).isEmpty()
+                ? isAbsent(manager) && (full || manager.hostname().equals(hostname))
+                : survey.leadsTo(Seats.nameOf(manager), member.getNodeId()));
   }
 
   private Optional<Step> demote(Predicate<Node> condition) {
@@ -188,9 +186,8 @@ public final class VoterChange {
     return survey
         .members()
         .filter(survey::isCandidate)
-        .filter(
-            member ->
-                nodeOf(member).filter(node -> node.isReady() && !staysManager(node)).isPresent());
+        .filter(member ->
+            nodeOf(member).filter(node -> node.isReady() && !staysManager(node)).isPresent());
   }
 
   private boolean isFormerPeer(Node node) {

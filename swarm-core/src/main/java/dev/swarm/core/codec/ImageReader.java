@@ -196,12 +196,11 @@ public final class ImageReader {
     return new SnapshotImage.NodeHistory(
         new NodeId(record.getNodeId()),
         record.getFailuresList().stream()
-            .map(
-                f ->
-                    new NodeTasks.Failure(
-                        new ServiceId(f.getServiceId()),
-                        f.getSpecVersion(),
-                        Instant.ofEpochMilli(f.getAtEpochMillis())))
+            .map(f ->
+                new NodeTasks.Failure(
+                    new ServiceId(f.getServiceId()),
+                    f.getSpecVersion(),
+                    Instant.ofEpochMilli(f.getAtEpochMillis())))
             .toList());
   }
 }

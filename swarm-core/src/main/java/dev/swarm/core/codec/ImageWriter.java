@@ -122,13 +122,12 @@ public final class ImageWriter {
       List<NodeTasks.Failure> failures = snapshot.tasksOn(node).failures();
       if (!failures.isEmpty()) {
         NodeFailures.Builder record = NodeFailures.newBuilder().setNodeId(node.value());
-        failures.forEach(
-            failure ->
-                record.addFailures(
-                    NodeFailures.Failure.newBuilder()
-                        .setServiceId(failure.service().value())
-                        .setSpecVersion(failure.specVersion())
-                        .setAtEpochMillis(failure.at().toEpochMilli())));
+        failures.forEach(failure ->
+            record.addFailures(
+                NodeFailures.Failure.newBuilder()
+                    .setServiceId(failure.service().value())
+                    .setSpecVersion(failure.specVersion())
+                    .setAtEpochMillis(failure.at().toEpochMilli())));
         put(record.build());
       }
     }

@@ -9,12 +9,11 @@ final class NetworkAttachmentCodec {
 
   static List<dev.swarm.log.v1.Attachment> encode(List<Attachment> attachments) {
     return attachments.stream()
-        .map(
-            attachment ->
-                dev.swarm.log.v1.Attachment.newBuilder()
-                    .setNetworkId(attachment.network())
-                    .addAllAddresses(attachment.addresses())
-                    .build())
+        .map(attachment ->
+            dev.swarm.log.v1.Attachment.newBuilder()
+                .setNetworkId(attachment.network())
+                .addAllAddresses(attachment.addresses())
+                .build())
         .toList();
   }
 

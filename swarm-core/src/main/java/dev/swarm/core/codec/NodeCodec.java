@@ -65,12 +65,11 @@ final class NodeCodec {
             new IssuedCertificates(
                 Instant.ofEpochMilli(record.getCertificatesUntilEpochMillis()),
                 record.getManagerCertificatesList().stream()
-                    .map(
-                        one ->
-                            new IssuedCertificates.ManagerCertificate(
-                                one.getSerial(),
-                                Instant.ofEpochMilli(one.getUntilEpochMillis()),
-                                one.getDemoted()))
+                    .map(one ->
+                        new IssuedCertificates.ManagerCertificate(
+                            one.getSerial(),
+                            Instant.ofEpochMilli(one.getUntilEpochMillis()),
+                            one.getDemoted()))
                     .toList()));
   }
 }

@@ -9,13 +9,12 @@ final class ResourceClaimCodec {
 
   static List<dev.swarm.log.v1.Claim> encode(List<Claim> claims) {
     return claims.stream()
-        .map(
-            claim ->
-                dev.swarm.log.v1.Claim.newBuilder()
-                    .setKind(claim.kind())
-                    .setName(claim.name())
-                    .setCount(claim.count())
-                    .build())
+        .map(claim ->
+            dev.swarm.log.v1.Claim.newBuilder()
+                .setKind(claim.kind())
+                .setName(claim.name())
+                .setCount(claim.count())
+                .build())
         .toList();
   }
 

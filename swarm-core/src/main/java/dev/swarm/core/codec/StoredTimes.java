@@ -44,13 +44,12 @@ final class StoredTimes {
     Message.Builder moved = message.toBuilder();
     message
         .getAllFields()
-        .forEach(
-            (field, value) -> {
-              Object next = FIXED.contains(field) ? value : map(field, value, move);
-              if (!next.equals(value)) {
-                moved.setField(field, next);
-              }
-            });
+        .forEach((field, value) -> {
+          Object next = FIXED.contains(field) ? value : map(field, value, move);
+          if (!next.equals(value)) {
+            moved.setField(field, next);
+          }
+        });
     return moved.build();
   }
 

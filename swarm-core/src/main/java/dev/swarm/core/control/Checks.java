@@ -67,13 +67,12 @@ public final class Checks {
   public static Optional<Rejection> durationAtLeast(
       Duration wire, java.time.Duration min, String minInWords, String what) {
     return duration(wire, what)
-        .or(
-            () -> {
-              java.time.Duration length = dev.swarm.core.spec.Durations.toJava(wire);
-              return refuseIf(
-                  !length.isZero() && length.compareTo(min) < 0,
-                  what + " must be at least " + minInWords);
-            });
+        .or(() -> {
+          java.time.Duration length = dev.swarm.core.spec.Durations.toJava(wire);
+          return refuseIf(
+              !length.isZero() && length.compareTo(min) < 0,
+              what + " must be at least " + minInWords);
+        });
   }
 
   public static Optional<Rejection> size(MessageLite message, int bytesMax, String what) {

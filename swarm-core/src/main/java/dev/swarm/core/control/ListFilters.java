@@ -22,11 +22,10 @@ public final class ListFilters {
   /** Whether all wanted labels are present. An empty wanted value matches any value. */
   public static boolean labels(Map<String, String> wanted, Map<String, String> labels) {
     return wanted.entrySet().stream()
-        .allMatch(
-            label ->
-                labels.containsKey(label.getKey())
-                    && (label.getValue().isEmpty()
-                        || label.getValue().equals(labels.get(label.getKey()))));
+        .allMatch(label ->
+            labels.containsKey(label.getKey())
+                && (label.getValue().isEmpty()
+                    || label.getValue().equals(labels.get(label.getKey()))));
   }
 
   public static boolean all(

@@ -110,11 +110,10 @@ public record PayloadControl<T extends Payload<T>>(PayloadKind<T> kind) {
   private Optional<String> usedByVolume(T removed, Snapshot draft) {
     return removed instanceof Secret secret
         ? ClusterVolumes.usingSecret(draft, secret.name())
-            .map(
-                volume ->
-                    "secret '%s' %s %s"
-                        .formatted(
-                            secret.name(), WireMarker.SECRET_USED_BY_VOLUME.text(), volume.name()))
+            .map(volume ->
+                "secret '%s' %s %s"
+                    .formatted(
+                        secret.name(), WireMarker.SECRET_USED_BY_VOLUME.text(), volume.name()))
         : Optional.empty();
   }
 

@@ -126,10 +126,9 @@ public final class References {
       String what, String name, Snapshot snapshot, Predicate<ServiceSpec> uses) {
     List<String> users =
         snapshot.services().stream()
-            .filter(
-                service ->
-                    uses.test(service.spec())
-                        || service.stable().map(Service::spec).filter(uses).isPresent())
+            .filter(service ->
+                uses.test(service.spec())
+                    || service.stable().map(Service::spec).filter(uses).isPresent())
             .map(Service::name)
             .sorted()
             .toList();

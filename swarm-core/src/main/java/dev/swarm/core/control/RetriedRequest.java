@@ -93,14 +93,13 @@ public record RetriedRequest(String id) {
 
   private static boolean changesASpec(List<Change> changes, Snapshot draft) {
     return changes.stream()
-        .anyMatch(
-            change ->
-                change instanceof Change.PutService(Service made)
-                    && draft
-                        .services()
-                        .find(made.id())
-                        .filter(old -> old.spec().equals(made.spec()))
-                        .isEmpty());
+        .anyMatch(change ->
+            change instanceof Change.PutService(Service made)
+                && draft
+                    .services()
+                    .find(made.id())
+                    .filter(old -> old.spec().equals(made.spec()))
+                    .isEmpty());
   }
 
   private static <R> Verdict<R> conflict() {

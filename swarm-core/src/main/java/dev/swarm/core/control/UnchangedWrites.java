@@ -41,10 +41,9 @@ public final class UnchangedWrites {
     return service.stable().isPresent()
         || service
             .updateStatus()
-            .map(
-                status ->
-                    status.getState() == UpdateState.UPDATING
-                        || status.getState() == UpdateState.COMPLETED)
+            .map(status ->
+                status.getState() == UpdateState.UPDATING
+                    || status.getState() == UpdateState.COMPLETED)
             .orElse(true);
   }
 

@@ -37,29 +37,24 @@ record ConcurrentChanges(StackCluster cluster, DeploymentOrBuilder deploy) {
   List<ServiceProgress> replacedRollouts() {
     if (!isStored()) {
       return cluster.changedByOthers().stream()
-          .filter(
-              service ->
-                  submission(service).isPresent()
-                      && service.updateStatus().filter(ServiceConvergence::isRollback).isEmpty())
+          .filter(service ->
+              submission(service).isPresent()
+                  && service.updateStatus().filter(ServiceConvergence::isRollback).isEmpty())
           .map(ConcurrentChanges::superseded)
           .toList();
     }
     Map<String, ServiceProgressRequest> submitted = DeployReport.submitted(deploy);
     submitted
         .entrySet()
-        .removeIf(
-            each ->
-                cluster
-                    .service(each.getKey())
-                    .filter(
-                        service ->
-                            ServiceConvergence.isReplaced(service, each.getValue().getRollout()))
-                    .isEmpty());
+        .removeIf(each ->
+            cluster
+                .service(each.getKey())
+                .filter(
+                    service -> ServiceConvergence.isReplaced(service, each.getValue().getRollout()))
+                .isEmpty());
     return DeployReport.progress(submitted, cluster).stream()
-        .filter(
-            each ->
-                each.getReplaced()
-                    && each.getRollout().getOutcome() != ServiceRollout.Outcome.FAILED)
+        .filter(each ->
+            each.getReplaced() && each.getRollout().getOutcome() != ServiceRollout.Outcome.FAILED)
         .toList();
   }
 

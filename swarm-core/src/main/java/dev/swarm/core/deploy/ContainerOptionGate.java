@@ -173,10 +173,9 @@ final class ContainerOptionGate {
    */
   private boolean keysWereIgnored() {
     return cluster.history().stream()
-        .noneMatch(
-            each ->
-                each.getCause() == StackRevision.Cause.DEPLOY
-                    && each.getStatus() != StackRevision.Status.FAILED);
+        .noneMatch(each ->
+            each.getCause() == StackRevision.Cause.DEPLOY
+                && each.getStatus() != StackRevision.Status.FAILED);
   }
 
   private void drop(ContainerOption option, Predicate<String> dropped, String why)

@@ -60,12 +60,11 @@ final class DeclaredVolumes {
     }
     List<String> differing =
         FIXED.stream()
-            .filter(
-                setting ->
-                    !setting
-                        .getValue()
-                        .apply(declared)
-                        .equals(setting.getValue().apply(existing.spec())))
+            .filter(setting ->
+                !setting
+                    .getValue()
+                    .apply(declared)
+                    .equals(setting.getValue().apply(existing.spec())))
             .map(Map.Entry::getKey)
             .toList();
     return differing.isEmpty()

@@ -107,10 +107,9 @@ public final class DeployCancellation {
       pauseUpdates(deploy).ifPresent(ended::addWarnings);
     }
     Deployment result = ended.build();
-    return cluster.submit(
-        (draft, context) ->
-            Verdict.accept(
-                StoredDeploys.replace(draft, stack, Optional.of(result)), snapshot -> result));
+    return cluster.submit((draft, context) ->
+        Verdict.accept(
+            StoredDeploys.replace(draft, stack, Optional.of(result)), snapshot -> result));
   }
 
   /** Pauses the updates that the deploy has started, and returns what the user can do next. */
@@ -154,14 +153,12 @@ public final class DeployCancellation {
   private long target(Deployment deploy) throws RejectedException {
     return cluster.history().stream()
         .filter(each -> each.getNumber() <= deploy.getBaseline())
-        .filter(
-            each ->
-                deploy.getRollbackOnFailure() || each.getStatus() != StackRevision.Status.FAILED)
+        .filter(each ->
+            deploy.getRollbackOnFailure() || each.getStatus() != StackRevision.Status.FAILED)
         .mapToLong(RevisionSummary::getNumber)
         .max()
-        .orElseThrow(
-            () ->
-                refusal("it has no completed revision to return to; cancel it without --rollback"));
+        .orElseThrow(() ->
+            refusal("it has no completed revision to return to; cancel it without --rollback"));
   }
 
   private RejectedException refusal(String why) {

@@ -181,13 +181,12 @@ public final class DeployControl {
     // A later request in the same Raft entry may have removed the stack.
     Deployment deploy =
         DeployHistory.find(after, request.getStack(), request.getId())
-            .orElseGet(
-                () ->
-                    Deployment.newBuilder()
-                        .setStack(request.getStack())
-                        .setId(request.getId())
-                        .setState(Deployment.State.SUPERSEDED)
-                        .build());
+            .orElseGet(() ->
+                Deployment.newBuilder()
+                    .setStack(request.getStack())
+                    .setId(request.getId())
+                    .setState(Deployment.State.SUPERSEDED)
+                    .build());
     DeployStatus status = DeployReport.of(deploy, List.of());
     return new Started(
         DeployResponse.newBuilder().setStatus(status).addAllWarnings(warnings).build(), kept);

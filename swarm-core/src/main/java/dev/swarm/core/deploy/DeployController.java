@@ -151,13 +151,8 @@ public final class DeployController implements Controller<StackKey> {
     snapshot.table(StoredKinds.DEPLOY_PARTS).stream()
         .filter(part -> part.stack().equals(key.stack()) && !needed.contains(part.id()))
         .sorted(Comparator.comparing(DeployPart::id))
-        .forEach(
-            part ->
-                expire(
-                    part.meta(),
-                    new Change.Remove(StoredKinds.DEPLOY_PARTS, part.id()),
-                    now,
-                    plan));
+        .forEach(part ->
+            expire(part.meta(), new Change.Remove(StoredKinds.DEPLOY_PARTS, part.id()), now, plan));
     if (stored.isEmpty()) {
       return plan.build();
     }

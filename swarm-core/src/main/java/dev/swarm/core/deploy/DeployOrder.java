@@ -85,9 +85,8 @@ public final class DeployOrder {
     BinaryOperator<Dependency> stronger =
         BinaryOperator.maxBy(
             Comparator.comparingInt(each -> WEAKEST_FIRST.indexOf(each.getGoal())));
-    services.forEach(
-        service ->
-            service.getAfterList().forEach(each -> after.merge(each.getService(), each, stronger)));
+    services.forEach(service ->
+        service.getAfterList().forEach(each -> after.merge(each.getService(), each, stronger)));
     return new Stage(List.copyOf(after.values()), writersFirst(services));
   }
 

@@ -84,9 +84,8 @@ public final class DeployReport {
                   + services.stream()
                       .filter(each -> each.getProgress().getState() == Progress.State.WAITING)
                       .max(Comparator.comparing(ServiceProgress::getBlocked))
-                      .map(
-                          each ->
-                              "service " + each.getName() + ": " + each.getProgress().getMessage())
+                      .map(each ->
+                          "service " + each.getName() + ": " + each.getProgress().getMessage())
                       .orElse("the leader has yet to apply the next step"));
       case FAILED, ROLLED_BACK, UNRECOGNIZED ->
           Progresses.failed(
@@ -134,29 +133,25 @@ public final class DeployReport {
     Map<String, ServiceProgressRequest> dependencies = new LinkedHashMap<>();
     deploy.getPendingList().stream()
         .takeWhile(step -> step.getKind() == Kind.WAIT)
-        .forEach(
-            step ->
-                dependencies.put(
-                    step.getName(),
-                    submitted
-                        .getOrDefault(step.getName(), ServiceProgressRequest.getDefaultInstance())
-                        .toBuilder()
-                        .setGoal(step.getGoal())
-                        .build()));
+        .forEach(step ->
+            dependencies.put(
+                step.getName(),
+                submitted
+                    .getOrDefault(step.getName(), ServiceProgressRequest.getDefaultInstance())
+                    .toBuilder()
+                    .setGoal(step.getGoal())
+                    .build()));
     return dependencies;
   }
 
   static List<ServiceProgress> progress(
       Map<String, ServiceProgressRequest> awaited, StackCluster cluster) {
     return awaited.entrySet().stream()
-        .map(
-            each ->
-                cluster
-                    .progress(each.getValue())
-                    .orElseGet(
-                        () ->
-                            ServiceConvergence.ofRemoved(
-                                each.getValue().getServiceId(), each.getKey())))
+        .map(each ->
+            cluster
+                .progress(each.getValue())
+                .orElseGet(() ->
+                    ServiceConvergence.ofRemoved(each.getValue().getServiceId(), each.getKey())))
         .toList();
   }
 }

@@ -221,9 +221,8 @@ public final class DeployRun {
         progress.getReplicasCount() == 0
             ? progress.getCrashLoop()
             : progress.getReplicasList().stream()
-                .anyMatch(
-                    replica ->
-                        replica.getFailures() > 1 && replica.getState() != TaskState.STARTING);
+                .anyMatch(replica ->
+                    replica.getFailures() > 1 && replica.getState() != TaskState.STARTING);
     return awaitsRestart
         && cluster
             .service(progress.getName())
@@ -272,10 +271,9 @@ public final class DeployRun {
   private void fail(List<ServiceProgress> failures) {
     failures.stream()
         .limit(FAILURES_MAX)
-        .forEach(
-            service ->
-                deploy.addFailures(
-                    service.toBuilder().clearReplicas().clearObstacles().clearWarnings()));
+        .forEach(service ->
+            deploy.addFailures(
+                service.toBuilder().clearReplicas().clearObstacles().clearWarnings()));
     if (mayRollBack() && others.hasNewerRevision()) {
       deploy.clearPending().setState(State.SUPERSEDED);
       return;
@@ -309,25 +307,22 @@ public final class DeployRun {
     }
     return others
         .changedService()
-        .map(
-            service ->
-                ("Stack %1$s was not rolled back, because another client changed service %2$s"
-                        + " during the deploy. To undo both changes, run 'swarm stack rollback %1$s"
-                        + " %3$d'.")
-                    .formatted(deploy.getStack(), service, deploy.getBaseline()));
+        .map(service ->
+            ("Stack %1$s was not rolled back, because another client changed service %2$s"
+                    + " during the deploy. To undo both changes, run 'swarm stack rollback %1$s"
+                    + " %3$d'.")
+                .formatted(deploy.getStack(), service, deploy.getBaseline()));
   }
 
   private void beginRollback(List<ServiceProgress> failures) {
     boolean losesLogs =
         failures.stream()
-            .anyMatch(
-                service ->
-                    !service.getFailedTaskId().isEmpty()
-                        && deploy.getDoneList().stream()
-                            .anyMatch(
-                                step ->
-                                    step.getAction() == DeployStep.Action.CREATED
-                                        && step.getId().equals(service.getServiceId())));
+            .anyMatch(service ->
+                !service.getFailedTaskId().isEmpty()
+                    && deploy.getDoneList().stream()
+                        .anyMatch(step ->
+                            step.getAction() == DeployStep.Action.CREATED
+                                && step.getId().equals(service.getServiceId())));
     deploy
         .setState(State.ROLLING_BACK)
         .setTimedFrom(Durations.toWire(losesLogs ? now.plus(LOG_GRACE) : now));

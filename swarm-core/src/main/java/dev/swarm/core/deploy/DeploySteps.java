@@ -21,32 +21,29 @@ public final class DeploySteps {
 
   public static List<DeployStep> ofServices(List<ServiceOutcome> outcomes) {
     return outcomes.stream()
-        .map(
-            outcome ->
-                DeployStep.newBuilder()
-                    .setKind(
-                        outcome.getAction() == ServiceOutcome.Action.REMOVED
-                            ? Kind.PRUNE
-                            : Kind.SERVICE)
-                    .setName(outcome.getService().getSpec().getAnnotations().getName())
-                    .setId(outcome.getService().getId())
-                    .setAction(Action.valueOf(outcome.getAction().name()))
-                    .setSpecVersion(outcome.getService().getSpecVersion().getIndex())
-                    .setSince(outcome.getBefore().getMeta().getVersion().getIndex())
-                    .build())
+        .map(outcome ->
+            DeployStep.newBuilder()
+                .setKind(
+                    outcome.getAction() == ServiceOutcome.Action.REMOVED
+                        ? Kind.PRUNE
+                        : Kind.SERVICE)
+                .setName(outcome.getService().getSpec().getAnnotations().getName())
+                .setId(outcome.getService().getId())
+                .setAction(Action.valueOf(outcome.getAction().name()))
+                .setSpecVersion(outcome.getService().getSpecVersion().getIndex())
+                .setSince(outcome.getBefore().getMeta().getVersion().getIndex())
+                .build())
         .toList();
   }
 
   public static List<DeployStep> ofPruned(List<PrunedVersion> versions) {
     return versions.stream()
-        .map(
-            version ->
-                DeployStep.newBuilder()
-                    .setKind(
-                        version.getKind() == DataKind.DATA_KIND_SECRET ? Kind.SECRET : Kind.CONFIG)
-                    .setName(version.getName())
-                    .setAction(Action.REMOVED)
-                    .build())
+        .map(version ->
+            DeployStep.newBuilder()
+                .setKind(version.getKind() == DataKind.DATA_KIND_SECRET ? Kind.SECRET : Kind.CONFIG)
+                .setName(version.getName())
+                .setAction(Action.REMOVED)
+                .build())
         .toList();
   }
 

@@ -103,10 +103,9 @@ public final class DryRun {
       part.getConfigsList().forEach(each -> run(Kind.CONFIG, each.getAnnotations().getName()));
       part.getVolumesList().forEach(each -> run(Kind.VOLUME, each.getAnnotations().getName()));
     }
-    handovers.removeIf(
-        step ->
-            !wanted.containsKey(step.getName())
-                || PortHandover.conflict(spec(step.getName()), spec(step.getSuccessor())));
+    handovers.removeIf(step ->
+        !wanted.containsKey(step.getName())
+            || PortHandover.conflict(spec(step.getName()), spec(step.getSuccessor())));
     stages.forEach(stage -> runStage(stage, handovers));
     if (!last.isEmpty()) {
       run(Kind.CONVERGE, request.getStack());
@@ -133,18 +132,16 @@ public final class DryRun {
     }
     owners.remove(0);
     List<DeployStep> handovers = new ArrayList<>();
-    wanted.forEach(
-        (name, spec) ->
-            spec.getEndpoint().getPortsList().stream()
-                .flatMap(port -> owners.getOrDefault(port.getPublishedPort(), List.of()).stream())
-                .filter(owner -> !owner.name().equals(name) && PortHandover.blocks(owner, spec))
-                .map(
-                    owner ->
-                        DeploySteps.of(Kind.RELEASE_PORTS, owner.name()).toBuilder()
-                            .setSuccessor(name)
-                            .build())
-                .distinct()
-                .forEach(handovers::add));
+    wanted.forEach((name, spec) ->
+        spec.getEndpoint().getPortsList().stream()
+            .flatMap(port -> owners.getOrDefault(port.getPublishedPort(), List.of()).stream())
+            .filter(owner -> !owner.name().equals(name) && PortHandover.blocks(owner, spec))
+            .map(owner ->
+                DeploySteps.of(Kind.RELEASE_PORTS, owner.name()).toBuilder()
+                    .setSuccessor(name)
+                    .build())
+            .distinct()
+            .forEach(handovers::add));
     return handovers;
   }
 
@@ -161,13 +158,11 @@ public final class DryRun {
       return List.of();
     }
     Set<String> taken = new HashSet<>();
-    wanted.forEach(
-        (name, spec) -> {
-          Set<String> added = claims(spec);
-          Optional.ofNullable(before.get(name))
-              .ifPresent(old -> added.removeAll(claims(old.spec())));
-          taken.addAll(added);
-        });
+    wanted.forEach((name, spec) -> {
+      Set<String> added = claims(spec);
+      Optional.ofNullable(before.get(name)).ifPresent(old -> added.removeAll(claims(old.spec())));
+      taken.addAll(added);
+    });
     Set<String> blocking = handovers.stream().map(DeployStep::getName).collect(Collectors.toSet());
     return pruned.stream()
         .filter(service -> !storage(service.spec()).isEmpty() && !blocking.contains(service.name()))
@@ -277,25 +272,23 @@ public final class DryRun {
   public List<Service> keptServices() {
     return before.values().stream()
         .filter(old -> wanted.containsKey(old.name()) && !Schedule.runsOnChange(old.spec()))
-        .filter(
-            old ->
-                trial
-                    .service(old.name())
-                    .filter(next -> next.template().runsLike(old.template()))
-                    .isPresent())
+        .filter(old ->
+            trial
+                .service(old.name())
+                .filter(next -> next.template().runsLike(old.template()))
+                .isPresent())
         .toList();
   }
 
   /** Describes the changes to objects. The prediction has only the errors. */
   public StackPlan plan() {
     StackPlan.Builder plan = StackPlan.newBuilder().setStack(request.getStack());
-    rejected.forEach(
-        (step, why) ->
-            plan.getPredictionBuilder()
-                .addErrorsBuilder()
-                .setKind(DeploySteps.noun(step))
-                .setName(step.getName())
-                .setMessage(why.message()));
+    rejected.forEach((step, why) ->
+        plan.getPredictionBuilder()
+            .addErrorsBuilder()
+            .setKind(DeploySteps.noun(step))
+            .setName(step.getName())
+            .setMessage(why.message()));
     return new StackPlans(trial, before, result.getDoneList()).describe(stages, plan);
   }
 }

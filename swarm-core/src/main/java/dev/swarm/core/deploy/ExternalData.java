@@ -50,18 +50,15 @@ final class ExternalData {
   private static <T extends Payload<T>> Stream<Change> detach(
       StoredKind<T> kind, Set<String> names, String stack, Snapshot state, Permissions caller) {
     return state.table(kind).stream()
-        .filter(
-            each ->
-                names.contains(each.originalName())
-                    && StackLabel.of(each.annotations()).equals(stack))
+        .filter(each ->
+            names.contains(each.originalName()) && StackLabel.of(each.annotations()).equals(stack))
         .sorted(Comparator.comparing(each -> each.id()))
-        .map(
-            each ->
-                each.withLabels(
-                    each.annotations().toBuilder()
-                        .removeLabels(StackLabel.KEY)
-                        .putLabels(StackLabel.FORMER_KEY, stack)
-                        .getLabelsMap()))
+        .map(each ->
+            each.withLabels(
+                each.annotations().toBuilder()
+                    .removeLabels(StackLabel.KEY)
+                    .putLabels(StackLabel.FORMER_KEY, stack)
+                    .getLabelsMap()))
         .filter(each -> caller.isDeployerOf(each.annotations(), state))
         .map(each -> new Change.Put<>(kind, each));
   }

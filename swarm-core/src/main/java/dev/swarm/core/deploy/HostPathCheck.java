@@ -44,20 +44,18 @@ final class HostPathCheck {
       // yet.
       List<Limit> limits =
           rule.forReplica(rule.limits(), new Slot.Replica(1)).limits().stream()
-              .filter(
-                  limit ->
-                      !limit.homes().isEmpty()
-                          || (paths.get(limit.mount().path()).getContentsCount() > 0
-                              && !awaitsWriter(trial, limit.mount())))
+              .filter(limit ->
+                  !limit.homes().isEmpty()
+                      || (paths.get(limit.mount().path()).getContentsCount() > 0
+                          && !awaitsWriter(trial, limit.mount())))
               .toList();
       Refuse.ifPresent(
           new HostPathLimits(limits)
               .obstacle(state)
-              .map(
-                  node ->
-                      Refuse.precondition(
-                          "cannot deploy service %s, because it would wait for node %s"
-                              .formatted(service.name(), node))));
+              .map(node ->
+                  Refuse.precondition(
+                      "cannot deploy service %s, because it would wait for node %s"
+                          .formatted(service.name(), node))));
       for (Limit limit : limits) {
         if (limit.mount().writes()) {
           warning(state, service, limit).ifPresent(trial::warn);
@@ -100,10 +98,9 @@ final class HostPathCheck {
       return candidates.stream()
           .filter(node -> content(record, node.id()) == HostPathContent.PATH_UNCHECKED)
           .findFirst()
-          .map(
-              node ->
-                  "cannot check host path %1$s on node %2$s, which is unreachable, too old, or has a remote engine. If the data is there, add the constraint node.hostname==%2$s."
-                      .formatted(path, node.name()));
+          .map(node ->
+              "cannot check host path %1$s on node %2$s, which is unreachable, too old, or has a remote engine. If the data is there, add the constraint node.hostname==%2$s."
+                  .formatted(path, node.name()));
     }
     HostPathContent atHome = content(record, used.getFirst());
     if (!limit.homes().equals(used)
@@ -113,10 +110,9 @@ final class HostPathCheck {
     return candidates.stream()
         .filter(node -> content(record, node.id()) == HostPathContent.PATH_DATA)
         .findFirst()
-        .map(
-            node ->
-                "host path %1$s is empty on node %2$s, where its services run. To use the data on node %3$s, add the constraint node.hostname==%3$s."
-                    .formatted(path, state.nodeName(used.getFirst()), node.name()));
+        .map(node ->
+            "host path %1$s is empty on node %2$s, where its services run. To use the data on node %3$s, add the constraint node.hostname==%3$s."
+                .formatted(path, state.nodeName(used.getFirst()), node.name()));
   }
 
   private static HostPathContent content(HostPathState record, NodeId node) {

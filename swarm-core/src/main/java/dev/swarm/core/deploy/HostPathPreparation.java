@@ -150,10 +150,8 @@ public final class HostPathPreparation {
             .flatMap(service -> HostPathMount.of(service.spec()).stream())
             .filter(mount -> mount.writes() && mount.overlaps(state.getPath()))
             .min(Comparator.comparingInt(mount -> mount.path().length()))
-            .filter(
-                mount ->
-                    survey.paths().contains(mount.path())
-                        && state.getPath().startsWith(mount.path()))
+            .filter(mount ->
+                survey.paths().contains(mount.path()) && state.getPath().startsWith(mount.path()))
             .orElse(null);
     HostPathState.Builder next = state.toBuilder();
     if (outer == null) {
@@ -168,16 +166,13 @@ public final class HostPathPreparation {
     if (data.size() == 1
         && answered.containsAll(data)
         && records.uses(outer).stream()
-            .allMatch(
-                use ->
-                    HeldPaths.obstacle(snapshot, outer.path(), new NodeId(use.getNodeId()))
-                        .isEmpty())
+            .allMatch(use ->
+                HeldPaths.obstacle(snapshot, outer.path(), new NodeId(use.getNodeId())).isEmpty())
         && records.uses(outer).stream()
-            .allMatch(
-                use ->
-                    hasNothing(snapshot, tree, use, answered)
-                        && !isDeclared(use)
-                        && admits(use, data.getFirst()))) {
+            .allMatch(use ->
+                hasNothing(snapshot, tree, use, answered)
+                    && !isDeclared(use)
+                    && admits(use, data.getFirst()))) {
       next.getUsesBuilderList()
           .forEach(use -> use.setNodeId(data.getFirst().value()).clearConverted());
     }
@@ -188,9 +183,8 @@ public final class HostPathPreparation {
     return planned.nodes().contains(new NodeId(use.getNodeId()))
         && planned
             .serviceNamed(use.getService())
-            .map(
-                service ->
-                    service.spec().getAnnotations().getLabelsOrDefault(ProjectLabels.NODE, ""))
+            .map(service ->
+                service.spec().getAnnotations().getLabelsOrDefault(ProjectLabels.NODE, ""))
             .filter(use.getNodeId()::equals)
             .isPresent();
   }
@@ -199,10 +193,9 @@ public final class HostPathPreparation {
     return planned
         .nodes()
         .find(id)
-        .filter(
-            node ->
-                planned.serviceNamed(use.getService()).stream()
-                    .allMatch(service -> VolumeUsers.admits(service, node)))
+        .filter(node ->
+            planned.serviceNamed(use.getService()).stream()
+                .allMatch(service -> VolumeUsers.admits(service, node)))
         .isPresent();
   }
 

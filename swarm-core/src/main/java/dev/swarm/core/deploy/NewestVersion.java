@@ -172,9 +172,8 @@ public final class NewestVersion {
     // The time affects only the monitor period, which the deploy's end limits.
     return Optional.ofNullable(DeployReport.submitted(deploy.orElseThrow()).get(name))
         .flatMap(request -> ServiceConvergence.of(snapshot, request, service.meta().updatedAt()))
-        .filter(
-            seen ->
-                seen.getProgress().getState() == Progress.State.WAITING && !seen.getAwaitsUser())
+        .filter(seen ->
+            seen.getProgress().getState() == Progress.State.WAITING && !seen.getAwaitsUser())
         .isPresent();
   }
 

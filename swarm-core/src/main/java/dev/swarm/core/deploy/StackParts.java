@@ -17,39 +17,33 @@ public final class StackParts {
     Map<String, StackSpec> parts = new LinkedHashMap<>();
     stack
         .getNetworksList()
-        .forEach(
-            each ->
-                parts.put(
-                    key(Kind.NETWORK, each.getAnnotations().getName()),
-                    StackSpec.newBuilder().addNetworks(each).build()));
+        .forEach(each ->
+            parts.put(
+                key(Kind.NETWORK, each.getAnnotations().getName()),
+                StackSpec.newBuilder().addNetworks(each).build()));
     stack
         .getSecretsList()
-        .forEach(
-            each ->
-                parts.put(
-                    key(Kind.SECRET, each.getAnnotations().getName()),
-                    StackSpec.newBuilder().addSecrets(each).build()));
+        .forEach(each ->
+            parts.put(
+                key(Kind.SECRET, each.getAnnotations().getName()),
+                StackSpec.newBuilder().addSecrets(each).build()));
     stack
         .getConfigsList()
-        .forEach(
-            each ->
-                parts.put(
-                    key(Kind.CONFIG, each.getAnnotations().getName()),
-                    StackSpec.newBuilder().addConfigs(each).build()));
+        .forEach(each ->
+            parts.put(
+                key(Kind.CONFIG, each.getAnnotations().getName()),
+                StackSpec.newBuilder().addConfigs(each).build()));
     stack
         .getVolumesList()
-        .forEach(
-            each ->
-                parts.put(
-                    key(Kind.VOLUME, each.getAnnotations().getName()),
-                    StackSpec.newBuilder().addVolumes(each).build()));
+        .forEach(each ->
+            parts.put(
+                key(Kind.VOLUME, each.getAnnotations().getName()),
+                StackSpec.newBuilder().addVolumes(each).build()));
     stack
         .getServicesList()
-        .forEach(
-            each ->
-                parts.put(
-                    key(Kind.SERVICE, name(each)),
-                    StackSpec.newBuilder().addServices(each).build()));
+        .forEach(each ->
+            parts.put(
+                key(Kind.SERVICE, name(each)), StackSpec.newBuilder().addServices(each).build()));
     return parts;
   }
 

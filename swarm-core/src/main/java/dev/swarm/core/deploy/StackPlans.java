@@ -77,11 +77,10 @@ public final class StackPlans {
   public static Optional<Rejection> refusal(StackPlan plan) {
     return plan.getPrediction().getErrorsList().stream()
         .findFirst()
-        .map(
-            error ->
-                Rejection.invalid(
-                    "failed to deploy %s %s: %s; nothing was changed"
-                        .formatted(error.getKind(), error.getName(), error.getMessage())));
+        .map(error ->
+            Rejection.invalid(
+                "failed to deploy %s %s: %s; nothing was changed"
+                    .formatted(error.getKind(), error.getName(), error.getMessage())));
   }
 
   /** Estimates what happens to a service's running tasks, without a simulation. */
@@ -167,16 +166,12 @@ public final class StackPlans {
       ContainerSpec.Builder container = task.getContainerBuilder().clearPullOptions();
       container
           .getSecretsBuilderList()
-          .forEach(
-              each ->
-                  each.setSecretId(
-                      placeholders.getOrDefault(each.getSecretId(), each.getSecretId())));
+          .forEach(each ->
+              each.setSecretId(placeholders.getOrDefault(each.getSecretId(), each.getSecretId())));
       container
           .getConfigsBuilderList()
-          .forEach(
-              each ->
-                  each.setConfigId(
-                      placeholders.getOrDefault(each.getConfigId(), each.getConfigId())));
+          .forEach(each ->
+              each.setConfigId(placeholders.getOrDefault(each.getConfigId(), each.getConfigId())));
     }
     return spec.build();
   }

@@ -31,9 +31,8 @@ public final class StackTakeovers {
         Verdict.accept(
             StoredDeploys.find(draft, stack)
                 .filter(DeployReport::isActive)
-                .map(
-                    deploy ->
-                        deploy.toBuilder().clearPending().setState(Deployment.State.SUPERSEDED))
+                .map(deploy ->
+                    deploy.toBuilder().clearPending().setState(Deployment.State.SUPERSEDED))
                 .map(ended -> StoredDeploys.replace(draft, stack, Optional.of(ended.build())))
                 .orElse(List.of()),
             snapshot -> true);

@@ -274,17 +274,16 @@ final class StagedCluster implements StackCluster {
                 .setNumber(revision)
                 .setAccess(RollbackAccess.ROLLBACK_ACCESS_KEEP)
                 .build());
-    return submit(
-        (draft, context) -> {
-          Verdict<RollBackStackResponse> verdict = rollback.decide(draft, context);
-          return verdict instanceof Verdict.Accepted<?> accepted
-                  && bytesOf(accepted.changes()) > ROLLBACK_BYTES
-              ? Verdict.reject(
-                  Refuse.precondition(
-                      "its service specs are too large to restore together: deploy the previous"
-                          + " file instead"))
-              : verdict;
-        });
+    return submit((draft, context) -> {
+      Verdict<RollBackStackResponse> verdict = rollback.decide(draft, context);
+      return verdict instanceof Verdict.Accepted<?> accepted
+              && bytesOf(accepted.changes()) > ROLLBACK_BYTES
+          ? Verdict.reject(
+              Refuse.precondition(
+                  "its service specs are too large to restore together: deploy the previous"
+                      + " file instead"))
+          : verdict;
+    });
   }
 
   @Override

@@ -70,10 +70,8 @@ record StepRunner(
   private StackSpec part(DeployStep step) throws RejectedException {
     return StackParts.keyOf(step)
         .flatMap(parts)
-        .orElseThrow(
-            () ->
-                new RejectedException(
-                    Refuse.missing("its spec is no longer stored: deploy again")));
+        .orElseThrow(() ->
+            new RejectedException(Refuse.missing("its spec is no longer stored: deploy again")));
   }
 
   private void recordBaseline() throws RejectedException {
@@ -208,11 +206,10 @@ record StepRunner(
         && cluster
             .progress(
                 ServiceProgressRequest.newBuilder().setServiceId(service.id().value()).build())
-            .filter(
-                seen ->
-                    seen.getExited()
-                        || seen.getCrashLoop()
-                        || seen.getProgress().getState() == Progress.State.FAILED)
+            .filter(seen ->
+                seen.getExited()
+                    || seen.getCrashLoop()
+                    || seen.getProgress().getState() == Progress.State.FAILED)
             .isPresent();
   }
 

@@ -89,11 +89,8 @@ public final class FirewallChecks {
             .lines()
             .map(String::strip)
             .filter(line -> line.startsWith("ports:") || line.endsWith(" accept"))
-            .flatMap(
-                line ->
-                    line.startsWith("ports:")
-                        ? Pattern.compile(" ").splitAsStream(line)
-                        : line.lines())
+            .flatMap(line ->
+                line.startsWith("ports:") ? Pattern.compile(" ").splitAsStream(line) : line.lines())
             .toList();
     return Optional.of(
         new Firewall(
@@ -120,34 +117,31 @@ public final class FirewallChecks {
   private static Optional<Firewall> ufw(Host host) {
     return host.output("ufw", "status", "verbose")
         .filter(status -> status.contains("Status: active") && !status.contains("allow (incoming)"))
-        .map(
-            status ->
-                new Firewall(
-                    "ufw",
-                    linesWith(status, "ALLOW IN"),
-                    closed ->
-                        "run "
-                            + joined(
-                                closed,
-                                port ->
-                                    "'ufw allow from NODE_SUBNET to any port %d proto %s'"
-                                        .formatted(port.number(), port.protocol()),
-                                ", ")));
+        .map(status ->
+            new Firewall(
+                "ufw",
+                linesWith(status, "ALLOW IN"),
+                closed ->
+                    "run "
+                        + joined(
+                            closed,
+                            port ->
+                                "'ufw allow from NODE_SUBNET to any port %d proto %s'"
+                                    .formatted(port.number(), port.protocol()),
+                            ", ")));
   }
 
   private static Optional<Firewall> iptables(Host host) {
     return host.output("iptables", "-S", "INPUT")
-        .filter(
-            input ->
-                input
-                    .lines()
-                    .anyMatch(rule -> rule.matches("-P INPUT DROP|-A INPUT -j (DROP|REJECT).*")))
-        .map(
-            input ->
-                new Firewall(
-                    "iptables",
-                    linesWith(host.output("iptables", "-S").orElse(input), "-j ACCEPT"),
-                    unused -> "accept these ports from the other nodes in the INPUT chain"));
+        .filter(input ->
+            input
+                .lines()
+                .anyMatch(rule -> rule.matches("-P INPUT DROP|-A INPUT -j (DROP|REJECT).*")))
+        .map(input ->
+            new Firewall(
+                "iptables",
+                linesWith(host.output("iptables", "-S").orElse(input), "-j ACCEPT"),
+                unused -> "accept these ports from the other nodes in the INPUT chain"));
   }
 
   private static Optional<Firewall> nftables(Host host) {
@@ -155,14 +149,13 @@ public final class FirewallChecks {
         .filter(
             chains -> chains.lines().anyMatch(line -> line.matches(".*hook input .*policy drop.*")))
         .flatMap(unused -> host.output("nft", "--terse", "list", "ruleset"))
-        .map(
-            rules ->
-                new Firewall(
-                    "nftables",
-                    linesWith(rules, " accept"),
-                    unused ->
-                        "accept these ports from the other nodes in the input chain whose policy is"
-                            + " drop"));
+        .map(rules ->
+            new Firewall(
+                "nftables",
+                linesWith(rules, " accept"),
+                unused ->
+                    "accept these ports from the other nodes in the input chain whose policy is"
+                        + " drop"));
   }
 
   private static List<String> linesWith(String text, String part) {

@@ -125,12 +125,11 @@ public final class KernelChecks {
     // ToolChecks reports a command that is not installed, for which unshare exits with 127.
     return host.run(command, feature.input())
         .filter(output -> !output.succeeded() && output.exitCode() != 127)
-        .map(
-            output ->
-                Finding.failed(
-                    CHECK,
-                    "the kernel lacks support for " + feature.name(),
-                    "run 'modprobe -a %s'; if that fails, install the kernel's extra modules or another kernel"
-                        .formatted(feature.modules())));
+        .map(output ->
+            Finding.failed(
+                CHECK,
+                "the kernel lacks support for " + feature.name(),
+                "run 'modprobe -a %s'; if that fails, install the kernel's extra modules or another kernel"
+                    .formatted(feature.modules())));
   }
 }

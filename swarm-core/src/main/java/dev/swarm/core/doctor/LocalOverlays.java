@@ -25,9 +25,8 @@ public final class LocalOverlays {
   /** Returns the subnets of the overlay networks on which this host has an address. */
   public static List<Subnet> subnets(Host host) {
     return namespaces(host)
-        .flatMap(
-            name ->
-                find(ADDRESS, host.output("ip", "-n", name, "address", "show", KernelNames.BRIDGE)))
+        .flatMap(name ->
+            find(ADDRESS, host.output("ip", "-n", name, "address", "show", KernelNames.BRIDGE)))
         .flatMap(text -> Subnet.parse(text).stream())
         .filter(subnet -> subnet.bits() < subnet.width()) // not the VIPs
         .toList();
@@ -35,9 +34,8 @@ public final class LocalOverlays {
 
   public static Optional<Integer> dataPathPort(Host host) {
     return namespaces(host)
-        .flatMap(
-            name ->
-                find(PORT, host.output("ip", "-n", name, "-d", "link", "show", KernelNames.TUNNEL)))
+        .flatMap(name ->
+            find(PORT, host.output("ip", "-n", name, "-d", "link", "show", KernelNames.TUNNEL)))
         .map(Integer::valueOf)
         .findFirst();
   }

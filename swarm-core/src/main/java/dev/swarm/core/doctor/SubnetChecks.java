@@ -27,17 +27,16 @@ public final class SubnetChecks {
       hostNetworks.stream()
           .filter(overlay::overlaps)
           .findFirst()
-          .ifPresent(
-              own ->
-                  problems.add(
-                      new Finding(
-                          CHECK,
-                          member ? Finding.Status.FAILED : Finding.Status.WARNING,
-                          "overlay subnet %s overlaps this host's network %s"
-                              .formatted(overlay.prefix(), own.prefix()),
-                          "recreate that overlay network with an unused --subnet; "
-                              + (member ? "" : "after this host has joined, ")
-                              + "'swarm health' on a manager lists the steps")));
+          .ifPresent(own ->
+              problems.add(
+                  new Finding(
+                      CHECK,
+                      member ? Finding.Status.FAILED : Finding.Status.WARNING,
+                      "overlay subnet %s overlaps this host's network %s"
+                          .formatted(overlay.prefix(), own.prefix()),
+                      "recreate that overlay network with an unused --subnet; "
+                          + (member ? "" : "after this host has joined, ")
+                          + "'swarm health' on a manager lists the steps")));
     }
     return problems.isEmpty()
         ? List.of(Finding.ok(CHECK, "no overlay subnet overlaps this host's networks"))

@@ -70,11 +70,10 @@ public final class DrainControl {
     }
     return OrchestrationPause.of(snapshot)
         .map(pause -> Refuse.precondition(pause.refusal("drain a node")))
-        .or(
-            () ->
-                request.getMoveVolumes()
-                    ? new VolumeDrain(snapshot, new NodeId(request.getNodeId())).refusal()
-                    : Optional.empty());
+        .or(() ->
+            request.getMoveVolumes()
+                ? new VolumeDrain(snapshot, new NodeId(request.getNodeId())).refusal()
+                : Optional.empty());
   }
 
   /** Returns the request with {@code --move-volumes}, if it is silent about data that must move. */
@@ -108,10 +107,9 @@ public final class DrainControl {
       Drain drain =
           new Drain(
               DrainPolicy.of(node)
-                  .filter(
-                      old ->
-                          !old.isOverdue(now)
-                              && !(node.isDown() && draft.has(ClusterFeature.DATA_SAFETY)))
+                  .filter(old ->
+                      !old.isOverdue(now)
+                          && !(node.isDown() && draft.has(ClusterFeature.DATA_SAFETY)))
                   .map(Drain::startedAt)
                   .orElse(now),
               now.plus(deadline(request).truncatedTo(ChronoUnit.MILLIS)),

@@ -66,11 +66,10 @@ public final class DrainReport {
     if (!node.isDrained()) {
       return status.build();
     }
-    drain.ifPresent(
-        found ->
-            status
-                .setStartedAt(Durations.toWire(found.startedAt()))
-                .setDeadline(Durations.toWire(found.deadline())));
+    drain.ifPresent(found ->
+        status
+            .setStartedAt(Durations.toWire(found.startedAt()))
+            .setDeadline(Durations.toWire(found.deadline())));
     replicas().forEach((replica, task) -> status.addTasks(describe(replica, task)));
     boolean pinnedStay =
         drain
@@ -97,10 +96,8 @@ public final class DrainReport {
         .filter(task -> task.slot() instanceof Slot.Replica || isJob(task))
         .filter(task -> runsHere(task) || leftDuringTheDrain(task))
         .sorted(Comparator.comparing(this::runsHere).thenComparing(task -> task.meta().createdAt()))
-        .forEach(
-            task ->
-                replicas.put(
-                    new Replica(serviceName(task), task.serviceId(), task.slot()), task.id()));
+        .forEach(task ->
+            replicas.put(new Replica(serviceName(task), task.serviceId(), task.slot()), task.id()));
     // A move outlasts its old task if the task history is short.
     for (Service service : snapshot.services().values()) {
       for (var entry : snapshot.tasksOf(service.id()).moves().active().entries()) {
@@ -196,12 +193,11 @@ public final class DrainReport {
         .slot(replica.service(), replica.slot())
         .move()
         .filter(this::isOfThisDrain)
-        .flatMap(
-            move ->
-                snapshot
-                    .services()
-                    .find(replica.service())
-                    .map(service -> TaskMoves.of(snapshot, service, replica.slot(), move, now)))
+        .flatMap(move ->
+            snapshot
+                .services()
+                .find(replica.service())
+                .map(service -> TaskMoves.of(snapshot, service, replica.slot(), move, now)))
         .filter(progress -> progress.phase() != TaskMoves.Phase.MONITORING);
   }
 

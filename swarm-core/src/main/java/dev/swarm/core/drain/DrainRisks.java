@@ -79,15 +79,13 @@ public final class DrainRisks {
         .replicatedServices()
         .filter(service -> !risks.hasHostPath(service))
         .filter(service -> leavesData || !PathHomes.appliesTo(snapshot, service))
-        .flatMap(
-            service ->
-                MountWarnings.ofMove(service.spec())
-                    .filter(
-                        unused ->
-                            !(stopPinned
-                                ? risks.isPinned(service.name())
-                                : risks.matchesNoOtherNode(service)))
-                    .stream())
+        .flatMap(service ->
+            MountWarnings.ofMove(service.spec())
+                .filter(unused ->
+                    !(stopPinned
+                        ? risks.isPinned(service.name())
+                        : risks.matchesNoOtherNode(service)))
+                .stream())
         .sorted()
         .toList();
   }
@@ -216,18 +214,15 @@ public final class DrainRisks {
       return List.of();
     }
     return replicatedServices()
-        .flatMap(
-            service ->
-                Neighbors.targets(snapshot, service.id())
-                    .filter(
-                        target ->
-                            !target.mode().isGlobal()
-                                && !isPinned(target.name())
-                                && isPinned(service.name()))
-                    .map(
-                        target ->
-                            "%s could not start on the node again, because it must run with %s, which would move away"
-                                .formatted(service.name(), target.name())))
+        .flatMap(service ->
+            Neighbors.targets(snapshot, service.id())
+                .filter(target ->
+                    !target.mode().isGlobal()
+                        && !isPinned(target.name())
+                        && isPinned(service.name()))
+                .map(target ->
+                    "%s could not start on the node again, because it must run with %s, which would move away"
+                        .formatted(service.name(), target.name())))
         .sorted()
         .toList();
   }
@@ -249,9 +244,8 @@ public final class DrainRisks {
 
   private boolean matchesNoOtherNode(Service service) {
     return snapshot.nodes().stream()
-        .noneMatch(
-            other ->
-                !other.id().equals(node) && Filters.select(other, service.template().policy()));
+        .noneMatch(other ->
+            !other.id().equals(node) && Filters.select(other, service.template().policy()));
   }
 
   private static String summary(List<String> names) {

@@ -206,28 +206,26 @@ public final class GossipMember {
     now = later;
     swimMembership.tick(now);
     tables.tick(now);
-    joinRetries.replaceAll(
-        (partner, joinRetry) -> {
-          if (swimMembership.isLive(partner)) {
-            return JoinRetry.from(now);
-          }
-          if (now < joinRetry.at()) {
-            return joinRetry;
-          }
-          out.add(new Sending.Asking(partner, exchange(true)));
-          return joinRetry.next(now);
-        });
+    joinRetries.replaceAll((partner, joinRetry) -> {
+      if (swimMembership.isLive(partner)) {
+        return JoinRetry.from(now);
+      }
+      if (now < joinRetry.at()) {
+        return joinRetry;
+      }
+      out.add(new Sending.Asking(partner, exchange(true)));
+      return joinRetry.next(now);
+    });
     if (now >= nextExchange) {
       int further = (swimMembership.count() - 1) / MANY_MEMBERS;
       nextExchange =
           now + EXCHANGE_EVERY * (1L + Integer.SIZE - Integer.numberOfLeadingZeros(further));
       swimMembership
           .randomMembers(1)
-          .forEach(
-              node ->
-                  swimMembership
-                      .addressOf(node)
-                      .ifPresent(to -> out.add(new Sending.Asking(to, exchange(false)))));
+          .forEach(node ->
+              swimMembership
+                  .addressOf(node)
+                  .ifPresent(to -> out.add(new Sending.Asking(to, exchange(false)))));
     }
     return out.take();
   }

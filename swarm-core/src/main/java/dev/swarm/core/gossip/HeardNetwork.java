@@ -163,9 +163,8 @@ public final class HeardNetwork {
         better
             .apply(node)
             .filter(host -> !host.equals(node.tunnelEndpoint()))
-            .ifPresent(
-                host ->
-                    nodes.put(node.id(), new NetworkNode(node.id(), host, node.address(), true)));
+            .ifPresent(host ->
+                nodes.put(node.id(), new NetworkNode(node.id(), host, node.address(), true)));
       }
     }
     return nodes.build();

@@ -137,15 +137,14 @@ public final class MessageCodec {
               new Ping(in.number("SeqNo"), in.text("Node"), replyTo(in), in.text("SourceNode")));
       case INDIRECT_PING ->
           MemberAddress.read(in.bytes("Target"), in.number("Port"))
-              .map(
-                  target ->
-                      new IndirectPing(
-                          in.number("SeqNo"),
-                          in.text("Node"),
-                          target,
-                          in.flag("Nack"),
-                          replyTo(in),
-                          in.text("SourceNode")));
+              .map(target ->
+                  new IndirectPing(
+                      in.number("SeqNo"),
+                      in.text("Node"),
+                      target,
+                      in.flag("Nack"),
+                      replyTo(in),
+                      in.text("SourceNode")));
       case ACK -> Optional.of(new Ack(in.number("SeqNo")));
       case NACK -> Optional.of(new Nack(in.number("SeqNo")));
       case SUSPECT ->
@@ -193,14 +192,13 @@ public final class MessageCodec {
         throw new MalformedException("the gossip message has an unknown member state: " + state);
       }
       MemberAddress.read(peer.bytes("Addr"), peer.number("Port"))
-          .ifPresent(
-              address ->
-                  peers.add(
-                      new Peer(
-                          peer.text("Name"),
-                          address,
-                          peer.number("Incarnation"),
-                          State.values()[state])));
+          .ifPresent(address ->
+              peers.add(
+                  new Peer(
+                      peer.text("Name"),
+                      address,
+                      peer.number("Incarnation"),
+                      State.values()[state])));
     }
     ByteString state = ByteString.copyFrom(bytes(from, header.number("UserStateLen")));
     return new Exchange(header.flag("Join"), peers, state);
@@ -259,11 +257,10 @@ public final class MessageCodec {
 
   private static MsgPack.Writer source(
       MsgPack.Writer ping, Optional<MemberAddress> replyTo, String from) {
-    replyTo.ifPresent(
-        address ->
-            ping.with("SourceAddr", address.ipBytes())
-                .with("SourceNode", from)
-                .with("SourcePort", address.port()));
+    replyTo.ifPresent(address ->
+        ping.with("SourceAddr", address.ipBytes())
+            .with("SourceNode", from)
+            .with("SourcePort", address.port()));
     return ping;
   }
 

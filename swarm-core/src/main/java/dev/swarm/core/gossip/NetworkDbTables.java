@@ -121,23 +121,22 @@ final class NetworkDbTables implements NetworkMemberships.Watcher {
         networkMemberships.set(gone, false, now);
       }
     }
-    wanted.forEach(
-        (network, rows) -> {
-          if (!ownEntries.containsKey(network)) {
-            Map<RowKey, Row> before = left.remove(network);
-            ownEntries.put(network, before == null ? new HashMap<>() : before);
-            broadcasts.put(network, new BroadcastQueue());
-            networkMemberships.set(network, true, now);
-            List<String> networkMembers = networkMemberships.on(network);
-            networkMembers.forEach(node -> toSync.put(node, now + SYNC_AWAITED));
-            if (!networkMembers.isEmpty()) {
-              // Sync with one member immediately: it has all entries, and a task may be waiting for
-              // them.
-              syncWith(networkMembers.get(random.nextInt(networkMembers.size())), now);
-            }
-          }
-          publish(network, rows, now);
-        });
+    wanted.forEach((network, rows) -> {
+      if (!ownEntries.containsKey(network)) {
+        Map<RowKey, Row> before = left.remove(network);
+        ownEntries.put(network, before == null ? new HashMap<>() : before);
+        broadcasts.put(network, new BroadcastQueue());
+        networkMemberships.set(network, true, now);
+        List<String> networkMembers = networkMemberships.on(network);
+        networkMembers.forEach(node -> toSync.put(node, now + SYNC_AWAITED));
+        if (!networkMembers.isEmpty()) {
+          // Sync with one member immediately: it has all entries, and a task may be waiting for
+          // them.
+          syncWith(networkMembers.get(random.nextInt(networkMembers.size())), now);
+        }
+      }
+      publish(network, rows, now);
+    });
   }
 
   private void publish(String network, Collection<TableRow> wanted, long now) {

@@ -177,16 +177,14 @@ final class NetworkMemberships {
     NetworkPushPull.Builder state =
         NetworkPushPull.newBuilder().setLTime(clock.now()).setNodeName(self);
     new TreeMap<>(all)
-        .forEach(
-            (node, of) ->
-                of.forEach(
-                    (network, at) ->
-                        state.addNetworks(
-                            NetworkEntry.newBuilder()
-                                .setNodeName(node)
-                                .setNetworkId(network)
-                                .setLTime(at.time())
-                                .setLeaving(at.leaving()))));
+        .forEach((node, of) ->
+            of.forEach((network, at) ->
+                state.addNetworks(
+                    NetworkEntry.newBuilder()
+                        .setNodeName(node)
+                        .setNetworkId(network)
+                        .setLTime(at.time())
+                        .setLeaving(at.leaving()))));
     return NetworkDbEnvelope.of(GossipMessage.Type.PUSH_PULL, state.build()).toByteString();
   }
 

@@ -85,9 +85,8 @@ public final class OthersRows {
     Set<Ipv4> taken = new HashSet<>();
     own.endpoints().values().forEach(endpoint -> taken.add(endpoint.address()));
     before.endpoints().values().stream()
-        .filter(
-            endpoint ->
-                !own.nodes().contains(endpoint.node()) && !taken.contains(endpoint.address()))
+        .filter(endpoint ->
+            !own.nodes().contains(endpoint.node()) && !taken.contains(endpoint.address()))
         .forEach(endpoint -> endpoints.put(endpoint.task(), endpoint));
     return new NetworkState(
         own.shape(),

@@ -50,17 +50,14 @@ public final class OwnRows {
       NetworkView view, NodeId node, String member, boolean everywhere) {
     SortedMap<String, List<TableRow>> all = new TreeMap<>();
     view.networks()
-        .forEach(
-            (id, state) ->
-                state
-                    .nodes()
-                    .find(node)
-                    .filter(NetworkNode::isReachable)
-                    .filter(
-                        networkNode ->
-                            everywhere
-                                || state.nodes().values().stream().anyMatch(NetworkNode::stock))
-                    .ifPresent(self -> all.put(id, new OwnRows(state, self, member).all())));
+        .forEach((id, state) ->
+            state
+                .nodes()
+                .find(node)
+                .filter(NetworkNode::isReachable)
+                .filter(networkNode ->
+                    everywhere || state.nodes().values().stream().anyMatch(NetworkNode::stock))
+                .ifPresent(self -> all.put(id, new OwnRows(state, self, member).all())));
     return all;
   }
 
@@ -129,17 +126,16 @@ public final class OwnRows {
         .services()
         .find(id)
         .filter(service -> service.ports().stream().anyMatch(OwnRows::isOnAllAddresses))
-        .ifPresent(
-            service -> {
-              ServiceRow.Builder row =
-                  name(ServiceRow.newBuilder(), service)
-                      .setName(service.name() + "." + self.id())
-                      .setEndpointIp(self.address().get().toString());
-              service.ports().stream()
-                  .filter(OwnRows::isOnAllAddresses)
-                  .forEach(port -> row.addIngressPorts(port(port)));
-              add(key(service + " " + self.address().get()), row, !serves);
-            });
+        .ifPresent(service -> {
+          ServiceRow.Builder row =
+              name(ServiceRow.newBuilder(), service)
+                  .setName(service.name() + "." + self.id())
+                  .setEndpointIp(self.address().get().toString());
+          service.ports().stream()
+              .filter(OwnRows::isOnAllAddresses)
+              .forEach(port -> row.addIngressPorts(port(port)));
+          add(key(service + " " + self.address().get()), row, !serves);
+        });
   }
 
   /**

@@ -156,9 +156,8 @@ final class SwimMembership {
     peers.add(new Peer(self, address, incarnation, State.ALIVE));
     others
         .values()
-        .forEach(
-            member ->
-                peers.add(new Peer(member.name, member.address, member.incarnation, member.state)));
+        .forEach(member ->
+            peers.add(new Peer(member.name, member.address, member.incarnation, member.state)));
     return peers;
   }
 

@@ -78,15 +78,14 @@ public final class Advice {
     }
     UpgradePin.of(spec.getAnnotations())
         .filter(pin -> pin.level() == swarm.object().getFeatureLevelMax())
-        .ifPresent(
-            pin ->
-                advice.add(
-                    advice(
-                        ProblemKind.UPGRADE_UNFINISHED,
-                        "the upgrade from version %s is unfinished, so the feature level stays at %d"
-                            .formatted(pin.from(), pin.level()),
-                        "when you no longer need to return to that version, run 'swarm upgrade"
-                            + " --finish'")));
+        .ifPresent(pin ->
+            advice.add(
+                advice(
+                    ProblemKind.UPGRADE_UNFINISHED,
+                    "the upgrade from version %s is unfinished, so the feature level stays at %d"
+                        .formatted(pin.from(), pin.level()),
+                    "when you no longer need to return to that version, run 'swarm upgrade"
+                        + " --finish'")));
     advice.removeIf(one -> AdviceLabels.isDismissed(one.getKind(), spec.getAnnotations()));
     return advice;
   }

@@ -28,14 +28,13 @@ final class BackupHealthRules {
 
   static void check(Snapshot state, ProblemList problems) {
     PathConflicts.open(state)
-        .forEach(
-            held ->
-                problems.add(
-                    ProblemKind.VOLUME_CONFLICT,
-                    held.getPath(),
-                    PathConflicts.describe(state, held),
-                    "; ",
-                    PathConflicts.remedy(state, held)));
+        .forEach(held ->
+            problems.add(
+                ProblemKind.VOLUME_CONFLICT,
+                held.getPath(),
+                PathConflicts.describe(state, held),
+                "; ",
+                PathConflicts.remedy(state, held)));
     BackupPlan plan = BackupCatalog.plan(state);
     if (plan.getDrill()) {
       problems.add(
@@ -95,27 +94,25 @@ final class BackupHealthRules {
   /** Reports one problem for each name, because alerts identify a problem by its kind and name. */
   private static void checkVolumes(Snapshot state, ProblemList problems) {
     Map<String, List<VolumeBackup>> emptied = byName(EmptiedData.inLastBackup(state));
-    emptied.forEach(
-        (path, copies) ->
-            problems.add(
-                ProblemKind.VOLUME_BACKUP_FAILED,
-                path,
-                EmptiedData.describe(path, nodeNames(copies)),
-                "; ",
-                EmptiedData.remedy(path)));
+    emptied.forEach((path, copies) ->
+        problems.add(
+            ProblemKind.VOLUME_BACKUP_FAILED,
+            path,
+            EmptiedData.describe(path, nodeNames(copies)),
+            "; ",
+            EmptiedData.remedy(path)));
 
     Map<String, List<VolumeBackup>> failed = byName(BackupReport.failures(state));
     failed.keySet().removeAll(emptied.keySet());
-    failed.forEach(
-        (name, copies) ->
-            problems.add(
-                ProblemKind.VOLUME_BACKUP_FAILED,
-                name,
-                "the last backup lacks %s on node %s: %s"
-                    .formatted(
-                        HostData.describe(name), nodeNames(copies), copies.getFirst().getError()),
-                "; ",
-                RETRY));
+    failed.forEach((name, copies) ->
+        problems.add(
+            ProblemKind.VOLUME_BACKUP_FAILED,
+            name,
+            "the last backup lacks %s on node %s: %s"
+                .formatted(
+                    HostData.describe(name), nodeNames(copies), copies.getFirst().getError()),
+            "; ",
+            RETRY));
   }
 
   private static Map<String, List<VolumeBackup>> byName(List<VolumeBackup> copies) {
@@ -133,11 +130,10 @@ final class BackupHealthRules {
         .filter(name -> BackupCatalog.plan(state).getEnabled())
         .flatMap(name -> BackupCatalog.lastGood(state, name).stream())
         .findFirst()
-        .map(
-            backup ->
-                "to return to the backup of %s, run 'swarm volume restore %s'; "
-                    .formatted(
-                        Instant.ofEpochSecond(backup.getTakenAt().getSeconds()), backup.getName()))
+        .map(backup ->
+            "to return to the backup of %s, run 'swarm volume restore %s'; "
+                .formatted(
+                    Instant.ofEpochSecond(backup.getTakenAt().getSeconds()), backup.getName()))
         .orElse("");
   }
 }

@@ -28,14 +28,13 @@ final class ClusterVolumeHealthRules {
               volume.state().getAttachmentsList().stream().map(Attachment::getError))
           .filter(error -> !error.isEmpty())
           .findFirst()
-          .ifPresent(
-              error ->
-                  problems.add(
-                      ProblemKind.CLUSTER_VOLUME_FAILING,
-                      volume.name(),
-                      TaskPhrase.DRIVER_ERROR.text(volume.name(), error),
-                      "; ",
-                      remedy(volume)));
+          .ifPresent(error ->
+              problems.add(
+                  ProblemKind.CLUSTER_VOLUME_FAILING,
+                  volume.name(),
+                  TaskPhrase.DRIVER_ERROR.text(volume.name(), error),
+                  "; ",
+                  remedy(volume)));
       ClusterVolumeController.awaitingOperator(state, volume).stream()
           .findFirst()
           .ifPresent(node -> reportLostNode(state, volume, node, problems));

@@ -37,16 +37,15 @@ final class DataPathHealthRules {
     nodes.stream()
         .filter(node -> AddressScope.isPublic(node.dataPathAddress()))
         .min(Comparator.comparing(Node::name).thenComparing(Node::id))
-        .ifPresent(
-            node ->
-                problems.add(
-                    ProblemKind.OVERLAY_UNENCRYPTED,
-                    "",
-                    "overlay traffic is not encrypted by default, although node %s has the public address %s"
-                        .formatted(node.name(), node.dataPathAddress()),
-                    preparation(state, nodes)
-                        + "allow IP protocol 50 (ESP) between the nodes, then "
-                        + DataPathRule.DECISION));
+        .ifPresent(node ->
+            problems.add(
+                ProblemKind.OVERLAY_UNENCRYPTED,
+                "",
+                "overlay traffic is not encrypted by default, although node %s has the public address %s"
+                    .formatted(node.name(), node.dataPathAddress()),
+                preparation(state, nodes)
+                    + "allow IP protocol 50 (ESP) between the nodes, then "
+                    + DataPathRule.DECISION));
   }
 
   private static String preparation(Snapshot state, List<Node> nodes) {

@@ -58,25 +58,19 @@ public final class DateHealthRules {
         // Ignores the expiry, which must not resolve the alert.
         .filter(token -> token.state(Instant.MIN, root) == Invitation.State.OPEN)
         .sorted(Comparator.comparing(Invitation::id))
-        .forEach(
-            token ->
-                token
-                    .until()
-                    .filter(until -> isDue(token.meta().createdAt(), until, now))
-                    .ifPresent(
-                        until ->
-                            problems.add(
-                                ProblemKind.JOIN_TOKEN_EXPIRING,
-                                token.id(),
-                                "join token %s %s".formatted(token.id(), expiry(until, now)),
-                                "if machines still join with it, replace it with 'swarm join-token create %s'; then run 'swarm join-token rm %s'"
-                                    .formatted(
-                                        token
-                                            .node()
-                                            .getDesiredRole()
-                                            .name()
-                                            .toLowerCase(Locale.ROOT),
-                                        token.id()))));
+        .forEach(token ->
+            token
+                .until()
+                .filter(until -> isDue(token.meta().createdAt(), until, now))
+                .ifPresent(until ->
+                    problems.add(
+                        ProblemKind.JOIN_TOKEN_EXPIRING,
+                        token.id(),
+                        "join token %s %s".formatted(token.id(), expiry(until, now)),
+                        "if machines still join with it, replace it with 'swarm join-token create %s'; then run 'swarm join-token rm %s'"
+                            .formatted(
+                                token.node().getDesiredRole().name().toLowerCase(Locale.ROOT),
+                                token.id()))));
   }
 
   private static String expiry(Instant until, Instant now) {
@@ -116,14 +110,13 @@ public final class DateHealthRules {
         .filter(left -> left.compareTo(ROOT_CA_NOTICE) < 0)
         .ifPresent(left -> checkRootCa(left, problems));
     new TreeMap<>(facts.expiringUsers())
-        .forEach(
-            (name, until) ->
-                problems.add(
-                    ProblemKind.USER_EXPIRING,
-                    name,
-                    "the credential of user %s %s".formatted(name, expiry(until, facts.at())),
-                    "renew it with 'swarm user renew %1$s', or remove the user with 'swarm user rm %1$s'"
-                        .formatted(name)));
+        .forEach((name, until) ->
+            problems.add(
+                ProblemKind.USER_EXPIRING,
+                name,
+                "the credential of user %s %s".formatted(name, expiry(until, facts.at())),
+                "renew it with 'swarm user renew %1$s', or remove the user with 'swarm user rm %1$s'"
+                    .formatted(name)));
   }
 
   private static void checkRootCa(Duration left, ProblemList problems) {

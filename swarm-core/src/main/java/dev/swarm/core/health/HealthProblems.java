@@ -62,12 +62,11 @@ public final class HealthProblems {
       problems.add("the container engine of " + who + " does not respond");
     }
     node.conditions()
-        .forEach(
-            condition ->
-                problems.add(
-                    who
-                        + " reports the condition "
-                        + condition.kind().name().toLowerCase(Locale.ROOT).replace('_', '-')));
+        .forEach(condition ->
+            problems.add(
+                who
+                    + " reports the condition "
+                    + condition.kind().name().toLowerCase(Locale.ROOT).replace('_', '-')));
   }
 
   private static Map<String, Integer> missingReplicas(Snapshot state, HealthFacts facts) {

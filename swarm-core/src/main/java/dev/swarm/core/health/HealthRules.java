@@ -98,14 +98,13 @@ public final class HealthRules {
     MemoryHealthRules.check(facts, hosts, problems);
     facts
         .setAside()
-        .forEach(
-            what ->
-                problems.add(
-                    ProblemKind.SET_ASIDE,
-                    "",
-                    what + " is quarantined after an internal error",
-                    "the leader skips it and retries automatically; other objects are not affected."
-                        + " Please report this with the leader's daemon log"));
+        .forEach(what ->
+            problems.add(
+                ProblemKind.SET_ASIDE,
+                "",
+                what + " is quarantined after an internal error",
+                "the leader skips it and retries automatically; other objects are not affected."
+                    + " Please report this with the leader's daemon log"));
     FileSystemHealthRules.check(state, problems);
     MountHealthRules.check(state, problems);
     checkServices(facts, problems);
@@ -199,9 +198,8 @@ public final class HealthRules {
     ManagerHealth manager = facts.managers().getFirst();
     boolean missing =
         facts.nodes().stream()
-            .anyMatch(
-                node ->
-                    node.state() == Node.State.DOWN && !node.drained() && node.beat().isEmpty());
+            .anyMatch(node ->
+                node.state() == Node.State.DOWN && !node.drained() && node.beat().isEmpty());
     if (missing) {
       problems.add(
           ProblemKind.NODES_NOT_RECONNECTED,
@@ -228,14 +226,13 @@ public final class HealthRules {
     state.table(StoredKinds.ALERT_RECEIVERS).stream()
         .filter(receiver -> !receiver.info().getOutbox().getFailure().isEmpty())
         .sorted(Comparator.comparing(AlertReceiver::id))
-        .forEach(
-            receiver ->
-                problems.add(
-                    ProblemKind.ALERT_DELIVERY_FAILED,
-                    receiver.id(),
-                    "requests to alert receiver %s fail (%s)"
-                        .formatted(receiver.id(), receiver.info().getOutbox().getFailure()),
-                    "the leader retries; check the receiver with 'swarm alert test %s', or remove it and add it with a new URL"
-                        .formatted(receiver.id())));
+        .forEach(receiver ->
+            problems.add(
+                ProblemKind.ALERT_DELIVERY_FAILED,
+                receiver.id(),
+                "requests to alert receiver %s fail (%s)"
+                    .formatted(receiver.id(), receiver.info().getOutbox().getFailure()),
+                "the leader retries; check the receiver with 'swarm alert test %s', or remove it and add it with a new URL"
+                    .formatted(receiver.id())));
   }
 }

@@ -47,12 +47,10 @@ public final class LastBackup {
     BackupSettings settings = plan.getTarget().getSettings();
     return of(state)
         .filter(at -> !BackupCatalog.isReadOnly(state))
-        .map(
-            at ->
-                plan.getEnabled()
-                    ? BackupTargets.next(settings, BackupTargets.next(settings, at))
-                        .plus(RUN_MARGIN)
-                    : at.plus(AGE_MAX));
+        .map(at ->
+            plan.getEnabled()
+                ? BackupTargets.next(settings, BackupTargets.next(settings, at)).plus(RUN_MARGIN)
+                : at.plus(AGE_MAX));
   }
 
   public static Decision<RecordBackupResponse> record() {
@@ -74,28 +72,24 @@ public final class LastBackup {
   static void check(Snapshot state, Instant now, ProblemList problems) {
     of(state)
         .filter(at -> BackupDates.isFuture(at, now) && BackupControl.due(state).isPresent())
-        .ifPresent(
-            at ->
-                problems.add(
-                    ProblemKind.BACKUP_OLD,
-                    "",
-                    "the last backup of the swarm has the future date %s, so its age is unknown"
-                        .formatted(at.truncatedTo(ChronoUnit.SECONDS)),
-                    "correct the managers' clocks, and run 'swarm backup run'"));
+        .ifPresent(at ->
+            problems.add(
+                ProblemKind.BACKUP_OLD,
+                "",
+                "the last backup of the swarm has the future date %s, so its age is unknown"
+                    .formatted(at.truncatedTo(ChronoUnit.SECONDS)),
+                "correct the managers' clocks, and run 'swarm backup run'"));
     of(state)
         .filter(at -> overdueAt(state).filter(now::isAfter).isPresent())
         .map(at -> Duration.between(at, now))
-        .ifPresent(
-            age ->
-                problems.add(
-                    ProblemKind.BACKUP_OLD,
-                    "",
-                    "the last backup of the swarm is "
-                        + DurationAndSizeFormatter.time(age)
-                        + " old",
-                    BackupCatalog.plan(state).getEnabled()
-                        ? "check 'swarm backup ls', and run 'swarm backup run'"
-                        : "to take a new one, run 'swarm backup --to DIRECTORY --key-file FILE'; if"
-                            + " backups are scheduled, check their job"));
+        .ifPresent(age ->
+            problems.add(
+                ProblemKind.BACKUP_OLD,
+                "",
+                "the last backup of the swarm is " + DurationAndSizeFormatter.time(age) + " old",
+                BackupCatalog.plan(state).getEnabled()
+                    ? "check 'swarm backup ls', and run 'swarm backup run'"
+                    : "to take a new one, run 'swarm backup --to DIRECTORY --key-file FILE'; if"
+                        + " backups are scheduled, check their job"));
   }
 }

@@ -52,11 +52,10 @@ final class LostNodeRemedy {
 
   private static String restoreCommands(List<VolumeBackup> backups) {
     return backups.stream()
-        .map(
-            backup ->
-                "'swarm volume restore %s' (backup of %s)"
-                    .formatted(
-                        backup.getName(), Instant.ofEpochSecond(backup.getTakenAt().getSeconds())))
+        .map(backup ->
+            "'swarm volume restore %s' (backup of %s)"
+                .formatted(
+                    backup.getName(), Instant.ofEpochSecond(backup.getTakenAt().getSeconds())))
         .collect(Collectors.joining(" and "));
   }
 

@@ -65,9 +65,8 @@ final class ManagerHealthRules {
   private static String replacement(ManagerHealth manager, String name, HealthFacts facts) {
     boolean down =
         facts.nodes().stream()
-            .anyMatch(
-                node ->
-                    node.id().value().equals(manager.id()) && NodeHealthRules.isReportedDown(node));
+            .anyMatch(node ->
+                node.id().value().equals(manager.id()) && NodeHealthRules.isReportedDown(node));
     return down
         ? "follow the steps for Down node " + name
         : "demote it: run 'swarm node demote %s', then add a new manager".formatted(name);
@@ -100,32 +99,30 @@ final class ManagerHealthRules {
         .filter(node -> !voters.contains(node.id().value()))
         .filter(node -> facts.at().isAfter(node.meta().updatedAt().plus(PROMOTION_TIME)))
         .sorted(Comparator.comparing(Node::id))
-        .forEach(
-            node ->
-                problems.add(
-                    ProblemKind.MANAGER_FAILING,
-                    problems.nameOf(node.id(), node.hostname()),
-                    "node %s was promoted, but has not joined the Raft group"
-                        .formatted(node.hostname()),
-                    "check that the managers can reach its advertised address; 'swarm info' on that"
-                        + " node gives the reason"));
+        .forEach(node ->
+            problems.add(
+                ProblemKind.MANAGER_FAILING,
+                problems.nameOf(node.id(), node.hostname()),
+                "node %s was promoted, but has not joined the Raft group"
+                    .formatted(node.hostname()),
+                "check that the managers can reach its advertised address; 'swarm info' on that"
+                    + " node gives the reason"));
   }
 
   static void checkImageSpace(ImageCopies images, Snapshot state, ProblemList problems) {
     images
         .byManager()
-        .forEach(
-            (manager, stored) -> {
-              if (!stored.getSpaceRefusal().isEmpty()) {
-                String name = state.nodeName(manager);
-                problems.add(
-                    ProblemKind.IMAGE_STORAGE_FULL,
-                    problems.nameOf(manager, name),
-                    "manager %s has no room for pushed images, so pushes and demotions can fail"
-                        .formatted(name),
-                    stored.getSpaceRefusal());
-              }
-            });
+        .forEach((manager, stored) -> {
+          if (!stored.getSpaceRefusal().isEmpty()) {
+            String name = state.nodeName(manager);
+            problems.add(
+                ProblemKind.IMAGE_STORAGE_FULL,
+                problems.nameOf(manager, name),
+                "manager %s has no room for pushed images, so pushes and demotions can fail"
+                    .formatted(name),
+                stored.getSpaceRefusal());
+          }
+        });
   }
 
   /** Whether the disk is nearly full. A Raft snapshot needs about as much space as the Raft log. */

@@ -33,16 +33,15 @@ public record MissingData(
   public static List<MissingData> of(Snapshot state) {
     return state.table(StoredKinds.VOLUMES).stream()
         .filter(copy -> copy.isUnresolved() && !sharesEarlierData(state, copy))
-        .map(
-            copy ->
-                new MissingData(
-                    copy.name(),
-                    NodeNames.argument(state, copy.node()),
-                    copy.services(),
-                    NodeNames.argument(state, copy.dataLeftOn()),
-                    copy.outdated(),
-                    state.nodes().contains(copy.dataLeftOn())
-                        && Volumes.find(state, copy.name(), copy.dataLeftOn()).isPresent()))
+        .map(copy ->
+            new MissingData(
+                copy.name(),
+                NodeNames.argument(state, copy.node()),
+                copy.services(),
+                NodeNames.argument(state, copy.dataLeftOn()),
+                copy.outdated(),
+                state.nodes().contains(copy.dataLeftOn())
+                    && Volumes.find(state, copy.name(), copy.dataLeftOn()).isPresent()))
         .sorted(Comparator.comparing(MissingData::volume).thenComparing(MissingData::node))
         .toList();
   }

@@ -20,15 +20,14 @@ final class MountHealthRules {
   static void check(Snapshot state, ProblemList problems) {
     Map<String, List<Wait>> byService = new TreeMap<>();
     state.tasks().stream()
-        .forEach(
-            task -> {
-              if (TaskReason.of(task) instanceof TaskReason.AwaitsMount(String mounts)
-                  && isCurrent(state, task)) {
-                byService
-                    .computeIfAbsent(task.template().service().getName(), name -> new ArrayList<>())
-                    .add(new Wait(NodeNames.distinct(state, task.node()), Printable.of(mounts)));
-              }
-            });
+        .forEach(task -> {
+          if (TaskReason.of(task) instanceof TaskReason.AwaitsMount(String mounts)
+              && isCurrent(state, task)) {
+            byService
+                .computeIfAbsent(task.template().service().getName(), name -> new ArrayList<>())
+                .add(new Wait(NodeNames.distinct(state, task.node()), Printable.of(mounts)));
+          }
+        });
     byService.forEach((service, waits) -> report(service, waits, problems));
   }
 

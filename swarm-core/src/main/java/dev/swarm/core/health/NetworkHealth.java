@@ -92,17 +92,12 @@ public record NetworkHealth(
   private static Optional<Overlap> overlap(Network network, Collection<HostNetwork> hosts) {
     return network.object().getIpam().getConfigsList().stream()
         .flatMap(config -> Subnet.parse(config.getSubnet()).stream())
-        .flatMap(
-            own ->
-                hosts.stream()
-                    .filter(host -> host.subnet().overlaps(own))
-                    .map(
-                        host ->
-                            new Overlap(
-                                own.prefix(),
-                                host.subnet().prefix(),
-                                host.node(),
-                                network.isIngress())))
+        .flatMap(own ->
+            hosts.stream()
+                .filter(host -> host.subnet().overlaps(own))
+                .map(host ->
+                    new Overlap(
+                        own.prefix(), host.subnet().prefix(), host.node(), network.isIngress())))
         .findFirst();
   }
 

@@ -53,14 +53,13 @@ final class NextStartHealthRules {
                     .flatMap(homes -> obstacle(state, rule, service, homes).stream()))
             .flatMap(Function.identity())
             .findFirst()
-            .ifPresent(
-                obstacle ->
-                    problems.add(
-                        ProblemKind.VOLUMES_UNUSABLE,
-                        service.name(),
-                        "service %s cannot start a new task, because %s"
-                            .formatted(service.name(), obstacle.cause()),
-                        obstacle.remedy()));
+            .ifPresent(obstacle ->
+                problems.add(
+                    ProblemKind.VOLUMES_UNUSABLE,
+                    service.name(),
+                    "service %s cannot start a new task, because %s"
+                        .formatted(service.name(), obstacle.cause()),
+                    obstacle.remedy()));
       }
     }
   }
@@ -76,15 +75,14 @@ final class NextStartHealthRules {
     lost.stream()
         .filter(image -> keys.contains(image.digest()) && image.isUsableIn(stack))
         .min(Comparator.comparing(PushedImage::id))
-        .ifPresent(
-            image ->
-                problems.add(
-                    ProblemKind.IMAGE_MISSING,
-                    service.name(),
-                    "service %s cannot start on a new node, because no reachable manager has its image %s"
-                        .formatted(service.name(), image.name()),
-                    "push the same image again with 'swarm image push%s IMAGE', or deploy a new one"
-                        .formatted(image.stack().isEmpty() ? "" : " --stack " + image.stack())));
+        .ifPresent(image ->
+            problems.add(
+                ProblemKind.IMAGE_MISSING,
+                service.name(),
+                "service %s cannot start on a new node, because no reachable manager has its image %s"
+                    .formatted(service.name(), image.name()),
+                "push the same image again with 'swarm image push%s IMAGE', or deploy a new one"
+                    .formatted(image.stack().isEmpty() ? "" : " --stack " + image.stack())));
   }
 
   private static Optional<Obstacle> obstacle(
@@ -97,17 +95,13 @@ final class NextStartHealthRules {
     Optional<Home> apart =
         homes.stream().filter(home -> !home.node().equals(node.id())).findFirst();
     if (apart.isPresent()) {
-      return apart.map(
-          other ->
-              new Obstacle(
-                  "volume %s is on node %s and volume %s is on node %s"
-                      .formatted(
-                          first.volume(),
-                          node.name(),
-                          other.volume(),
-                          state.nodeName(other.node())),
-                  "bring them together, for example with 'swarm volume move %s %s'"
-                      .formatted(other.volume(), NodeNames.argument(state, node.id()))));
+      return apart.map(other ->
+          new Obstacle(
+              "volume %s is on node %s and volume %s is on node %s"
+                  .formatted(
+                      first.volume(), node.name(), other.volume(), state.nodeName(other.node())),
+              "bring them together, for example with 'swarm volume move %s %s'"
+                  .formatted(other.volume(), NodeNames.argument(state, node.id()))));
     }
     // A node's outage is a problem of its own, unless the node is drained.
     if (!node.isDrained() && (!node.isReady() || node.lacksItsEngine())) {
@@ -143,22 +137,18 @@ final class NextStartHealthRules {
     HostPathLimits limits = rule.forReplica(rule.limits(), new Slot.Replica(1));
     return limits
         .home()
-        .flatMap(
-            home ->
-                limits
-                    .obstacle(state)
-                    .or(
-                        () ->
-                            state
-                                .nodes()
-                                .find(home.nodes().getFirst())
-                                .filter(
-                                    node -> !node.isActive() || !VolumeUsers.admits(service, node))
-                                .map(
-                                    node ->
-                                        home.describe(state)
-                                            + " but cannot run it"
-                                            + home.remedy(state, service, node))))
+        .flatMap(home ->
+            limits
+                .obstacle(state)
+                .or(() ->
+                    state
+                        .nodes()
+                        .find(home.nodes().getFirst())
+                        .filter(node -> !node.isActive() || !VolumeUsers.admits(service, node))
+                        .map(node ->
+                            home.describe(state)
+                                + " but cannot run it"
+                                + home.remedy(state, service, node))))
         .flatMap(NextStartHealthRules::needsNode);
   }
 

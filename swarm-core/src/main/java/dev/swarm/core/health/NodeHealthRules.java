@@ -67,17 +67,16 @@ final class NodeHealthRules {
     node.beat()
         .flatMap(NodeHealth.Beat::clockAhead)
         .filter(ahead -> !down && ahead.abs().compareTo(CLOCK_SKEW_MAX) > 0)
-        .ifPresent(
-            ahead ->
-                problems.add(
-                    ProblemKind.CLOCK_SKEW,
-                    nodeReference,
-                    "the clock of %s is %s %s the leader's"
-                        .formatted(
-                            who,
-                            DurationAndSizeFormatter.time(ahead.abs()),
-                            ahead.isNegative() ? "behind" : "ahead of"),
-                    "enable time synchronization on both (chrony, systemd-timesyncd)"));
+        .ifPresent(ahead ->
+            problems.add(
+                ProblemKind.CLOCK_SKEW,
+                nodeReference,
+                "the clock of %s is %s %s the leader's"
+                    .formatted(
+                        who,
+                        DurationAndSizeFormatter.time(ahead.abs()),
+                        ahead.isNegative() ? "behind" : "ahead of"),
+                "enable time synchronization on both (chrony, systemd-timesyncd)"));
   }
 
   /** Whether the node has the problem that lists the steps to replace it. */
@@ -107,21 +106,19 @@ final class NodeHealthRules {
     Instant lastContact = node.since().minus(DOWN_DELAY_MAX);
     boolean allAreNew =
         managers.stream()
-            .allMatch(
-                manager ->
-                    !manager.id().equals(node.id().value())
-                        && state
-                            .nodes()
-                            .find(new NodeId(manager.id()))
-                            .filter(voter -> voter.meta().updatedAt().isAfter(lastContact))
-                            .isPresent());
+            .allMatch(manager ->
+                !manager.id().equals(node.id().value())
+                    && state
+                        .nodes()
+                        .find(new NodeId(manager.id()))
+                        .filter(voter -> voter.meta().updatedAt().isAfter(lastContact))
+                        .isPresent());
     return managers.stream()
         .filter(manager -> allAreNew && manager.serves())
         .findFirst()
-        .map(
-            manager ->
-                "; if the daemon runs but knows only former managers, run 'swarm join --rejoin %s' on the node"
-                    .formatted(manager.address()))
+        .map(manager ->
+            "; if the daemon runs but knows only former managers, run 'swarm join --rejoin %s' on the node"
+                .formatted(manager.address()))
         .orElse("");
   }
 

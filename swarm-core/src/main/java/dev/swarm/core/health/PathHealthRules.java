@@ -59,25 +59,22 @@ final class PathHealthRules {
   private static boolean hasOwnNetworkProblem(NodeHealth node) {
     return node.conditions().stream()
         .map(NodeCondition::kind)
-        .anyMatch(
-            kind ->
-                kind == NodeCondition.Kind.NETWORK_FAILED
-                    || kind == NodeCondition.Kind.ADDRESS_GONE);
+        .anyMatch(kind ->
+            kind == NodeCondition.Kind.NETWORK_FAILED || kind == NodeCondition.Kind.ADDRESS_GONE);
   }
 
   void check(Map<NodeId, HostReport> reports, ProblemList problems) {
     Map<NodePair, FailedPath.Cause> causes = new HashMap<>();
-    reports.forEach(
-        (id, report) -> {
-          for (FailedPath path : report.getPaths().getFailedList()) {
-            if (keepsFailing(id, path)) {
-              causes.merge(
-                  NodePair.of(id, new NodeId(path.getNodeId())),
-                  path.getCause(),
-                  BinaryOperator.minBy(Comparator.naturalOrder()));
-            }
-          }
-        });
+    reports.forEach((id, report) -> {
+      for (FailedPath path : report.getPaths().getFailedList()) {
+        if (keepsFailing(id, path)) {
+          causes.merge(
+              NodePair.of(id, new NodeId(path.getNodeId())),
+              path.getCause(),
+              BinaryOperator.minBy(Comparator.naturalOrder()));
+        }
+      }
+    });
     Map<FailedPath.Cause, List<NodePair>> paths = new EnumMap<>(FailedPath.Cause.class);
     causes.forEach(
         (pair, cause) -> paths.computeIfAbsent(cause, key -> new ArrayList<>()).add(pair));
@@ -118,13 +115,12 @@ final class PathHealthRules {
 
   private String describe(NodePair pair) {
     return nodesOf(pair)
-        .map(
-            node ->
-                "%s (%s%s)"
-                    .formatted(
-                        node.name(),
-                        node.dataPathAddress(),
-                        NodeHosts.isBehindNat(node) ? ", behind NAT" : ""))
+        .map(node ->
+            "%s (%s%s)"
+                .formatted(
+                    node.name(),
+                    node.dataPathAddress(),
+                    NodeHosts.isBehindNat(node) ? ", behind NAT" : ""))
         .sorted()
         .collect(Collectors.joining(" and ", "between ", ""));
   }

@@ -83,10 +83,9 @@ final class ProblemOrigins {
         .map(cluster -> cluster.object().getMaintenance())
         .filter(run -> run.getState() == MaintenanceRun.State.RUNNING)
         .filter(run -> run.getCurrent().getNodeId().equals(node.value()))
-        .map(
-            run ->
-                Durations.toJava(run.getCurrent().getSince())
-                    .plus(Durations.toJava(run.getOptions().getTimeout())))
+        .map(run ->
+            Durations.toJava(run.getCurrent().getSince())
+                .plus(Durations.toJava(run.getOptions().getTimeout())))
         .filter(facts.at()::isBefore)
         .isPresent();
   }
@@ -125,9 +124,8 @@ final class ProblemOrigins {
       case RUN_FAILED, RUN_MISSED ->
           state.serviceNamed(name).stream()
               .flatMap(RunHealth::sinceSuccess)
-              .map(
-                  run ->
-                      Durations.toJava(run.hasEndedAt() ? run.getEndedAt() : run.getScheduledAt()));
+              .map(run ->
+                  Durations.toJava(run.hasEndedAt() ? run.getEndedAt() : run.getScheduledAt()));
       case UPDATE_PAUSED ->
           state.serviceNamed(name).stream().map(service -> service.meta().updatedAt());
       case DOMAIN_FAILED -> ProxyReport.failingSince(state, name).stream();
@@ -179,9 +177,8 @@ final class ProblemOrigins {
 
   private Stream<ReplicaSlotHealth> replicas(String name) {
     return state.serviceNamed(name).stream()
-        .flatMap(
-            service ->
-                state.tasksOf(service.id()).slots().keys().stream()
-                    .map(slot -> new ReplicaSlotHealth(state, service, slot, facts.at())));
+        .flatMap(service ->
+            state.tasksOf(service.id()).slots().keys().stream()
+                .map(slot -> new ReplicaSlotHealth(state, service, slot, facts.at())));
   }
 }

@@ -63,21 +63,20 @@ final class ProxyHealthRules {
           .computeIfAbsent(way.service(), key -> new TreeMap<>())
           .putIfAbsent(way.entrance(), way);
     }
-    byService.forEach(
-        (service, ways) -> {
-          ServiceSpec spec = state.serviceNamed(service).orElseThrow().spec();
-          problems.add(
-              ProblemKind.ROUTE_EXPOSED,
-              service,
-              ways.values().stream().map(OpenWay::describe).collect(Collectors.joining("; ")),
-              "%s. To leave it open, run '%s'"
-                  .formatted(
-                      ways.values().stream()
-                          .map(OpenWay::closing)
-                          .distinct()
-                          .collect(Collectors.joining("; ")),
-                      OpenedWays.command(spec, ways.keySet())));
-        });
+    byService.forEach((service, ways) -> {
+      ServiceSpec spec = state.serviceNamed(service).orElseThrow().spec();
+      problems.add(
+          ProblemKind.ROUTE_EXPOSED,
+          service,
+          ways.values().stream().map(OpenWay::describe).collect(Collectors.joining("; ")),
+          "%s. To leave it open, run '%s'"
+              .formatted(
+                  ways.values().stream()
+                      .map(OpenWay::closing)
+                      .distinct()
+                      .collect(Collectors.joining("; ")),
+                  OpenedWays.command(spec, ways.keySet())));
+    });
   }
 
   private static void checkDisabled(Snapshot state, ProblemList problems) {

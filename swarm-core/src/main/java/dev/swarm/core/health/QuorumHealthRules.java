@@ -118,11 +118,10 @@ final class QuorumHealthRules {
     return logs.stream()
         .max(OLDEST_FIRST)
         .filter(newest -> comparable)
-        .map(
-            newest ->
-                "force a new cluster from the newest Raft log that is reachable: run 'swarm init"
-                    + " --force-new-cluster' on manager "
-                    + managerOf(newest, state))
+        .map(newest ->
+            "force a new cluster from the newest Raft log that is reachable: run 'swarm init"
+                + " --force-new-cluster' on manager "
+                + managerOf(newest, state))
         .orElse(
             "force a new cluster: run 'swarm init --force-new-cluster' on the surviving manager"
                 + " that lost contact with the leader last");

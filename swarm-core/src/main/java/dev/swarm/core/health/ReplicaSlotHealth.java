@@ -103,13 +103,12 @@ final class ReplicaSlotHealth {
   Stream<String> stuckTasks() {
     return tasks.stream()
         .filter(StoppingTasks::isStopping)
-        .filter(
-            task ->
-                state
-                    .nodes()
-                    .find(task.node())
-                    .filter(node -> StoppingTasks.isStuck(task, node, now))
-                    .isPresent())
+        .filter(task ->
+            state
+                .nodes()
+                .find(task.node())
+                .filter(node -> StoppingTasks.isStuck(task, node, now))
+                .isPresent())
         .map(task -> "task " + task.id() + " on node " + state.nodeName(task.node()));
   }
 

@@ -37,18 +37,16 @@ final class RunHealth {
     }
     long active = JobRuns.active(service).map(JobRun::getNumber).orElse(Long.MAX_VALUE);
     return sinceSuccess(service)
-        .filter(
-            run ->
-                run.getState() == State.MISSED
-                    || (run.getTimes() >= SKIPS_MAX && run.getNumber() > active))
+        .filter(run ->
+            run.getState() == State.MISSED
+                || (run.getTimes() >= SKIPS_MAX && run.getNumber() > active))
         .findFirst()
-        .map(
-            run ->
-                "%s of %s did not start (%s)"
-                    .formatted(
-                        run.getTimes() == 1 ? "the run" : run.getTimes() + " runs as",
-                        Durations.toJava(run.getScheduledAt()),
-                        run.getMessage()));
+        .map(run ->
+            "%s of %s did not start (%s)"
+                .formatted(
+                    run.getTimes() == 1 ? "the run" : run.getTimes() + " runs as",
+                    Durations.toJava(run.getScheduledAt()),
+                    run.getMessage()));
   }
 
   static Stream<JobRun> sinceSuccess(Service service) {
@@ -61,16 +59,13 @@ final class RunHealth {
     service
         .failedRun()
         .or(service::missedRun)
-        .ifPresent(
-            problem ->
-                problems.add(
-                    service.failedRun().isPresent()
-                        ? ProblemKind.RUN_FAILED
-                        : ProblemKind.RUN_MISSED,
-                    service.name(),
-                    "job " + service.name() + ": " + problem,
-                    ". ",
-                    "See 'swarm service runs %1$s' and 'swarm service logs %1$s'; 'swarm service run %1$s' runs it now"
-                        .formatted(service.name())));
+        .ifPresent(problem ->
+            problems.add(
+                service.failedRun().isPresent() ? ProblemKind.RUN_FAILED : ProblemKind.RUN_MISSED,
+                service.name(),
+                "job " + service.name() + ": " + problem,
+                ". ",
+                "See 'swarm service runs %1$s' and 'swarm service logs %1$s'; 'swarm service run %1$s' runs it now"
+                    .formatted(service.name())));
   }
 }

@@ -74,14 +74,13 @@ final class ServiceHealthRules {
     }
     service
         .pausedUpdate()
-        .ifPresent(
-            message ->
-                problems.add(
-                    ProblemKind.UPDATE_PAUSED,
-                    name,
-                    "service " + name + ": " + message,
-                    ". ",
-                    "Find the cause with 'swarm service ps --no-trunc %s', then fix it with 'swarm service update' or run 'swarm service rollback %s'"
-                        .formatted(name, name)));
+        .ifPresent(message ->
+            problems.add(
+                ProblemKind.UPDATE_PAUSED,
+                name,
+                "service " + name + ": " + message,
+                ". ",
+                "Find the cause with 'swarm service ps --no-trunc %s', then fix it with 'swarm service update' or run 'swarm service rollback %s'"
+                    .formatted(name, name)));
   }
 }

@@ -57,23 +57,22 @@ final class VolumeHealthRules {
   static void checkConflicts(Snapshot state, ProblemList problems) {
     VolumeConflict.open(state).stream()
         .collect(Collectors.groupingBy(VolumeConflict::volume, TreeMap::new, Collectors.toList()))
-        .forEach(
-            (name, conflicts) ->
-                problems.add(
-                    ProblemKind.VOLUME_CONFLICT,
-                    name,
-                    "volume %s has conflicting copies on %s; %s"
-                        .formatted(
-                            name,
-                            conflicts.stream()
-                                .flatMap(VolumeConflict::copies)
-                                .distinct()
-                                .map(copy -> describe(state, copy, problems))
-                                .collect(Collectors.joining(" and ")),
-                            conflicts.getFirst().isUndecided()
-                                ? "its tasks wait"
-                                : "its tasks use the first"),
-                    "choose one with 'swarm volume resolve --keep NODE %s'".formatted(name)));
+        .forEach((name, conflicts) ->
+            problems.add(
+                ProblemKind.VOLUME_CONFLICT,
+                name,
+                "volume %s has conflicting copies on %s; %s"
+                    .formatted(
+                        name,
+                        conflicts.stream()
+                            .flatMap(VolumeConflict::copies)
+                            .distinct()
+                            .map(copy -> describe(state, copy, problems))
+                            .collect(Collectors.joining(" and ")),
+                        conflicts.getFirst().isUndecided()
+                            ? "its tasks wait"
+                            : "its tasks use the first"),
+                "choose one with 'swarm volume resolve --keep NODE %s'".formatted(name)));
   }
 
   private static String describe(Snapshot state, NodeVolume copy, ProblemList problems) {
@@ -109,15 +108,14 @@ final class VolumeHealthRules {
             .filter(VolumeOperation::isUnsuccessful)
             .findFirst()
             .filter(move -> reported.add(copy.name()))
-            .ifPresent(
-                move ->
-                    problems.add(
-                        ProblemKind.VOLUME_MOVE_FAILED,
-                        copy.name(),
-                        "volume %s and its tasks stay on drained node %s, because the move failed (%s)"
-                            .formatted(copy.name(), node.name(), move.message()),
-                        "to try again, run 'swarm node drain --move-volumes %s'; to stop the tasks, use --stop-pinned instead"
-                            .formatted(NodeNames.argument(state, node.id()))));
+            .ifPresent(move ->
+                problems.add(
+                    ProblemKind.VOLUME_MOVE_FAILED,
+                    copy.name(),
+                    "volume %s and its tasks stay on drained node %s, because the move failed (%s)"
+                        .formatted(copy.name(), node.name(), move.message()),
+                    "to try again, run 'swarm node drain --move-volumes %s'; to stop the tasks, use --stop-pinned instead"
+                        .formatted(NodeNames.argument(state, node.id()))));
       }
     }
   }

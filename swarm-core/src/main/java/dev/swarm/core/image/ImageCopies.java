@@ -43,14 +43,13 @@ public record ImageCopies(Map<NodeId, StoredImages> byManager) {
     for (String digest :
         byManager.getOrDefault(leaving, StoredImages.getDefaultInstance()).getDigestsList()) {
       int copies = counts.getOrDefault(digest, 0) - 1;
-      byManager.forEach(
-          (manager, own) -> {
-            if (copies <= others / 2
-                && !own.getDigestsList().contains(digest)
-                && (copies == 0 || own.getSpaceRefusal().isEmpty())) {
-              awaited.add(manager);
-            }
-          });
+      byManager.forEach((manager, own) -> {
+        if (copies <= others / 2
+            && !own.getDigestsList().contains(digest)
+            && (copies == 0 || own.getSpaceRefusal().isEmpty())) {
+          awaited.add(manager);
+        }
+      });
     }
     return List.copyOf(awaited);
   }

@@ -22,9 +22,8 @@ public final class ImageKeys {
     }
     return ImageReference.parse(reference)
         .digest()
-        .map(
-            digest ->
-                PushedReference.isOnNode(reference) ? PushedImage.publicDigest(digest) : digest)
+        .map(digest ->
+            PushedReference.isOnNode(reference) ? PushedImage.publicDigest(digest) : digest)
         .orElseGet(() -> ImageReference.normalized(reference));
   }
 

@@ -58,10 +58,9 @@ public record ImageVolumeQuery(Snapshot snapshot, StackPlan plan, StackPlan.Serv
   private Stream<Node> running() {
     return snapshot.serviceNamed(service.getName()).stream()
         .map(Service::id)
-        .flatMap(
-            id ->
-                snapshot.tasksOf(id).slots().keys().stream()
-                    .flatMap(slot -> snapshot.tasksIn(id, slot).stream()))
+        .flatMap(id ->
+            snapshot.tasksOf(id).slots().keys().stream()
+                .flatMap(slot -> snapshot.tasksIn(id, slot).stream()))
         .filter(Task::occupiesNode)
         .flatMap(task -> snapshot.nodes().find(task.node()).stream())
         .filter(Node::isReady);

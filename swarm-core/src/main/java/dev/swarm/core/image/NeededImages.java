@@ -108,13 +108,12 @@ public final class NeededImages {
             .flatMap(task -> ImageKeys.of(task.template().spec()))
             .collect(Collectors.toSet());
     return images.stream()
-        .map(
-            image ->
-                image.toBuilder()
-                    .setNodeId(node.idText())
-                    .setNodeName(node.name())
-                    .setKeptFor(keptFor(image, ofTasks))
-                    .build())
+        .map(image ->
+            image.toBuilder()
+                .setNodeId(node.idText())
+                .setNodeName(node.name())
+                .setKeptFor(keptFor(image, ofTasks))
+                .build())
         .toList();
   }
 

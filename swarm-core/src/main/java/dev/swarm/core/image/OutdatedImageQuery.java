@@ -78,21 +78,17 @@ public final class OutdatedImageQuery {
           .forEach(node -> tags.computeIfAbsent(node, key -> new TreeSet<>()).add(target.tag()));
       target
           .tasks()
-          .forEach(
-              task ->
-                  tasks
-                      .computeIfAbsent(task.node(), key -> new ArrayList<>())
-                      .add(task.id().value()));
+          .forEach(task ->
+              tasks.computeIfAbsent(task.node(), key -> new ArrayList<>()).add(task.id().value()));
     }
     Map<NodeId, InspectImagesRequest> requests = new TreeMap<>();
-    tags.forEach(
-        (node, ofNode) ->
-            requests.put(
-                node,
-                InspectImagesRequest.newBuilder()
-                    .addAllTags(ofNode)
-                    .addAllTaskIds(tasks.getOrDefault(node, List.of()))
-                    .build()));
+    tags.forEach((node, ofNode) ->
+        requests.put(
+            node,
+            InspectImagesRequest.newBuilder()
+                .addAllTags(ofNode)
+                .addAllTaskIds(tasks.getOrDefault(node, List.of()))
+                .build()));
     return requests;
   }
 

@@ -58,17 +58,13 @@ public final class PushControl {
     return Checks.refuseIf(
             !stack.matches("([a-zA-Z0-9][\\w-]{0,62})?"),
             "'" + stack + "' is not a valid stack name")
-        .or(
-            () ->
-                Checks.refuseIf(
-                    !ImageReference.isTagOnly(name) || pushed.length() > NAME_CHARS_MAX,
-                    "a pushed image needs a name of at most 210 characters and no digest, as in"
-                        + " web:1.2"))
-        .or(
-            () ->
-                ImageReference.flaw(name)
-                    .or(() -> ImageReference.flaw(pushed))
-                    .map(Refuse::invalid))
+        .or(() ->
+            Checks.refuseIf(
+                !ImageReference.isTagOnly(name) || pushed.length() > NAME_CHARS_MAX,
+                "a pushed image needs a name of at most 210 characters and no digest, as in"
+                    + " web:1.2"))
+        .or(() ->
+            ImageReference.flaw(name).or(() -> ImageReference.flaw(pushed)).map(Refuse::invalid))
         .or(() -> tooMany(state, stack));
   }
 
@@ -184,12 +180,11 @@ public final class PushControl {
     all(state)
         .filter(image -> stack.isEmpty() || image.stack().equals(stack))
         .sorted(ORDER)
-        .forEach(
-            image ->
-                list.addImages(
-                    describe(image)
-                        .setKeptFor(needed.getOrDefault(image.digest(), ""))
-                        .setCopies(copies.getOrDefault(image.digest(), 0))));
+        .forEach(image ->
+            list.addImages(
+                describe(image)
+                    .setKeptFor(needed.getOrDefault(image.digest(), ""))
+                    .setCopies(copies.getOrDefault(image.digest(), 0))));
     return list.build();
   }
 
@@ -205,11 +200,10 @@ public final class PushControl {
   public static Optional<String> blob(Snapshot state, GetBlobRequest request) {
     boolean manifest = request.getDigest().equals(request.getImage());
     return all(state)
-        .filter(
-            image ->
-                manifest
-                    || PushedImage.blobs(image.content())
-                        .anyMatch(blob -> blob.getDigest().equals(request.getDigest())))
+        .filter(image ->
+            manifest
+                || PushedImage.blobs(image.content())
+                    .anyMatch(blob -> blob.getDigest().equals(request.getDigest())))
         .filter(image -> image.digest().equals(request.getImage()))
         .findAny()
         .map(image -> manifest ? image.content().getManifest().getDigest() : request.getDigest());
@@ -218,10 +212,8 @@ public final class PushControl {
   private static boolean needs(Snapshot state, NodeId node, String image) {
     return state
         .tasksOnInOrder(node)
-        .filter(
-            task ->
-                !task.isDead()
-                    && task.template().policy().plugins().contains(TaskPolicy.PUSHED_IMAGES))
+        .filter(task ->
+            !task.isDead() && task.template().policy().plugins().contains(TaskPolicy.PUSHED_IMAGES))
         .flatMap(task -> ImageKeys.of(task.template().spec()))
         .anyMatch(image::equals);
   }

@@ -87,12 +87,9 @@ final class ChangeImpactFilter {
 
   private void addOverlappingServices(NetworkState state) {
     state.services().stream()
-        .filter(
-            service ->
-                service.virtualIp().filter(addresses::contains).isPresent()
-                    || service.ports().stream()
-                        .map(PublishedPort::published)
-                        .anyMatch(ports::contains))
+        .filter(service ->
+            service.virtualIp().filter(addresses::contains).isPresent()
+                || service.ports().stream().map(PublishedPort::published).anyMatch(ports::contains))
         .forEach(service -> services.add(service.id()));
   }
 

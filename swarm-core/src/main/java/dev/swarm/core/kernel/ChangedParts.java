@@ -38,13 +38,12 @@ public record ChangedParts(NetworkView before, NetworkView after) {
     SortedMap<String, NetworkChange> changes = new TreeMap<>();
     before
         .networks()
-        .forEach(
-            (id, old) -> {
-              NetworkState state = after.networks().get(id);
-              if (state != null) {
-                changes.put(id, NetworkChange.between(old, state));
-              }
-            });
+        .forEach((id, old) -> {
+          NetworkState state = after.networks().get(id);
+          if (state != null) {
+            changes.put(id, NetworkChange.between(old, state));
+          }
+        });
     Set<IpAddress> dataPaths = new HashSet<>();
     dataPaths(before, changes, dataPaths);
     dataPaths(after, changes, dataPaths);
@@ -56,22 +55,21 @@ public record ChangedParts(NetworkView before, NetworkView after) {
             .collect(Collectors.toSet());
     SortedMap<String, NetworkState> earlier = new TreeMap<>(before.networks());
     SortedMap<String, NetworkState> later = new TreeMap<>(after.networks());
-    changes.forEach(
-        (id, change) -> {
-          if (change.shape().isPresent() || change.nodes().containsKey(has.node())) {
-            return; // these changes affect the whole network
-          }
-          NetworkState old = before.networks().get(id);
-          NetworkState state = after.networks().get(id);
-          if (old != null && state != null && !changesDockerEngineNode(change, old, state)) {
-            ChangeImpactFilter changeImpactFilter =
-                new ChangeImpactFilter(
-                    List.of(old, state), change, had.replugged(id, has), had.portsRetaken(has));
-            NetworkState part = changeImpactFilter.in(old, dataPaths, published);
-            earlier.put(id, part);
-            later.put(id, old == state ? part : changeImpactFilter.in(state, dataPaths, published));
-          }
-        });
+    changes.forEach((id, change) -> {
+      if (change.shape().isPresent() || change.nodes().containsKey(has.node())) {
+        return; // these changes affect the whole network
+      }
+      NetworkState old = before.networks().get(id);
+      NetworkState state = after.networks().get(id);
+      if (old != null && state != null && !changesDockerEngineNode(change, old, state)) {
+        ChangeImpactFilter changeImpactFilter =
+            new ChangeImpactFilter(
+                List.of(old, state), change, had.replugged(id, has), had.portsRetaken(has));
+        NetworkState part = changeImpactFilter.in(old, dataPaths, published);
+        earlier.put(id, part);
+        later.put(id, old == state ? part : changeImpactFilter.in(state, dataPaths, published));
+      }
+    });
     return new ChangedParts(
         new NetworkView(before.index(), earlier), new NetworkView(after.index(), later));
   }
@@ -92,15 +90,14 @@ public record ChangedParts(NetworkView before, NetworkView after) {
   private static void dataPaths(
       NetworkView view, SortedMap<String, NetworkChange> changes, Set<IpAddress> into) {
     view.networks()
-        .forEach(
-            (id, state) -> {
-              NetworkChange change = changes.get(id);
-              Collection<NetworkNode> nodes = state.nodes().values();
-              if (change == null || !change.nodes().isEmpty()) {
-                nodes.stream()
-                    .filter(node -> change == null || change.nodes().containsKey(node.id()))
-                    .forEach(node -> into.add(node.tunnelEndpoint()));
-              }
-            });
+        .forEach((id, state) -> {
+          NetworkChange change = changes.get(id);
+          Collection<NetworkNode> nodes = state.nodes().values();
+          if (change == null || !change.nodes().isEmpty()) {
+            nodes.stream()
+                .filter(node -> change == null || change.nodes().containsKey(node.id()))
+                .forEach(node -> into.add(node.tunnelEndpoint()));
+          }
+        });
   }
 }

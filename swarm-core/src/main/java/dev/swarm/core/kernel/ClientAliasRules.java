@@ -53,10 +53,9 @@ record ClientAliasRules(
             .endpoints()
             .find(task.task())
             .map(endpoint -> network.shape().withLength(endpoint.address()).subnet())
-            .ifPresent(
-                subnet ->
-                    (isUsual(subnet) ? usualPairs : unusualPairs)
-                        .put(task.address() + " . " + subnet.address(), ""));
+            .ifPresent(subnet ->
+                (isUsual(subnet) ? usualPairs : unusualPairs)
+                    .put(task.address() + " . " + subnet.address(), ""));
       }
     }
     return new ClientAliasRules(unusual, usualPairs, unusualPairs);

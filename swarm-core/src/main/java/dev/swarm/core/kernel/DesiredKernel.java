@@ -36,31 +36,30 @@ public final class DesiredKernel {
     Map<String, CachedNamespace> made = new HashMap<>();
     NodeFacts common = facts.withPorts(Collections.emptySortedMap());
     view.networks()
-        .forEach(
-            (id, state) -> {
-              SortedMap<Ipv4, String> ports = facts.portsOn(id);
-              ClientAliasRules aliases =
-                  state.shape().ingress()
-                      ? ClientAliasRules.of(view, facts.node())
-                      : ClientAliasRules.NONE;
-              CachedNamespace now = remembered.get(id);
-              if (now == null
-                  || now.from != state
-                  || !now.facts.equals(common)
-                  || !now.ports.equals(ports)
-                  || !now.aliases.equals(aliases)) {
-                NetworkState reached = facts.tellsStock() ? state : state.withoutStock();
-                now =
-                    new CachedNamespace(
-                        state,
-                        common,
-                        ports,
-                        aliases,
-                        OverlayNamespaceBuilder.of(reached, facts, aliases));
-              }
-              made.put(id, now);
-              namespaces.put(facts.namespaceOf(id), now.namespace());
-            });
+        .forEach((id, state) -> {
+          SortedMap<Ipv4, String> ports = facts.portsOn(id);
+          ClientAliasRules aliases =
+              state.shape().ingress()
+                  ? ClientAliasRules.of(view, facts.node())
+                  : ClientAliasRules.NONE;
+          CachedNamespace now = remembered.get(id);
+          if (now == null
+              || now.from != state
+              || !now.facts.equals(common)
+              || !now.ports.equals(ports)
+              || !now.aliases.equals(aliases)) {
+            NetworkState reached = facts.tellsStock() ? state : state.withoutStock();
+            now =
+                new CachedNamespace(
+                    state,
+                    common,
+                    ports,
+                    aliases,
+                    OverlayNamespaceBuilder.of(reached, facts, aliases));
+          }
+          made.put(id, now);
+          namespaces.put(facts.namespaceOf(id), now.namespace());
+        });
     remembered = made;
     HostNamespaceBuilder.of(view, facts).ifPresent(host -> namespaces.put(KernelState.HOST, host));
     return new KernelState(namespaces);
@@ -86,11 +85,10 @@ public final class DesiredKernel {
     TreeSet<IpAddress> addresses = new TreeSet<>(IpAddress::compare);
     view.networks()
         .values()
-        .forEach(
-            state ->
-                state.nodes().values().stream()
-                    .filter(NetworkNode::isReachable)
-                    .forEach(node -> addresses.add(node.tunnelEndpoint())));
+        .forEach(state ->
+            state.nodes().values().stream()
+                .filter(NetworkNode::isReachable)
+                .forEach(node -> addresses.add(node.tunnelEndpoint())));
     return addresses;
   }
 }

@@ -30,19 +30,18 @@ public final class GoneBackends {
     List<KernelCommand> commands = new ArrayList<>();
     after
         .networks()
-        .forEach(
-            (id, state) -> {
-              NetworkState old = before.networks().get(id);
-              if (old != null && old.endpoints() != state.endpoints()) {
-                for (Ipv4 address : gone(old, state)) {
-                  commands.add(new KernelCommand.ForgetFlows(facts.namespaceOf(id), address));
-                }
-                for (Ipv4 address : newTombstones(old, state)) {
-                  commands.add(
-                      new KernelCommand.DeleteEstablishedFlows(facts.namespaceOf(id), address));
-                }
-              }
-            });
+        .forEach((id, state) -> {
+          NetworkState old = before.networks().get(id);
+          if (old != null && old.endpoints() != state.endpoints()) {
+            for (Ipv4 address : gone(old, state)) {
+              commands.add(new KernelCommand.ForgetFlows(facts.namespaceOf(id), address));
+            }
+            for (Ipv4 address : newTombstones(old, state)) {
+              commands.add(
+                  new KernelCommand.DeleteEstablishedFlows(facts.namespaceOf(id), address));
+            }
+          }
+        });
     return commands;
   }
 

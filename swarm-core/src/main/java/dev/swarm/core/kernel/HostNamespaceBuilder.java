@@ -49,12 +49,11 @@ final class HostNamespaceBuilder {
     NftTableBuilder table = new NftTableBuilder();
     VxlanFilter.add(view, facts, /* ipv4= */ true, table);
     DesiredKernel.ingress(view)
-        .ifPresent(
-            ingress -> {
-              uplink(ingress, facts, into);
-              destinationNat(ingress, facts, table);
-              sourceNat(ingress.shape(), facts, table);
-            });
+        .ifPresent(ingress -> {
+          uplink(ingress, facts, into);
+          destinationNat(ingress, facts, table);
+          sourceNat(ingress.shape(), facts, table);
+        });
     into.tables.put(KernelNames.TABLE, table.build());
     if (!(facts.dataPath() instanceof Ipv4)) {
       NftTableBuilder ipv6 = new NftTableBuilder();

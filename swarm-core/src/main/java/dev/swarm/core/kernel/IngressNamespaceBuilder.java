@@ -76,22 +76,18 @@ final class IngressNamespaceBuilder {
     }
     for (NetworkNode node : members.others()) {
       node.address()
-          .ifPresent(
-              address ->
-                  into.neighbours.put(
-                      new Neighbour(KernelNames.BRIDGE, address), MacAddress.of(address)));
+          .ifPresent(address ->
+              into.neighbours.put(
+                  new Neighbour(KernelNames.BRIDGE, address), MacAddress.of(address)));
     }
     for (NetworkEndpoint endpoint : members.endpoints()) {
       if (!members.isHere(endpoint)) {
         members
             .nodeOf(endpoint)
-            .flatMap(
-                node ->
-                    node.stock() ? Optional.of(endpoint.mac()) : node.address().map(MacAddress::of))
-            .ifPresent(
-                mac ->
-                    into.neighbours.put(
-                        new Neighbour(KernelNames.BRIDGE, endpoint.address()), mac));
+            .flatMap(node ->
+                node.stock() ? Optional.of(endpoint.mac()) : node.address().map(MacAddress::of))
+            .ifPresent(mac ->
+                into.neighbours.put(new Neighbour(KernelNames.BRIDGE, endpoint.address()), mac));
       }
     }
   }
@@ -102,14 +98,12 @@ final class IngressNamespaceBuilder {
     }
     for (NetworkNode node : entryNodes()) {
       node.address()
-          .ifPresent(
-              address -> {
-                int mark = mark(address);
-                into.rules.add(new MarkRule(mark, FIRST_TABLE + mark));
-                into.routes.put(
-                    RouteKey.defaultRoute(FIRST_TABLE + mark),
-                    new Route(address, KernelNames.BRIDGE));
-              });
+          .ifPresent(address -> {
+            int mark = mark(address);
+            into.rules.add(new MarkRule(mark, FIRST_TABLE + mark));
+            into.routes.put(
+                RouteKey.defaultRoute(FIRST_TABLE + mark), new Route(address, KernelNames.BRIDGE));
+          });
     }
   }
 
@@ -131,9 +125,8 @@ final class IngressNamespaceBuilder {
     SortedMap<String, String> marks = new TreeMap<>();
     for (NetworkNode node : entryNodes()) {
       node.address()
-          .ifPresent(
-              address ->
-                  marks.put(MacAddress.of(address).toString(), Integer.toString(mark(address))));
+          .ifPresent(address ->
+              marks.put(MacAddress.of(address).toString(), Integer.toString(mark(address))));
     }
     table.map("marks", "type ether_addr : mark", marks);
     table.map("zones", "typeof ether saddr : ct zone", marks);
@@ -172,14 +165,13 @@ final class IngressNamespaceBuilder {
     rules.add("iifname \"up0\"" + port + "vmap @ports");
     members
         .own()
-        .ifPresent(
-            own -> {
-              String fromDocker =
-                  "%s ip daddr %s ip saddr != @nodes%s!= @host_only"
-                      .formatted(IngressIsolationRules.FROM_TUNNEL, own, port);
-              rules.add(fromDocker + port + "vmap @here");
-              rules.add(fromDocker + port + "vmap @ports");
-            });
+        .ifPresent(own -> {
+          String fromDocker =
+              "%s ip daddr %s ip saddr != @nodes%s!= @host_only"
+                  .formatted(IngressIsolationRules.FROM_TUNNEL, own, port);
+          rules.add(fromDocker + port + "vmap @here");
+          rules.add(fromDocker + port + "vmap @ports");
+        });
     return rules;
   }
 
@@ -233,14 +225,13 @@ final class IngressNamespaceBuilder {
     for (Ipv4Prefix subnet : members.state().shape().subnets()) {
       members
           .own()
-          .ifPresent(
-              own ->
-                  // The task would reply to a Docker Engine node directly, bypassing the NAT.
-                  rules.add(
-                      "oifname \"br0\" ip saddr "
-                          + subnet.subnet()
-                          + " ct status dnat snat to "
-                          + own));
+          .ifPresent(own ->
+              // The task would reply to a Docker Engine node directly, bypassing the NAT.
+              rules.add(
+                  "oifname \"br0\" ip saddr "
+                      + subnet.subnet()
+                      + " ct status dnat snat to "
+                      + own));
       rules.add(
           "oifname \"up0\" ip saddr "
               + subnet.subnet()
@@ -258,13 +249,11 @@ final class IngressNamespaceBuilder {
     List<String> rules = new ArrayList<>();
     facts
         .localSubnets()
-        .forEach(
-            (task, subnets) ->
-                subnets.forEach(
-                    subnet ->
-                        rules.add(
-                            "oifname \"br0\" ip daddr %s ip saddr %s snat to %s"
-                                .formatted(task, subnet.subnet(), own))));
+        .forEach((task, subnets) ->
+            subnets.forEach(subnet ->
+                rules.add(
+                    "oifname \"br0\" ip daddr %s ip saddr %s snat to %s"
+                        .formatted(task, subnet.subnet(), own))));
     return rules;
   }
 
@@ -312,18 +301,16 @@ final class IngressNamespaceBuilder {
    */
   private List<Target> targets(PublishedPort port, List<NetworkEndpoint> endpoints) {
     return endpoints.stream()
-        .filter(
-            endpoint ->
-                members.isHere(endpoint)
-                    || members
-                        .nodeOf(endpoint)
-                        .filter(node -> node.stock() || node.address().isPresent())
-                        .isPresent())
-        .map(
-            endpoint ->
-                new Target(
-                    endpoint.address(),
-                    isOnDockerEngineNode(endpoint) ? port.published() : port.target()))
+        .filter(endpoint ->
+            members.isHere(endpoint)
+                || members
+                    .nodeOf(endpoint)
+                    .filter(node -> node.stock() || node.address().isPresent())
+                    .isPresent())
+        .map(endpoint ->
+            new Target(
+                endpoint.address(),
+                isOnDockerEngineNode(endpoint) ? port.published() : port.target()))
         .toList();
   }
 }

@@ -51,15 +51,14 @@ public final class KernelDifference {
       }
     }
     want.namespaces()
-        .forEach(
-            (name, wanted) -> {
-              if (!name.equals(KernelState.HOST) && !have.containsKey(name)) {
-                commands.add(new KernelCommand.AddNamespace(name));
-                Namespace.Builder fresh = new Namespace.Builder();
-                wanted.settings().forEach((key, value) -> set(name, fresh, key, value));
-                have.put(name, fresh.build());
-              }
-            });
+        .forEach((name, wanted) -> {
+          if (!name.equals(KernelState.HOST) && !have.containsKey(name)) {
+            commands.add(new KernelCommand.AddNamespace(name));
+            Namespace.Builder fresh = new Namespace.Builder();
+            wanted.settings().forEach((key, value) -> set(name, fresh, key, value));
+            have.put(name, fresh.build());
+          }
+        });
   }
 
   private void set(String name, Namespace.Builder fresh, String key, String value) {
@@ -72,17 +71,16 @@ public final class KernelDifference {
    * kernel deletes both ends.
    */
   private void forgetUplinksTo(String namespace) {
-    have.replaceAll(
-        (key, there) -> {
-          Namespace rest = there;
-          for (var link : there.links().entrySet()) {
-            if (link.getValue().kind() instanceof Link.Uplink uplink
-                && uplink.peerNamespace().equals(namespace)) {
-              rest = rest.withoutLink(link.getKey());
-            }
-          }
-          return rest;
-        });
+    have.replaceAll((key, there) -> {
+      Namespace rest = there;
+      for (var link : there.links().entrySet()) {
+        if (link.getValue().kind() instanceof Link.Uplink uplink
+            && uplink.peerNamespace().equals(namespace)) {
+          rest = rest.withoutLink(link.getKey());
+        }
+      }
+      return rest;
+    });
   }
 
   /**
@@ -91,18 +89,15 @@ public final class KernelDifference {
    */
   private void dropChangedLinks() {
     want.namespaces()
-        .forEach(
-            (name, wanted) ->
-                wanted
-                    .links()
-                    .forEach(
-                        (link, as) -> {
-                          Link now = at(name).links().get(link);
-                          if (now != null
-                              && !(now.kind().equals(as.kind()) && isWhole(name, now))) {
-                            drop(name, link);
-                          }
-                        }));
+        .forEach((name, wanted) ->
+            wanted
+                .links()
+                .forEach((link, as) -> {
+                  Link now = at(name).links().get(link);
+                  if (now != null && !(now.kind().equals(as.kind()) && isWhole(name, now))) {
+                    drop(name, link);
+                  }
+                }));
   }
 
   private Namespace at(String namespace) {
@@ -138,17 +133,15 @@ public final class KernelDifference {
 
   private void addLinks() {
     want.namespaces()
-        .forEach(
-            (name, wanted) ->
-                wanted
-                    .links()
-                    .forEach(
-                        (link, as) -> {
-                          if (!at(name).links().containsKey(link)) {
-                            commands.add(new KernelCommand.AddLink(name, link, as));
-                            made(name, link, as);
-                          }
-                        }));
+        .forEach((name, wanted) ->
+            wanted
+                .links()
+                .forEach((link, as) -> {
+                  if (!at(name).links().containsKey(link)) {
+                    commands.add(new KernelCommand.AddLink(name, link, as));
+                    made(name, link, as);
+                  }
+                }));
   }
 
   /**

@@ -110,13 +110,12 @@ record NamespaceUpdatePlanner(
   private Namespace kept() {
     Set<String> links = new TreeSet<>();
     want.links()
-        .forEach(
-            (link, as) -> {
-              Link now = have.links().get(link);
-              if (now != null && isRenamed(now, as)) {
-                links.add(link);
-              }
-            });
+        .forEach((link, as) -> {
+          Link now = have.links().get(link);
+          if (now != null && isRenamed(now, as)) {
+            links.add(link);
+          }
+        });
     return have.withoutNeighbours(links);
   }
 

@@ -79,18 +79,16 @@ final class NftUpdatePlanner {
   private static boolean canBecome(NftTable have, NftTable want) {
     boolean sets =
         want.sets().entrySet().stream()
-            .allMatch(
-                entry -> {
-                  NftSet now = have.sets().get(entry.getKey());
-                  return now == null || now.isMap() == entry.getValue().isMap();
-                });
+            .allMatch(entry -> {
+              NftSet now = have.sets().get(entry.getKey());
+              return now == null || now.isMap() == entry.getValue().isMap();
+            });
     return sets
         && want.chains().entrySet().stream()
-            .allMatch(
-                entry -> {
-                  NftChain now = have.chains().get(entry.getKey());
-                  return now == null || now.hook().equals(entry.getValue().hook());
-                })
+            .allMatch(entry -> {
+              NftChain now = have.chains().get(entry.getKey());
+              return now == null || now.hook().equals(entry.getValue().hook());
+            })
         && want.sets().keySet().containsAll(have.sets().keySet());
   }
 
@@ -125,12 +123,11 @@ final class NftUpdatePlanner {
   private void fill(String name, NftSet set, SortedMap<String, NftSet> have) {
     NftSet now = have.get(name);
     SortedMap<String, String> held = now == null ? new TreeMap<>() : now.elements();
-    held.forEach(
-        (key, value) -> {
-          if (!value.equals(set.elements().get(key))) {
-            into.accept(new DeleteElement(namespace, table, name, key));
-          }
-        });
+    held.forEach((key, value) -> {
+      if (!value.equals(set.elements().get(key))) {
+        into.accept(new DeleteElement(namespace, table, name, key));
+      }
+    });
     SortedMapDiffer.missing(
         held,
         set.elements(),

@@ -73,14 +73,11 @@ final class OverlayNamespaceBuilder {
         .state()
         .services()
         .values()
-        .forEach(
-            service ->
-                service
-                    .virtualIp()
-                    .ifPresent(
-                        ip ->
-                            into.addresses.add(
-                                new LinkAddress(KernelNames.BRIDGE, Ipv4Prefix.alone(ip)))));
+        .forEach(service ->
+            service
+                .virtualIp()
+                .ifPresent(ip ->
+                    into.addresses.add(new LinkAddress(KernelNames.BRIDGE, Ipv4Prefix.alone(ip)))));
   }
 
   private void others() {
@@ -112,23 +109,22 @@ final class OverlayNamespaceBuilder {
     int containerMtu = facts.newContainerMtuOf(members.state());
     facts
         .portsOn(shape.id())
-        .forEach(
-            (address, suffix) -> {
-              String name = KernelNames.PORT_PREFIX + suffix;
-              MacAddress mac = MacAddress.of(address);
-              into.links.put(
-                  name,
-                  Link.of(
-                          new Link.Veth(
-                              KernelNames.PEER_PREFIX + suffix,
-                              OptionalInt.of(containerMtu),
-                              facts.peerNamespaces().getOrDefault(suffix, "")),
-                          PORT_MTU)
-                      .withMaster(KernelNames.BRIDGE)
-                      .withPort(Link.Port.CONTAINER));
-              into.neighbours.remove(new Neighbour(KernelNames.TUNNEL, address));
-              into.tunnel.remove(mac);
-              into.bridge.put(mac, name);
-            });
+        .forEach((address, suffix) -> {
+          String name = KernelNames.PORT_PREFIX + suffix;
+          MacAddress mac = MacAddress.of(address);
+          into.links.put(
+              name,
+              Link.of(
+                      new Link.Veth(
+                          KernelNames.PEER_PREFIX + suffix,
+                          OptionalInt.of(containerMtu),
+                          facts.peerNamespaces().getOrDefault(suffix, "")),
+                      PORT_MTU)
+                  .withMaster(KernelNames.BRIDGE)
+                  .withPort(Link.Port.CONTAINER));
+          into.neighbours.remove(new Neighbour(KernelNames.TUNNEL, address));
+          into.tunnel.remove(mac);
+          into.bridge.put(mac, name);
+        });
   }
 }

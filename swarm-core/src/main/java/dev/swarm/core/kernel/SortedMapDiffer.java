@@ -20,12 +20,11 @@ final class SortedMapDiffer {
       SortedMap<K, V> have, SortedMap<K, V> want, BiConsumer<K, V> consumer) {
     if (have != want) {
       Cursor<K, V> held = new Cursor<>(have);
-      want.forEach(
-          (key, value) -> {
-            if (!value.equals(held.at(key))) {
-              consumer.accept(key, value);
-            }
-          });
+      want.forEach((key, value) -> {
+        if (!value.equals(held.at(key))) {
+          consumer.accept(key, value);
+        }
+      });
     }
   }
 
@@ -34,23 +33,21 @@ final class SortedMapDiffer {
       SortedMap<K, V> have, SortedMap<K, V> want, BiConsumer<K, V> consumer) {
     if (have != want) {
       Cursor<K, V> wanted = new Cursor<>(want);
-      have.forEach(
-          (key, value) -> {
-            if (wanted.at(key) == null) {
-              consumer.accept(key, value);
-            }
-          });
+      have.forEach((key, value) -> {
+        if (wanted.at(key) == null) {
+          consumer.accept(key, value);
+        }
+      });
     }
   }
 
   static <T> void only(SortedSet<T> all, SortedSet<T> known, Consumer<T> consumer) {
     if (all != known) {
-      all.forEach(
-          one -> {
-            if (!known.contains(one)) {
-              consumer.accept(one);
-            }
-          });
+      all.forEach(one -> {
+        if (!known.contains(one)) {
+          consumer.accept(one);
+        }
+      });
     }
   }
 

@@ -86,9 +86,8 @@ final class VipLoadBalancingRules {
     List<String> rules = new ArrayList<>(List.of("ip daddr vmap @vips"));
     members
         .own()
-        .ifPresent(
-            own ->
-                rules.add("ip daddr @ended meta l4proto tcp dnat to " + own + ":" + CLOSED_PORT));
+        .ifPresent(own ->
+            rules.add("ip daddr @ended meta l4proto tcp dnat to " + own + ":" + CLOSED_PORT));
     return rules;
   }
 
@@ -125,12 +124,11 @@ final class VipLoadBalancingRules {
   private static List<String> sources(SortedNetworkMembers members, boolean repliesSeen) {
     return members
         .own()
-        .map(
-            own ->
-                List.of(
-                    repliesSeen
-                        ? "ip saddr . ip daddr @self snat to " + own
-                        : "ct status dnat snat to " + own))
+        .map(own ->
+            List.of(
+                repliesSeen
+                    ? "ip saddr . ip daddr @self snat to " + own
+                    : "ct status dnat snat to " + own))
         .orElse(List.of());
   }
 }

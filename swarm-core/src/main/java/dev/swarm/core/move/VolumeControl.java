@@ -63,11 +63,10 @@ public record VolumeControl(String name, NodeId node) {
       VolumeGroup group = new VolumeGroup(draft, List.of(name), node);
       Optional<Rejection> refusal =
           VolumeChanges.refusalOfLevel(draft)
-              .or(
-                  () ->
-                      busy(draft, group.volumes(), node, destination)
-                          .or(() -> group.obstacle(destination))
-                          .map(why -> refusal(draft, "move", why)));
+              .or(() ->
+                  busy(draft, group.volumes(), node, destination)
+                      .or(() -> group.obstacle(destination))
+                      .map(why -> refusal(draft, "move", why)));
       if (refusal.isPresent()) {
         return Verdict.reject(refusal.get());
       }
@@ -94,12 +93,11 @@ public record VolumeControl(String name, NodeId node) {
 
   private Optional<String> inTransfer(Snapshot snapshot) {
     return VolumeOperations.transferring(snapshot, name, node)
-        .map(
-            one ->
-                isRestore(snapshot, one)
-                    ? "volume %s is being restored; wait for that".formatted(name)
-                    : "volume %s is being %s; wait for that, or cancel it"
-                        .formatted(name, one.isExport() ? "exported or backed up" : "moved"));
+        .map(one ->
+            isRestore(snapshot, one)
+                ? "volume %s is being restored; wait for that".formatted(name)
+                : "volume %s is being %s; wait for that, or cancel it"
+                    .formatted(name, one.isExport() ? "exported or backed up" : "moved"));
   }
 
   /** A restore stops tasks as an export does, under an ID that begins with its own. */
@@ -197,13 +195,12 @@ public record VolumeControl(String name, NodeId node) {
   public Optional<Rejection> refusalOfRemoval(Snapshot snapshot, boolean force) {
     return inTransfer(snapshot)
         .or(() -> inUse(snapshot))
-        .or(
-            () ->
-                force
-                    ? Optional.empty()
-                    : neededByService(snapshot)
-                        .or(() -> mayBeNewest(snapshot))
-                        .or(() -> hasUniqueWrites(snapshot)))
+        .or(() ->
+            force
+                ? Optional.empty()
+                : neededByService(snapshot)
+                    .or(() -> mayBeNewest(snapshot))
+                    .or(() -> hasUniqueWrites(snapshot)))
         .map(why -> refusal(snapshot, "remove", why));
   }
 
@@ -223,11 +220,8 @@ public record VolumeControl(String name, NodeId node) {
     return Volumes.find(snapshot, name, node)
         .filter(NodeVolume::isLatest)
         .flatMap(copy -> Volumes.services(snapshot, copy).stream().findFirst())
-        .or(
-            () ->
-                VolumeGroup.joining(snapshot, name, node)
-                    .map(VolumeUsers.User::service)
-                    .findFirst())
+        .or(() ->
+            VolumeGroup.joining(snapshot, name, node).map(VolumeUsers.User::service).findFirst())
         .map(Service::name)
         .map("it has the current data of service %s; use --force to delete it"::formatted);
   }
@@ -241,19 +235,17 @@ public record VolumeControl(String name, NodeId node) {
             Volumes.named(snapshot, name).stream().filter(copy -> copy.dataLeftOn().equals(node)))
         .filter(copy -> Volumes.isMounted(snapshot, copy))
         .findFirst()
-        .map(
-            copy ->
-                "it may have writes that no other copy has; choose a copy with 'swarm volume resolve --keep NODE %s', or use --force to delete it"
-                    .formatted(name));
+        .map(copy ->
+            "it may have writes that no other copy has; choose a copy with 'swarm volume resolve --keep NODE %s', or use --force to delete it"
+                .formatted(name));
   }
 
   private Optional<String> hasUniqueWrites(Snapshot snapshot) {
     return Volumes.find(snapshot, name, node)
         .filter(copy -> UniqueWrites.mayBeIn(snapshot, copy))
-        .map(
-            copy ->
-                "no other copy is known to have all its writes; to delete it anyway, run 'swarm volume rm --force --node %s %s'"
-                    .formatted(NodeNames.argument(snapshot, node), name));
+        .map(copy ->
+            "no other copy is known to have all its writes; to delete it anyway, run 'swarm volume rm --force --node %s %s'"
+                .formatted(NodeNames.argument(snapshot, node), name));
   }
 
   /** Records that the node has installed an imported archive. */

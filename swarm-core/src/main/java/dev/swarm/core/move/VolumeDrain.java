@@ -35,23 +35,20 @@ public record VolumeDrain(Snapshot snapshot, NodeId node) {
   /** Returns why no drain of the node can move volumes. */
   public Optional<Rejection> refusal() {
     return VolumeChanges.refusalOfLevel(snapshot)
-        .or(
-            () ->
-                MoveObstacles.ofNode(snapshot, node)
-                    .filter(unused -> !evicted().isEmpty())
-                    .map(why -> Refuse.precondition("cannot move volumes: " + why)));
+        .or(() ->
+            MoveObstacles.ofNode(snapshot, node)
+                .filter(unused -> !evicted().isEmpty())
+                .map(why -> Refuse.precondition("cannot move volumes: " + why)));
   }
 
   /** Returns the volumes that have data of an existing service which the drain evicts. */
   private List<String> evicted() {
     return VolumeGroup.written(snapshot, node).stream()
-        .filter(
-            copy ->
-                Stream.concat(
-                        Volumes.services(snapshot, copy).stream(),
-                        VolumeGroup.joining(snapshot, copy.name(), node)
-                            .map(VolumeUsers.User::service))
-                    .anyMatch(service -> !DrainPolicy.exempts(service)))
+        .filter(copy ->
+            Stream.concat(
+                    Volumes.services(snapshot, copy).stream(),
+                    VolumeGroup.joining(snapshot, copy.name(), node).map(VolumeUsers.User::service))
+                .anyMatch(service -> !DrainPolicy.exempts(service)))
         .map(NodeVolume::name)
         .toList();
   }
@@ -115,10 +112,8 @@ public record VolumeDrain(Snapshot snapshot, NodeId node) {
       VolumeGroup group = new VolumeGroup(snapshot, List.of(left.getFirst()), node);
       Optional<VolumeOperation> failed =
           earlier.stream()
-              .filter(
-                  move ->
-                      move.isUnsuccessful()
-                          && !Collections.disjoint(move.volumes(), group.volumes()))
+              .filter(move ->
+                  move.isUnsuccessful() && !Collections.disjoint(move.volumes(), group.volumes()))
               .findFirst();
       if (failed.isPresent()) {
         // A new move would replace that record, and the two groups would be tried in turn for ever.
@@ -152,12 +147,11 @@ public record VolumeDrain(Snapshot snapshot, NodeId node) {
   private static String explain(VolumeGroup group, List<NodeId> candidates) {
     return group
         .obstacle()
-        .or(
-            () ->
-                candidates.stream()
-                    .findFirst()
-                    .flatMap(group::obstacle)
-                    .map(example -> "no node can take it; for example, " + example))
+        .or(() ->
+            candidates.stream()
+                .findFirst()
+                .flatMap(group::obstacle)
+                .map(example -> "no node can take it; for example, " + example))
         .orElse("the swarm has no other node");
   }
 

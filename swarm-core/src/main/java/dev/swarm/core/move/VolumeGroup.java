@@ -89,10 +89,9 @@ public final class VolumeGroup {
   /** Returns the copies on the node's own disk that a replica has written or would join. */
   static List<NodeVolume> written(Snapshot snapshot, NodeId node) {
     return Volumes.on(snapshot, node).stream()
-        .filter(
-            copy ->
-                !Volumes.writers(snapshot, copy).isEmpty()
-                    || joining(snapshot, copy.name(), node).findAny().isPresent())
+        .filter(copy ->
+            !Volumes.writers(snapshot, copy).isEmpty()
+                || joining(snapshot, copy.name(), node).findAny().isPresent())
         .filter(copy -> !Volumes.isShared(snapshot, copy.name(), node))
         .toList();
   }
@@ -108,10 +107,9 @@ public final class VolumeGroup {
     }
     VolumeRule rule = new VolumeRule(snapshot);
     return Volumes.users(snapshot, name).stream()
-        .filter(
-            user ->
-                !user.service().mode().isGlobal()
-                    && !rule.isGivenUp(user.service(), new VolumeRule.Home(name, node, false)));
+        .filter(user ->
+            !user.service().mode().isGlobal()
+                && !rule.isGivenUp(user.service(), new VolumeRule.Home(name, node, false)));
   }
 
   private boolean mounts(Replica replica, String name) {
@@ -161,11 +159,10 @@ public final class VolumeGroup {
       return Optional.of("orchestration is paused; see 'swarm health'");
     }
     return MoveObstacles.ofNode(snapshot, source)
-        .or(
-            () ->
-                volumes.stream()
-                    .flatMap(name -> MoveObstacles.ofVolume(snapshot, name, source).stream())
-                    .findFirst());
+        .or(() ->
+            volumes.stream()
+                .flatMap(name -> MoveObstacles.ofVolume(snapshot, name, source).stream())
+                .findFirst());
   }
 
   /** Returns why the volumes cannot move to {@code destination}. */
@@ -219,16 +216,14 @@ public final class VolumeGroup {
 
   private Optional<String> externalVolumeObstacle(Node node) {
     return mounting()
-        .flatMap(
-            one ->
-                new ExternalVolumes(snapshot, service(one))
-                    .missing(service(one).template(), one.slot(), node))
+        .flatMap(one ->
+            new ExternalVolumes(snapshot, service(one))
+                .missing(service(one).template(), one.slot(), node))
         .filter(name -> !volumes.contains(name))
         .findFirst()
-        .map(
-            name ->
-                "its tasks need external volume %s, which node %s lacks; create it there first"
-                    .formatted(name, node.name()));
+        .map(name ->
+            "its tasks need external volume %s, which node %s lacks; create it there first"
+                .formatted(name, node.name()));
   }
 
   private Optional<String> clusterVolumeObstacle(Node node) {
@@ -308,10 +303,9 @@ public final class VolumeGroup {
     Snapshot trial = apply(snapshot, changes);
     List<Task> task = trial.tasks().find(id).stream().toList();
     return Scheduler.dryRun(trial, service(replica), task, now).commands().stream()
-        .flatMap(
-            command ->
-                command instanceof Command.Make(Change.AssignTask assign, Cause cause)
-                    ? Stream.of(assign.node())
-                    : Stream.empty());
+        .flatMap(command ->
+            command instanceof Command.Make(Change.AssignTask assign, Cause cause)
+                ? Stream.of(assign.node())
+                : Stream.empty());
   }
 }

@@ -71,10 +71,9 @@ public final class VolumeMoveController implements Controller<SourceKey> {
         || !delta.services().isEmpty()
         || delta.nodes().stream().anyMatch(Delta::concernsTasks)
         || delta.tasks().stream()
-            .anyMatch(
-                task ->
-                    task.before().filter(DrainPolicy::isRunningJob).isPresent()
-                        && Storage.mountsLocal(task.latest().template().spec()))) {
+            .anyMatch(task ->
+                task.before().filter(DrainPolicy::isRunningJob).isPresent()
+                    && Storage.mountsLocal(task.latest().template().spec()))) {
       all(now).forEach(wake);
     } else if (!delta.tasks().isEmpty() && !now.table(StoredKinds.VOLUME_OPERATIONS).isEmpty()) {
       VolumeOperations.all(now)

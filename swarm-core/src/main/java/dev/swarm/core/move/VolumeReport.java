@@ -47,21 +47,20 @@ public final class VolumeReport {
         copies.put(copy.id(), describe(snapshot, copy.name(), copy.node()).build());
       }
     }
-    reports.forEach(
-        (reporter, reported) -> {
-          for (VolumeCopy fact : reported) {
-            if (VolumeProtocol.nameProblem(fact.getName()).isEmpty()
-                && (name.isEmpty() || name.equals(fact.getName()))) {
-              VolumeCopy.Builder copy = describe(snapshot, fact.getName(), reporter);
-              copy.setDriver(Excerpt.of(fact.getDriver(), DRIVER_BYTES_MAX));
-              copy.setInUse(copy.getInUse() || fact.getInUse());
-              if (fact.hasSizeBytes()) {
-                copy.setSizeBytes(fact.getSizeBytes());
-              }
-              copies.put(NodeVolume.id(fact.getName(), reporter), copy.build());
-            }
+    reports.forEach((reporter, reported) -> {
+      for (VolumeCopy fact : reported) {
+        if (VolumeProtocol.nameProblem(fact.getName()).isEmpty()
+            && (name.isEmpty() || name.equals(fact.getName()))) {
+          VolumeCopy.Builder copy = describe(snapshot, fact.getName(), reporter);
+          copy.setDriver(Excerpt.of(fact.getDriver(), DRIVER_BYTES_MAX));
+          copy.setInUse(copy.getInUse() || fact.getInUse());
+          if (fact.hasSizeBytes()) {
+            copy.setSizeBytes(fact.getSizeBytes());
           }
-        });
+          copies.put(NodeVolume.id(fact.getName(), reporter), copy.build());
+        }
+      }
+    });
     List<VolumeCopy> sorted = new ArrayList<>(copies.values());
     sorted.sort(
         Comparator.comparing(VolumeCopy::getName)
@@ -78,26 +77,23 @@ public final class VolumeReport {
             .setNodeName(snapshot.nodeName(node))
             .setInUse(!Volumes.tasksUsing(snapshot, name, node).isEmpty());
     Volumes.find(snapshot, name, node)
-        .ifPresent(
-            recorded -> {
-              List<String> users =
-                  VolumeGroup.joining(snapshot, name, node)
-                      .map(user -> user.service().name())
-                      .toList();
-              copy.setUniqueWrites(UniqueWrites.mayBeIn(snapshot, recorded));
-              if (recorded.state() != NodeVolume.State.FOUND) {
-                copy.setState(VolumeCopy.State.valueOf(recorded.state().name()));
-              } else if (!users.isEmpty()) {
-                copy.setState(VolumeCopy.State.CURRENT);
-              } else if (VolumeConflict.involves(snapshot, recorded)) {
-                copy.setState(VolumeCopy.State.CONFLICTING);
-              }
-              copy.addAllServices(
-                  Stream.concat(recorded.services().stream(), users.stream()).distinct().toList());
-              if (!recorded.dataLeftOn().isNone()) {
-                copy.setDataLeftOn(snapshot.nodeName(recorded.dataLeftOn()));
-              }
-            });
+        .ifPresent(recorded -> {
+          List<String> users =
+              VolumeGroup.joining(snapshot, name, node).map(user -> user.service().name()).toList();
+          copy.setUniqueWrites(UniqueWrites.mayBeIn(snapshot, recorded));
+          if (recorded.state() != NodeVolume.State.FOUND) {
+            copy.setState(VolumeCopy.State.valueOf(recorded.state().name()));
+          } else if (!users.isEmpty()) {
+            copy.setState(VolumeCopy.State.CURRENT);
+          } else if (VolumeConflict.involves(snapshot, recorded)) {
+            copy.setState(VolumeCopy.State.CONFLICTING);
+          }
+          copy.addAllServices(
+              Stream.concat(recorded.services().stream(), users.stream()).distinct().toList());
+          if (!recorded.dataLeftOn().isNone()) {
+            copy.setDataLeftOn(snapshot.nodeName(recorded.dataLeftOn()));
+          }
+        });
     if (Volumes.isShared(snapshot, name, node)) {
       copy.setState(VolumeCopy.State.SHARED);
     } else {
@@ -114,32 +110,26 @@ public final class VolumeReport {
   public static List<StackPlan.Volume> planned(Snapshot snapshot, Set<String> services) {
     return services.stream()
         .flatMap(name -> snapshot.serviceNamed(name).stream())
-        .flatMap(
-            service ->
-                VolumeNames.local(service.template()).stream()
-                    .map(
-                        mount ->
-                            VolumeNames.of(mount, service.template(), new Slot.Replica(1), null)))
+        .flatMap(service ->
+            VolumeNames.local(service.template()).stream()
+                .map(mount -> VolumeNames.of(mount, service.template(), new Slot.Replica(1), null)))
         .distinct()
         .sorted()
-        .filter(
-            name ->
-                snapshot.nodes().stream()
-                    .noneMatch(node -> Volumes.isShared(snapshot, name, node.id())))
-        .flatMap(
-            name ->
-                Volumes.kind(snapshot, name).stream()
-                    .map(
-                        kind ->
-                            StackPlan.Volume.newBuilder()
-                                .setName(name)
-                                .setKind(kind.text())
-                                .addAllNodes(
-                                    Volumes.withData(snapshot, name).stream()
-                                        .map(copy -> snapshot.nodeName(copy.node()))
-                                        .sorted()
-                                        .toList())
-                                .build()))
+        .filter(name ->
+            snapshot.nodes().stream()
+                .noneMatch(node -> Volumes.isShared(snapshot, name, node.id())))
+        .flatMap(name ->
+            Volumes.kind(snapshot, name).stream()
+                .map(kind ->
+                    StackPlan.Volume.newBuilder()
+                        .setName(name)
+                        .setKind(kind.text())
+                        .addAllNodes(
+                            Volumes.withData(snapshot, name).stream()
+                                .map(copy -> snapshot.nodeName(copy.node()))
+                                .sorted()
+                                .toList())
+                        .build()))
         .toList();
   }
 

@@ -94,11 +94,10 @@ final class VolumeTies {
     return Stream.concat(
         running,
         VolumeGroup.joining(snapshot, name, source)
-            .flatMap(
-                user ->
-                    Stream.concat(
-                            Stream.of(user.only().orElse(VolumeGroup.FIRST)), user.slots(snapshot))
-                        .map(slot -> new Replica(user.service().name(), slot))));
+            .flatMap(user ->
+                Stream.concat(
+                        Stream.of(user.only().orElse(VolumeGroup.FIRST)), user.slots(snapshot))
+                    .map(slot -> new Replica(user.service().name(), slot))));
   }
 
   /**
@@ -111,15 +110,12 @@ final class VolumeTies {
       return Stream.empty();
     }
     return withData.stream()
-        .filter(
-            other ->
-                snapshot
-                    .serviceNamed(other.service())
-                    .filter(
-                        found ->
-                            runsWith(found, service)
-                                || (runsWith(service, found) && found.replicas() == 1))
-                    .isPresent());
+        .filter(other ->
+            snapshot
+                .serviceNamed(other.service())
+                .filter(found ->
+                    runsWith(found, service) || (runsWith(service, found) && found.replicas() == 1))
+                .isPresent());
   }
 
   private boolean runsWith(Service follower, Service target) {
@@ -138,12 +134,11 @@ final class VolumeTies {
     Node node = snapshot.nodes().get(source);
     return snapshot
         .serviceNamed(replica.service())
-        .map(
-            service ->
-                VolumeNames.mounted(
-                    AnonymousVolumeRule.template(snapshot, service, replica.slot()),
-                    replica.slot(),
-                    node))
+        .map(service ->
+            VolumeNames.mounted(
+                AnonymousVolumeRule.template(snapshot, service, replica.slot()),
+                replica.slot(),
+                node))
         .orElse(List.of());
   }
 }

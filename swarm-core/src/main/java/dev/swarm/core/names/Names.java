@@ -82,10 +82,8 @@ public final class Names {
           case POINTER -> question.pointed().flatMap(address -> pointer(named, address));
           case OTHER -> Optional.empty();
         };
-    return local.orElseGet(
-        () ->
-            new Answer.Elsewhere(
-                network, asking, its.stream().map(NetworkDnsZone::shape).toList()));
+    return local.orElseGet(() ->
+        new Answer.Elsewhere(network, asking, its.stream().map(NetworkDnsZone::shape).toList()));
   }
 
   private static Optional<Answer> pointer(List<NetworkDnsZone> networks, Ipv4 address) {
@@ -144,14 +142,13 @@ public final class Names {
             .anyMatch(DnsRecords::isIdle);
     DnsRecords.Rank rank = isStopped ? DnsRecords.Rank.OWN_STACK : best.get();
     return networks.stream()
-        .map(
-            zone ->
-                zone.holders(name).stream()
-                    .filter(holder -> holder.rank(name, stack) == rank)
-                    .flatMap(holder -> holder.addressesOf(name))
-                    .sorted()
-                    .distinct()
-                    .toList())
+        .map(zone ->
+            zone.holders(name).stream()
+                .filter(holder -> holder.rank(name, stack) == rank)
+                .flatMap(holder -> holder.addressesOf(name))
+                .sorted()
+                .distinct()
+                .toList())
         .filter(addresses -> !addresses.isEmpty())
         .findFirst()
         .or(() -> Optional.of(List.of()));

@@ -63,25 +63,18 @@ final class NetworkDnsZone {
     Table.Builder<String, Map<String, DnsRecords>> names = addresses.edit();
     Table.Builder<Ipv4, String> owners = pointers.edit();
     recordsByName(state, change, services)
-        .forEach(
-            (who, dnsRecords) -> {
-              dnsRecords
-                  .addresses()
-                  .keySet()
-                  .forEach(name -> names.compute(name, of -> less(of, who)));
-              dnsRecords.pointers().keySet().stream()
-                  .filter(owners::contains)
-                  .forEach(owners::remove);
-            });
+        .forEach((who, dnsRecords) -> {
+          dnsRecords.addresses().keySet().forEach(name -> names.compute(name, of -> less(of, who)));
+          dnsRecords.pointers().keySet().stream().filter(owners::contains).forEach(owners::remove);
+        });
     recordsByName(next, change, services)
-        .forEach(
-            (who, dnsRecords) -> {
-              dnsRecords
-                  .addresses()
-                  .keySet()
-                  .forEach(name -> names.compute(name, of -> more(of, who, dnsRecords)));
-              dnsRecords.pointers().forEach(owners::put);
-            });
+        .forEach((who, dnsRecords) -> {
+          dnsRecords
+              .addresses()
+              .keySet()
+              .forEach(name -> names.compute(name, of -> more(of, who, dnsRecords)));
+          dnsRecords.pointers().forEach(owners::put);
+        });
     return new NetworkDnsZone(next, self, names.build(), owners.build());
   }
 
@@ -100,13 +93,11 @@ final class NetworkDnsZone {
         of.add(endpoint);
       }
     }
-    tasks.forEach(
-        (service, its) -> {
-          if (!its.isEmpty() || state.services().contains(service)) {
-            recordsByName.put(
-                service.value(), DnsRecords.service(state.services().find(service), its));
-          }
-        });
+    tasks.forEach((service, its) -> {
+      if (!its.isEmpty() || state.services().contains(service)) {
+        recordsByName.put(service.value(), DnsRecords.service(state.services().find(service), its));
+      }
+    });
     for (TaskId task : change.endpoints().keySet()) {
       NetworkEndpoint endpoint = state.endpoints().get(task);
       if (endpoint != null && endpoint.service().equals(ServiceId.NONE)) {
@@ -179,13 +170,12 @@ final class NetworkDnsZone {
     return state
         .services()
         .find(asking.service())
-        .map(
-            service -> {
-              String name = service.name().toLowerCase(Locale.ROOT);
-              String stack =
-                  DnsRecords.stackOf(name, state.endpoints().find(asking.task()).stream().toList());
-              return stack.isEmpty() ? name.substring(0, Math.max(0, name.indexOf('_'))) : stack;
-            });
+        .map(service -> {
+          String name = service.name().toLowerCase(Locale.ROOT);
+          String stack =
+              DnsRecords.stackOf(name, state.endpoints().find(asking.task()).stream().toList());
+          return stack.isEmpty() ? name.substring(0, Math.max(0, name.indexOf('_'))) : stack;
+        });
   }
 
   /** Returns {@code name.network} for an address, or empty if the address has no name. */

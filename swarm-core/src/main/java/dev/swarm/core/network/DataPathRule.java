@@ -155,9 +155,8 @@ public final class DataPathRule {
     }
     Stream<Node> changed =
         delta.nodes().stream()
-            .filter(
-                node ->
-                    !node.before().map(this::isIsolated).equals(node.after().map(this::isIsolated)))
+            .filter(node ->
+                !node.before().map(this::isIsolated).equals(node.after().map(this::isIsolated)))
             .map(Delta.Changed::latest);
     // With more peers than these, no node was alone before the change, or is alone now.
     Stream<Node> alone =

@@ -37,12 +37,10 @@ public enum EncryptionSupport {
    */
   public static boolean isExtendedBy(Delta delta) {
     return delta.clusters().stream()
-        .anyMatch(
-            changed ->
-                changed.before().map(Cluster::featureLevel).orElse(FeatureLevel.FIRST)
-                        < ClusterFeature.ENCRYPTED_NETWORKS.level()
-                    && changed.latest().featureLevel()
-                        >= ClusterFeature.ENCRYPTED_NETWORKS.level());
+        .anyMatch(changed ->
+            changed.before().map(Cluster::featureLevel).orElse(FeatureLevel.FIRST)
+                    < ClusterFeature.ENCRYPTED_NETWORKS.level()
+                && changed.latest().featureLevel() >= ClusterFeature.ENCRYPTED_NETWORKS.level());
   }
 
   public boolean includes(Node node) {

@@ -33,11 +33,10 @@ record EndpointModel(Optional<NetworkEndpoint> previous, Optional<NetworkEndpoin
   List<String> names() {
     List<String> names = new ArrayList<>();
     Stream.concat(previous.stream(), sibling.stream())
-        .forEach(
-            endpoint -> {
-              names.addAll(endpoint.names());
-              names.addAll(endpoint.aliases());
-            });
+        .forEach(endpoint -> {
+          names.addAll(endpoint.names());
+          names.addAll(endpoint.aliases());
+        });
     return names;
   }
 }

@@ -37,9 +37,8 @@ public record NetworkState(
 
   private static <K, V> Table<K, V> edited(Table<K, V> table, Map<K, Optional<V>> changes) {
     Table.Builder<K, V> edit = table.edit();
-    changes.forEach(
-        (key, value) ->
-            value.ifPresentOrElse(present -> edit.put(key, present), () -> drop(edit, key)));
+    changes.forEach((key, value) ->
+        value.ifPresentOrElse(present -> edit.put(key, present), () -> drop(edit, key)));
     return edit.build();
   }
 

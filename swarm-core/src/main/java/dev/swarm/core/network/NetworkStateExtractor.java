@@ -121,21 +121,18 @@ final class NetworkStateExtractor {
             .tasks()
             .find(id)
             .filter(task -> task.holdsAddresses() && task.isDispatched())
-            .filter(
-                task ->
-                    snapshot
-                        .nodes()
-                        .find(task.node())
-                        .filter(
-                            node ->
-                                getsConnections(node)
-                                    || task.isRunnable()
-                                    || StoppingTasks.mayKeepDraining(task))
-                        .isPresent());
-    return holder.flatMap(
-        task ->
-            address(task.networks(), network)
-                .map(address -> endpoint(snapshot, network, task, address)));
+            .filter(task ->
+                snapshot
+                    .nodes()
+                    .find(task.node())
+                    .filter(node ->
+                        getsConnections(node)
+                            || task.isRunnable()
+                            || StoppingTasks.mayKeepDraining(task))
+                    .isPresent());
+    return holder.flatMap(task ->
+        address(task.networks(), network)
+            .map(address -> endpoint(snapshot, network, task, address)));
   }
 
   private static NetworkEndpoint endpoint(
@@ -223,17 +220,15 @@ final class NetworkStateExtractor {
     return snapshot
         .services()
         .find(id)
-        .filter(
-            service ->
-                virtualIp(service.endpoint(), shape.id()).isPresent()
-                    || networksOf(snapshot, service).contains(shape.id()))
-        .map(
-            service ->
-                new NetworkService(
-                    id,
-                    service.name(),
-                    virtualIp(service.endpoint(), shape.id()),
-                    shape.ingress() ? ports(service.endpoint()) : List.of()));
+        .filter(service ->
+            virtualIp(service.endpoint(), shape.id()).isPresent()
+                || networksOf(snapshot, service).contains(shape.id()))
+        .map(service ->
+            new NetworkService(
+                id,
+                service.name(),
+                virtualIp(service.endpoint(), shape.id()),
+                shape.ingress() ? ports(service.endpoint()) : List.of()));
   }
 
   static Optional<Ipv4> virtualIp(Endpoint endpoint, String network) {
@@ -300,10 +295,8 @@ final class NetworkStateExtractor {
     Optional<Ipv4> own = node.flatMap(found -> address(found.networks(), network));
     boolean present = snapshot.addressesOf(network).present().contains(id);
     return own.isPresent() || present
-        ? node.map(
-            found ->
-                new NetworkNode(
-                    id, dataPath(snapshot, found), own, found.carriesOverlaysByGossip()))
+        ? node.map(found ->
+            new NetworkNode(id, dataPath(snapshot, found), own, found.carriesOverlaysByGossip()))
         : Optional.empty();
   }
 

@@ -43,15 +43,14 @@ public record NetworkStates(long index, Table<String, NetworkState> networks) {
 
   /** A spec can name a network by its ID or its name. */
   private static final TableIndex<Service, String> SERVICES_BY_NETWORK =
-      TableIndex.byEach(
-          service ->
-              Stream.concat(
-                      service.endpoint().getVirtualIpsList().stream()
-                          .map(Endpoint.VirtualIP::getNetworkId),
-                      service.spec().getTask().getNetworksList().stream()
-                          .map(NetworkAttachmentConfig::getTarget))
-                  .map(Indexes::foldCase)
-                  .toList());
+      TableIndex.byEach(service ->
+          Stream.concat(
+                  service.endpoint().getVirtualIpsList().stream()
+                      .map(Endpoint.VirtualIP::getNetworkId),
+                  service.spec().getTask().getNetworksList().stream()
+                      .map(NetworkAttachmentConfig::getTarget))
+              .map(Indexes::foldCase)
+              .toList());
 
   private static final TableIndex<Node, String> NODES_BY_NETWORK =
       TableIndex.byEach(node -> node.networks().stream().map(Attachment::network).toList());

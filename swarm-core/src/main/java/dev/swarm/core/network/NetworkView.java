@@ -28,10 +28,9 @@ public record NetworkView(long index, SortedMap<String, NetworkState> networks) 
     SortedMap<String, NetworkState> next = new TreeMap<>(networks);
     change
         .networks()
-        .forEach(
-            (id, news) ->
-                after(Optional.ofNullable(networks.get(id)), news)
-                    .ifPresentOrElse(state -> next.put(id, state), () -> next.remove(id)));
+        .forEach((id, news) ->
+            after(Optional.ofNullable(networks.get(id)), news)
+                .ifPresentOrElse(state -> next.put(id, state), () -> next.remove(id)));
     return new NetworkView(change.index(), next);
   }
 

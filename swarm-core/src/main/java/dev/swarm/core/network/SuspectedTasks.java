@@ -33,31 +33,24 @@ public final class SuspectedTasks {
   public Optional<Runnable> update(NetworkView next) {
     long update = ++updates;
     next.networks()
-        .forEach(
-            (id, state) -> {
-              NetworkState before = view.networks().get(id);
-              if (before != null && before.endpoints() != state.endpoints()) {
-                state.endpoints().stream()
-                    .filter(SuspectedTasks::isUnhealthy)
-                    .map(NetworkEndpoint::task)
-                    .filter(
-                        task ->
-                            before
-                                .endpoints()
-                                .find(task)
-                                .filter(NetworkEndpoint::serves)
-                                .isPresent())
-                    .forEach(task -> suspected.put(task, update));
-              }
-            });
+        .forEach((id, state) -> {
+          NetworkState before = view.networks().get(id);
+          if (before != null && before.endpoints() != state.endpoints()) {
+            state.endpoints().stream()
+                .filter(SuspectedTasks::isUnhealthy)
+                .map(NetworkEndpoint::task)
+                .filter(task ->
+                    before.endpoints().find(task).filter(NetworkEndpoint::serves).isPresent())
+                .forEach(task -> suspected.put(task, update));
+          }
+        });
     view = next;
     suspected
         .keySet()
-        .removeIf(
-            task ->
-                next.networks().values().stream()
-                    .flatMap(state -> state.endpoints().find(task).stream())
-                    .noneMatch(SuspectedTasks::isUnhealthy));
+        .removeIf(task ->
+            next.networks().values().stream()
+                .flatMap(state -> state.endpoints().find(task).stream())
+                .noneMatch(SuspectedTasks::isUnhealthy));
     return suspected.containsValue(update)
         ? Optional.of(() -> expired = Math.max(expired, update))
         : Optional.empty();
@@ -88,16 +81,15 @@ public final class SuspectedTasks {
         .filter(NetworkEndpoint::serves)
         .forEach(endpoint -> served.add(endpoint.service()));
     Table.Builder<TaskId, NetworkEndpoint> endpoints = state.endpoints().edit();
-    suspected.forEach(
-        (task, update) -> {
-          NetworkEndpoint endpoint = state.endpoints().get(task);
-          if (update <= expired) {
-            endpoints.remove(task);
-          } else if (endpoint != null
-              && (endpoint.service().isNone() || !served.contains(endpoint.service()))) {
-            endpoints.put(task, endpoint.withHealth(true));
-          }
-        });
+    suspected.forEach((task, update) -> {
+      NetworkEndpoint endpoint = state.endpoints().get(task);
+      if (update <= expired) {
+        endpoints.remove(task);
+      } else if (endpoint != null
+          && (endpoint.service().isNone() || !served.contains(endpoint.service()))) {
+        endpoints.put(task, endpoint.withHealth(true));
+      }
+    });
     return new NetworkState(state.shape(), endpoints.build(), state.services(), state.nodes());
   }
 }

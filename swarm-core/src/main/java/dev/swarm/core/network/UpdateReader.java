@@ -104,10 +104,8 @@ public final class UpdateReader {
       partial.reached =
           NetworkView.after(Optional.ofNullable(known.networks().get(id)), news(id, partial));
     }
-    return partial.reached.orElseThrow(
-        () ->
-            new IllegalArgumentException(
-                "a network state update refers to the unknown network " + id));
+    return partial.reached.orElseThrow(() ->
+        new IllegalArgumentException("a network state update refers to the unknown network " + id));
   }
 
   private static void collect(NetworkPiece piece, PartialUpdate into) {
@@ -150,12 +148,9 @@ public final class UpdateReader {
       return new ViewChange.Changed(change);
     }
     NetworkShape shape =
-        all.shape.orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "network "
-                        + id
-                        + " is sent in a network state update without its configuration"));
+        all.shape.orElseThrow(() ->
+            new IllegalArgumentException(
+                "network " + id + " is sent in a network state update without its configuration"));
     return new ViewChange.Whole(NetworkState.of(shape).apply(change));
   }
 
@@ -163,9 +158,8 @@ public final class UpdateReader {
     List<Ipv4Prefix> subnets = new ArrayList<>();
     description
         .getSubnetsList()
-        .forEach(
-            prefix ->
-                subnets.add(new Ipv4Prefix(new Ipv4(prefix.getAddress()), prefix.getLength())));
+        .forEach(prefix ->
+            subnets.add(new Ipv4Prefix(new Ipv4(prefix.getAddress()), prefix.getLength())));
     return new NetworkShape(
         id,
         description.getName(),

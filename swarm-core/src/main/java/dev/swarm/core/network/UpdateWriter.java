@@ -39,11 +39,10 @@ public final class UpdateWriter {
     UpdateWriter writer = new UpdateWriter();
     change
         .networks()
-        .forEach(
-            (id, news) -> {
-              writer.network(id, news);
-              writer.open.addPieces(writer.piece);
-            });
+        .forEach((id, news) -> {
+          writer.network(id, news);
+          writer.open.addPieces(writer.piece);
+        });
     return writer.finish(change.index());
   }
 
@@ -139,11 +138,10 @@ public final class UpdateWriter {
       SortedMap<K, Optional<V>> changes,
       BiConsumer<NetworkPiece.Builder, V> put,
       BiConsumer<NetworkPiece.Builder, K> remove) {
-    changes.forEach(
-        (key, value) ->
-            value.ifPresentOrElse(
-                present -> object(into -> put.accept(into, present)),
-                () -> object(into -> remove.accept(into, key))));
+    changes.forEach((key, value) ->
+        value.ifPresentOrElse(
+            present -> object(into -> put.accept(into, present)),
+            () -> object(into -> remove.accept(into, key))));
   }
 
   private void object(Consumer<NetworkPiece.Builder> add) {

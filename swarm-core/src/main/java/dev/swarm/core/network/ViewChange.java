@@ -38,15 +38,14 @@ public record ViewChange(long index, SortedMap<String, News> networks) {
     SortedMap<String, News> news = new TreeMap<>();
     later
         .networks()
-        .forEach(
-            (id, state) -> {
-              NetworkState known = earlier.networks().get(id);
-              if (known == null) {
-                news.put(id, new Whole(state));
-              } else if (known != state && !known.saysTheSameAs(state)) {
-                news.put(id, new Changed(NetworkChange.between(known, state)));
-              }
-            });
+        .forEach((id, state) -> {
+          NetworkState known = earlier.networks().get(id);
+          if (known == null) {
+            news.put(id, new Whole(state));
+          } else if (known != state && !known.saysTheSameAs(state)) {
+            news.put(id, new Changed(NetworkChange.between(known, state)));
+          }
+        });
     for (String id : earlier.networks().keySet()) {
       if (!later.networks().containsKey(id)) {
         news.put(id, new Gone());

@@ -59,11 +59,10 @@ public record Canaries(Snapshot snapshot, Service service) {
   List<Task> failures() {
     Instant since = Durations.toJava(UpdateRules.status(service).getStartedAt());
     return slots()
-        .flatMap(
-            slot ->
-                snapshot.tasksIn(service.id(), slot).reversed().stream()
-                    .filter(task -> hasFailed(task) && !task.endedAt().isBefore(since))
-                    .limit(1))
+        .flatMap(slot ->
+            snapshot.tasksIn(service.id(), slot).reversed().stream()
+                .filter(task -> hasFailed(task) && !task.endedAt().isBefore(since))
+                .limit(1))
         .toList();
   }
 

@@ -133,9 +133,8 @@ public final class DrainPolicy {
     return snapshot
         .tasksOnInOrder(node.id())
         .filter(task -> task.occupiesNode() && task.slot() instanceof Slot.Replica)
-        .filter(
-            task ->
-                snapshot.services().find(task.serviceId()).filter(DrainPolicy::exempts).isEmpty())
+        .filter(task ->
+            snapshot.services().find(task.serviceId()).filter(DrainPolicy::exempts).isEmpty())
         .anyMatch(task -> !staysWithData(snapshot, task, node));
   }
 
@@ -156,10 +155,8 @@ public final class DrainPolicy {
     Instant since = down.status().since();
     return of(down)
         .filter(drain -> drain.startedAt().isBefore(since))
-        .map(
-            drain ->
-                Collections.min(
-                    List.of(drain.deadline(), since.plus(RescheduleDelay.BRIEF_OUTAGE))))
+        .map(drain ->
+            Collections.min(List.of(drain.deadline(), since.plus(RescheduleDelay.BRIEF_OUTAGE))))
         .orElse(Instant.MIN);
   }
 
@@ -185,10 +182,9 @@ public final class DrainPolicy {
   private static boolean runsReplicasOrJobs(Snapshot snapshot, NodeId node) {
     return snapshot.tasksOn(node).load().perService().keys().stream()
         .filter(service -> !service.isNone())
-        .anyMatch(
-            id ->
-                !snapshot.globals().contains(id)
-                    || snapshot.services().find(id).filter(Service::isJob).isPresent());
+        .anyMatch(id ->
+            !snapshot.globals().contains(id)
+                || snapshot.services().find(id).filter(Service::isJob).isPresent());
   }
 
   /** Whether the change ended the last task that a node's global tasks waited for. */

@@ -39,10 +39,9 @@ final class EmbeddedSlots {
     List<Task> stale =
         slots.stream()
             .flatMap(slot -> snapshot.tasksIn(service.id(), slot).stream())
-            .filter(
-                task ->
-                    shardsOf(snapshot, task) != shards
-                        || (shards > 0 && task.desired() == TaskState.REMOVE))
+            .filter(task ->
+                shardsOf(snapshot, task) != shards
+                    || (shards > 0 && task.desired() == TaskState.REMOVE))
             .toList();
     boolean reshards = stale.stream().anyMatch(Task::isRunnable);
     if (reshards) {
@@ -69,9 +68,8 @@ final class EmbeddedSlots {
     Instant stopped =
         Stream.concat(stale.stream(), renumbered)
             .filter(Task::occupiesNode)
-            .flatMap(
-                task ->
-                    snapshot.nodes().find(task.node()).map(node -> stoppedBy(task, node)).stream())
+            .flatMap(task ->
+                snapshot.nodes().find(task.node()).map(node -> stoppedBy(task, node)).stream())
             .max(Comparator.naturalOrder())
             .orElse(now);
     if (stopped.isAfter(now)) {

@@ -52,12 +52,10 @@ public final class NodeReconciler {
       orphan(snapshot, id, new Cause.NodeRemoved(id), now, plan);
     } else if (node.isDown()) {
       MassFailure.withStoredHold(snapshot, node, now)
-          .ifPresent(
-              held ->
-                  plan.add(
-                      new Command.Make(
-                          new Change.PutNode(held),
-                          new Cause.NodeDown(id, node.status().since()))));
+          .ifPresent(held ->
+              plan.add(
+                  new Command.Make(
+                      new Change.PutNode(held), new Cause.NodeDown(id, node.status().since()))));
       Instant at = node.status().since().plus(ORPHANED_AFTER);
       if (at.isAfter(now)) {
         plan.wakeAt(at);
@@ -79,13 +77,12 @@ public final class NodeReconciler {
         .filter(task -> down.isEmpty() || !task.isRunnable() || task.serviceId().isNone())
         .filter(task -> down.isEmpty() || isFenceOver(snapshot, task, down.get(), now, plan))
         .limit(Plan.COMMANDS_MAX)
-        .forEach(
-            task ->
-                plan.add(
-                    Command.report(
-                        task.id(),
-                        TaskStatus.of(TaskState.ORPHANED, now, "the task's node is gone"),
-                        cause)));
+        .forEach(task ->
+            plan.add(
+                Command.report(
+                    task.id(),
+                    TaskStatus.of(TaskState.ORPHANED, now, "the task's node is gone"),
+                    cause)));
   }
 
   /**

@@ -40,10 +40,9 @@ public final class NodeReturn {
         .filter(task -> !isMarked(task) && TaskReason.of(task) != TaskReason.Plain.CONVERTING)
         // Even if such a task has crashed, its node has the data, which the stand-in lacks.
         .filter(task -> VolumeRule.storage(snapshot, task) != Storage.LOCAL)
-        .map(
-            task ->
-                Change.AdvanceTask.report(
-                    task.id(), task.status().withErr(TaskReason.UNCONFIRMED_ERROR)));
+        .map(task ->
+            Change.AdvanceTask.report(
+                task.id(), task.status().withErr(TaskReason.UNCONFIRMED_ERROR)));
   }
 
   private static boolean hasStandIn(Snapshot snapshot, Task task) {

@@ -185,10 +185,9 @@ public final class SlotController implements Controller<SlotKey> {
     Service after = changed.latest();
     return changed
         .before()
-        .filter(
-            before ->
-                before.specVersion() != after.specVersion()
-                    || (before.isUpdating() && !after.isUpdating()))
+        .filter(before ->
+            before.specVersion() != after.specVersion()
+                || (before.isUpdating() && !after.isUpdating()))
         .isPresent();
   }
 

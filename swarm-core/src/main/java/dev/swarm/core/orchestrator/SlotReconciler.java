@@ -330,12 +330,11 @@ public final class SlotReconciler {
     tasks.stream()
         .filter(SlotReconciler::isDisposable)
         .filter(task -> !AccessLogHistory.keepsAfterShortDrain(snapshot, task, tasks))
-        .forEach(
-            task -> {
-              Cause why =
-                  task.desired() == TaskState.REMOVE ? Cause.Plain.LET_GO : Cause.Plain.CALLED_OFF;
-              TaskRemovalPlanner.add(snapshot, task, why, plan);
-            });
+        .forEach(task -> {
+          Cause why =
+              task.desired() == TaskState.REMOVE ? Cause.Plain.LET_GO : Cause.Plain.CALLED_OFF;
+          TaskRemovalPlanner.add(snapshot, task, why, plan);
+        });
     long limit = isHistoryFull(tasks) ? 0 : historyLimit(snapshot.cluster());
     long surplus = limit < 0 ? 0 : tasks.size() - Math.max(limit, 0);
     Optional<Task> evidence = newestUpdateFailure(service, tasks);

@@ -250,9 +250,8 @@ final class TaskMover {
     if (schedulerHasWork == null) {
       schedulerHasWork =
           Scheduler.reconcile(snapshot, service.id(), now).commands().stream()
-              .anyMatch(
-                  command ->
-                      command instanceof Command.Make(Change.AssignTask change, Cause cause));
+              .anyMatch(command ->
+                  command instanceof Command.Make(Change.AssignTask change, Cause cause));
     }
     return schedulerHasWork;
   }
@@ -368,9 +367,8 @@ final class TaskMover {
   private void end(MovingSlot moving) {
     moving
         .old()
-        .flatMap(
-            old ->
-                moving.replacement().filter(task -> !isDueForUpdate(old) || isDueForUpdate(task)))
+        .flatMap(old ->
+            moving.replacement().filter(task -> !isDueForUpdate(old) || isDueForUpdate(task)))
         .ifPresent(this::cancel);
     clear(moving.slot(), moving.move());
   }

@@ -64,10 +64,9 @@ public final class TaskMoves {
             .isPresent()
         && isOnlyRunnable(snapshot, task)
         && earlier
-            .filter(
-                move ->
-                    move.task().equals(task.id())
-                        || (move.started() && task.state() != TaskState.RUNNING))
+            .filter(move ->
+                move.task().equals(task.id())
+                    || (move.started() && task.state() != TaskState.RUNNING))
             .isEmpty();
   }
 
@@ -116,11 +115,10 @@ public final class TaskMoves {
   public static List<Progress> of(Snapshot snapshot, ServiceId id, Instant now) {
     MoveIndex moves = snapshot.tasksOf(id).moves();
     return snapshot.services().find(id).stream()
-        .flatMap(
-            service ->
-                Stream.concat(moves.active().entries().stream(), moves.backlog().entries().stream())
-                    .sorted(Map.Entry.comparingByKey())
-                    .map(entry -> of(snapshot, service, entry.getKey(), entry.getValue(), now)))
+        .flatMap(service ->
+            Stream.concat(moves.active().entries().stream(), moves.backlog().entries().stream())
+                .sorted(Map.Entry.comparingByKey())
+                .map(entry -> of(snapshot, service, entry.getKey(), entry.getValue(), now)))
         .toList();
   }
 

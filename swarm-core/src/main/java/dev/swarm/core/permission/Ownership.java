@@ -79,11 +79,10 @@ record Ownership(Principal user, Snapshot state) {
     return Stream.concat(
             Stream.of(reservedFor(name)),
             prefix.stream()
-                .flatMap(
-                    start ->
-                        patterns()
-                            .filter(each -> lowerCase(each + "_").startsWith(lowerCase(start)))
-                            .sorted()))
+                .flatMap(start ->
+                    patterns()
+                        .filter(each -> lowerCase(each + "_").startsWith(lowerCase(start)))
+                        .sorted()))
         .filter(stack -> !stack.isEmpty() && !ownsStack(stack))
         .findFirst()
         .map(stack -> "the name is reserved for stack " + stack);

@@ -125,16 +125,15 @@ public final class ResponseFilter {
     Message.Builder kept = message.newBuilderForType();
     message
         .getAllFields()
-        .forEach(
-            (field, value) -> {
-              if (own ? !field.equals(CREDENTIALS) : VisibleFields.LIST.has(field)) {
-                kept.setField(
-                    field,
-                    value instanceof List<?> all && !field.isMapField()
-                        ? all.stream().map(each -> filter(field, each, own)).toList()
-                        : filter(field, value, own));
-              }
-            });
+        .forEach((field, value) -> {
+          if (own ? !field.equals(CREDENTIALS) : VisibleFields.LIST.has(field)) {
+            kept.setField(
+                field,
+                value instanceof List<?> all && !field.isMapField()
+                    ? all.stream().map(each -> filter(field, each, own)).toList()
+                    : filter(field, value, own));
+          }
+        });
     return kept.build();
   }
 

@@ -81,25 +81,15 @@ record ServiceRules(Scope scope) {
     return SpecRules.all(
         SpecRules.of(spec),
         container.getSecretsList().stream()
-            .flatMap(
-                it ->
-                    data(
-                        Grant.SECRET,
-                        scope.state().secrets(),
-                        it.getSecretId(),
-                        it.getSecretName())),
+            .flatMap(it ->
+                data(Grant.SECRET, scope.state().secrets(), it.getSecretId(), it.getSecretName())),
         container.getSecretsList().stream()
             .flatMap(it -> scope.state().secrets().find(it.getSecretId()).stream())
             .filter(secret -> !scope.user().granted(Grant.SECRET).contains(secret.originalName()))
             .flatMap(SpecRules::secretDriver),
         container.getConfigsList().stream()
-            .flatMap(
-                it ->
-                    data(
-                        Grant.CONFIG,
-                        scope.state().configs(),
-                        it.getConfigId(),
-                        it.getConfigName())),
+            .flatMap(it ->
+                data(Grant.CONFIG, scope.state().configs(), it.getConfigId(), it.getConfigName())),
         spec.getTask().getNetworksList().stream().flatMap(it -> network(it, spec)),
         new VolumeRules(scope).of(spec));
   }
@@ -124,10 +114,9 @@ record ServiceRules(Scope scope) {
             : stored.stream()
                 .filter(it -> !scope.ownership().ownsObject(it))
                 .map(Annotations::getName);
-    return foreign.map(
-        it ->
-            Setting.ofObject(
-                kind, "task.container." + kind.noun() + "s", VersionNames.original(it), FOREIGN));
+    return foreign.map(it ->
+        Setting.ofObject(
+            kind, "task.container." + kind.noun() + "s", VersionNames.original(it), FOREIGN));
   }
 
   private boolean isOwnName(String name) {
@@ -149,15 +138,12 @@ record ServiceRules(Scope scope) {
         Stream.of(Setting.ofObject(Grant.NETWORK, "task.networks", name, FOREIGN)),
         attachment.getAliasesList().stream()
             .filter(alias -> !isOwnDnsName(alias, spec))
-            .map(
-                alias ->
-                    Setting.neverGranted(
-                        "networks.aliases", "task.networks.aliases", alias, problem)),
+            .map(alias ->
+                Setting.neverGranted("networks.aliases", "task.networks.aliases", alias, problem)),
         Stream.of(spec.getTask().getContainer().getHostname())
             .filter(host -> !host.isEmpty() && !isOwnDnsName(host, spec))
-            .map(
-                host ->
-                    Setting.neverGranted("hostname", "task.container.hostname", host, problem)));
+            .map(host ->
+                Setting.neverGranted("hostname", "task.container.hostname", host, problem)));
   }
 
   /**
@@ -182,13 +168,12 @@ record ServiceRules(Scope scope) {
     return spec.getEndpoint().getPortsList().stream()
         .filter(port -> !kept.contains(port))
         .map(PortConfig::getPublishedPort)
-        .filter(
-            port ->
-                port != 0
-                    && (port < PORT_MIN
-                        || SWARM_PORTS.contains(port)
-                        || port == vxlan
-                        || port == users))
+        .filter(port ->
+            port != 0
+                && (port < PORT_MIN
+                    || SWARM_PORTS.contains(port)
+                    || port == vxlan
+                    || port == users))
         .map(port -> Setting.of("ports", "endpoint.ports.published_port", port.toString()));
   }
 
@@ -239,18 +224,15 @@ record ServiceRules(Scope scope) {
     return Stream.concat(
         rules.conflicts().stream()
             .filter(glob -> reachesOutside(glob, rules.stack()))
-            .map(
-                glob ->
-                    Setting.neverGranted(
-                        "deploy.labels", PlacementRules.CONFLICTS_LABEL, glob, problem)),
+            .map(glob ->
+                Setting.neverGranted(
+                    "deploy.labels", PlacementRules.CONFLICTS_LABEL, glob, problem)),
         rules.with().stream()
             .map(
                 entry -> rules.resolve(entry, name -> scope.state().serviceNamed(name).isPresent()))
             .filter(name -> reachesOutside(name, rules.stack()))
-            .map(
-                name ->
-                    Setting.neverGranted(
-                        "deploy.labels", PlacementRules.WITH_LABEL, name, problem)));
+            .map(name ->
+                Setting.neverGranted("deploy.labels", PlacementRules.WITH_LABEL, name, problem)));
   }
 
   /** A short name also matches an administrator's service that has it as its full name. */
@@ -260,9 +242,8 @@ record ServiceRules(Scope scope) {
     return (prefix.isPresent() && !glob.startsWith(stack + "_"))
         || scope.ownership().reservation(glob, prefix).isPresent()
         || scope.state().services().stream()
-            .anyMatch(
-                other ->
-                    Glob.matches(glob, other.name())
-                        && !scope.ownership().ownsService(other.spec().getAnnotations()));
+            .anyMatch(other ->
+                Glob.matches(glob, other.name())
+                    && !scope.ownership().ownsService(other.spec().getAnnotations()));
   }
 }

@@ -76,10 +76,9 @@ record Setting(String key, String field, String value, Optional<Grant> grant, St
         + object
         + (reason.isEmpty() ? "" : ": " + reason)
         + grant
-            .map(
-                kind ->
-                    "; an administrator can grant it with 'swarm user update %s --%s-add %s'"
-                        .formatted(user.name(), kind.noun(), grantText()))
+            .map(kind ->
+                "; an administrator can grant it with 'swarm user update %s --%s-add %s'"
+                    .formatted(user.name(), kind.noun(), grantText()))
             .orElse("");
   }
 }

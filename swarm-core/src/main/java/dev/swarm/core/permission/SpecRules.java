@@ -157,9 +157,8 @@ final class SpecRules {
             Set.of()),
         Stream.of(container.getOomScoreAdj())
             .filter(score -> score < 0)
-            .map(
-                score ->
-                    Setting.of("oom_score_adj", "task.container.oom_score_adj", score.toString())),
+            .map(score ->
+                Setting.of("oom_score_adj", "task.container.oom_score_adj", score.toString())),
         // The engine runs other log drivers in the node's network, with the node's credentials.
         driver(
             "logging.driver",
@@ -175,9 +174,8 @@ final class SpecRules {
     String value = entry.contains("{") ? "" : entry;
     return option.privilegesOf(entry).stream()
         .sorted()
-        .map(
-            privilege ->
-                Setting.of(privilege.name().toLowerCase(Locale.ROOT), option.label(), value));
+        .map(privilege ->
+            Setting.of(privilege.name().toLowerCase(Locale.ROOT), option.label(), value));
   }
 
   private static Stream<Setting> of(Mount mount, String stack) {
@@ -287,11 +285,10 @@ final class SpecRules {
 
   private static Stream<String> reserved(Map<String, String> labels, String stack) {
     return labels.keySet().stream()
-        .filter(
-            key ->
-                key.startsWith("dev.swarm.")
-                    || key.startsWith("com.docker.swarm.")
-                    || (key.equals(StackLabel.KEY) && !stack.equals(labels.get(key))));
+        .filter(key ->
+            key.startsWith("dev.swarm.")
+                || key.startsWith("com.docker.swarm.")
+                || (key.equals(StackLabel.KEY) && !stack.equals(labels.get(key))));
   }
 
   private static Stream<Setting> driver(

@@ -89,10 +89,8 @@ record VolumeRules(Scope scope) {
                 Grant.VOLUME, "task.container.mounts.source", grantName(mount, spec), why)),
         Stream.of(VolumeBackupLabel.KEY)
             .filter(mount.getVolumeOptions()::containsLabels)
-            .map(
-                key ->
-                    Setting.of(
-                        "volumes.labels", "task.container.mounts.volume_options.labels", key)));
+            .map(key ->
+                Setting.of("volumes.labels", "task.container.mounts.volume_options.labels", key)));
   }
 
   /** The grant of a local volume must not open a cluster volume of that name, nor the reverse. */
@@ -124,23 +122,17 @@ record VolumeRules(Scope scope) {
   Optional<String> clusterProblem(String source) {
     Name name = Name.of(source);
     return problem(source, Mount.Type.CLUSTER)
-        .or(
-            () ->
-                ClusterVolumes.all(scope.state())
-                    .filter(
-                        volume ->
-                            name.mayEqual(Name.of(volume.name()))
-                                || name.mayEqual(
-                                    Name.of(ClusterVolumes.GROUP + volume.spec().getGroup())))
-                    .filter(
-                        volume ->
-                            !scope.ownership().ownsObject(volume.spec().getAnnotations())
-                                || administratorsUse(Name.of(volume.name()), Mount.Type.CLUSTER)
-                                    .isPresent())
-                    .findFirst()
-                    .map(
-                        volume ->
-                            "cluster volume " + volume.name() + " is not in the user's stacks"));
+        .or(() ->
+            ClusterVolumes.all(scope.state())
+                .filter(volume ->
+                    name.mayEqual(Name.of(volume.name()))
+                        || name.mayEqual(Name.of(ClusterVolumes.GROUP + volume.spec().getGroup())))
+                .filter(volume ->
+                    !scope.ownership().ownsObject(volume.spec().getAnnotations())
+                        || administratorsUse(Name.of(volume.name()), Mount.Type.CLUSTER)
+                            .isPresent())
+                .findFirst()
+                .map(volume -> "cluster volume " + volume.name() + " is not in the user's stacks"));
   }
 
   private static String withoutGroup(String source) {

@@ -46,9 +46,8 @@ public record SiteCertificate(byte[] pem, String fingerprint, Instant notBefore,
     ByteArrayOutputStream pem = new ByteArrayOutputStream();
     chain
         .certificates()
-        .forEach(
-            each ->
-                pem.writeBytes(PemCodec.encode(PemCodec.CERTIFICATE, CertificateChain.der(each))));
+        .forEach(each ->
+            pem.writeBytes(PemCodec.encode(PemCodec.CERTIFICATE, CertificateChain.der(each))));
     pem.writeBytes(PrivateKeys.encode(key));
     return new SiteCertificate(
         pem.toByteArray(),

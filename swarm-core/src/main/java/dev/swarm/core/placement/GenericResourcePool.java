@@ -53,18 +53,17 @@ final class GenericResourcePool {
    */
   List<Claim> take(Map<String, Integer> wanted) {
     List<Claim> taken = new ArrayList<>();
-    wanted.forEach(
-        (kind, count) -> {
-          TreeSet<String> named = names.get(kind);
-          if (named == null) {
-            numbers.merge(kind, -count, Integer::sum);
-            taken.add(new Claim(kind, "", count));
-          } else {
-            for (int i = 0; i < count; i++) {
-              taken.add(new Claim(kind, named.removeFirst(), 1));
-            }
-          }
-        });
+    wanted.forEach((kind, count) -> {
+      TreeSet<String> named = names.get(kind);
+      if (named == null) {
+        numbers.merge(kind, -count, Integer::sum);
+        taken.add(new Claim(kind, "", count));
+      } else {
+        for (int i = 0; i < count; i++) {
+          taken.add(new Claim(kind, named.removeFirst(), 1));
+        }
+      }
+    });
     return List.copyOf(taken);
   }
 }

@@ -160,10 +160,9 @@ public final class Neighbors {
   private boolean usedNodeAfter(Task other) {
     return tasksOn(snapshot, other.node())
         .filter(task -> task.serviceId().equals(id))
-        .anyMatch(
-            task ->
-                task.occupiesNode()
-                    || (task.meta().version() >= other.meta().version() && claimsNode(task)));
+        .anyMatch(task ->
+            task.occupiesNode()
+                || (task.meta().version() >= other.meta().version() && claimsNode(task)));
   }
 
   static boolean isCompletedJob(Task task) {
@@ -174,11 +173,10 @@ public final class Neighbors {
     Annotations other = serviceOf(snapshot, task);
     return own.patternMatching(other)
         .map(glob -> other.getName() + " matches --conflicts " + glob)
-        .or(
-            () ->
-                rulesOf(snapshot, task.serviceId())
-                    .patternMatching(service)
-                    .map(glob -> other.getName() + " has --conflicts " + glob));
+        .or(() ->
+            rulesOf(snapshot, task.serviceId())
+                .patternMatching(service)
+                .map(glob -> other.getName() + " has --conflicts " + glob));
   }
 
   boolean follows() {
@@ -230,19 +228,17 @@ public final class Neighbors {
         .stream()
         .filter(copy -> copy.state() == NodeVolume.State.CURRENT)
         .flatMap(copy -> copy.services().stream())
-        .anyMatch(
-            name ->
-                followers.contains(snapshot.servicesByName().getOrDefault(name, ServiceId.NONE)));
+        .anyMatch(name ->
+            followers.contains(snapshot.servicesByName().getOrDefault(name, ServiceId.NONE)));
   }
 
   /** Returns the services that a service's {@code --with} rules name. */
   public static Stream<Service> targets(Snapshot snapshot, ServiceId service) {
     PlacementRules rules = snapshot.placementRules().getOrDefault(service, PlacementRules.NONE);
     return rules.with().stream()
-        .flatMap(
-            entry ->
-                snapshot
-                    .serviceNamed(rules.resolve(entry, snapshot.servicesByName()::contains))
-                    .stream());
+        .flatMap(entry ->
+            snapshot
+                .serviceNamed(rules.resolve(entry, snapshot.servicesByName()::contains))
+                .stream());
   }
 }

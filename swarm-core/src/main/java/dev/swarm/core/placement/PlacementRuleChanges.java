@@ -71,10 +71,9 @@ public final class PlacementRuleChanges {
     }
     String name = changed.latest().name();
     return now.placementRules().stream()
-        .anyMatch(
-            rules ->
-                rules.with().stream()
-                    .anyMatch(entry -> rules.resolve(entry, name::equals).equals(name)));
+        .anyMatch(rules ->
+            rules.with().stream()
+                .anyMatch(entry -> rules.resolve(entry, name::equals).equals(name)));
   }
 
   /** Returns the nodes on which a task of a service that some rule concerns came or went. */
@@ -86,9 +85,8 @@ public final class PlacementRuleChanges {
     // The replica's earlier nodes count too: it keeps them until it is assigned again.
     return moves(delta)
         .filter(task -> concerned.computeIfAbsent(task.serviceId(), key -> isConcerned(now, task)))
-        .flatMap(
-            task ->
-                Stream.concat(Stream.of(task), now.tasksIn(task.serviceId(), task.slot()).stream()))
+        .flatMap(task ->
+            Stream.concat(Stream.of(task), now.tasksIn(task.serviceId(), task.slot()).stream()))
         .map(Task::node)
         .filter(node -> !node.isNone())
         .collect(Collectors.toCollection(TreeSet::new));
@@ -98,10 +96,9 @@ public final class PlacementRuleChanges {
     Annotations service = Neighbors.serviceOf(now, task);
     return now.placementRules().contains(task.serviceId())
         || now.placementRules().stream()
-            .anyMatch(
-                rules ->
-                    rules.patternMatching(service).isPresent()
-                        || Neighbors.targets(now, rules).anyMatch(task.serviceId()::equals));
+            .anyMatch(rules ->
+                rules.patternMatching(service).isPresent()
+                    || Neighbors.targets(now, rules).anyMatch(task.serviceId()::equals));
   }
 
   /** Reports the slots whose tasks may now break a rule, or may now be created. */

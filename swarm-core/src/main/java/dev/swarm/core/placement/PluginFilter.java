@@ -39,11 +39,10 @@ final class PluginFilter implements Filter.OfNode {
       return true; // PushedImageFilter decides
     }
     return engine.getPluginsList().stream()
-        .anyMatch(
-            has ->
-                has.getType().equals(needed.getType())
-                    && (has.getName().equals(needed.getName())
-                        || has.getName().equals(needed.getName() + ":latest")));
+        .anyMatch(has ->
+            has.getType().equals(needed.getType())
+                && (has.getName().equals(needed.getName())
+                    || has.getName().equals(needed.getName() + ":latest")));
   }
 
   @Override
@@ -56,9 +55,8 @@ final class PluginFilter implements Filter.OfNode {
   public String explain(int nodes, Supplier<Stream<Node>> which, Needs needs) {
     String missing =
         needs.policy().plugins().stream()
-            .filter(
-                plugin ->
-                    which.get().anyMatch(node -> !has(node.description().getEngine(), plugin)))
+            .filter(plugin ->
+                which.get().anyMatch(node -> !has(node.description().getEngine(), plugin)))
             .map(plugin -> plugin.getType().toLowerCase(Locale.ROOT) + " " + plugin.getName())
             .distinct()
             .collect(Collectors.joining(", "));

@@ -67,11 +67,10 @@ public final class Room {
             .allMatch(kind -> has(Map.of(kind, growth(old, next, kind))))
         && (next.maxReplicas() == 0 || ofService <= next.maxReplicas())
         && next.portsOn(node.carriesOverlays()).stream()
-            .allMatch(
-                port ->
-                    load.ports().keys().stream()
-                        .filter(port::conflictsWith)
-                        .allMatch(old.portsOn(node.carriesOverlays())::contains));
+            .allMatch(port ->
+                load.ports().keys().stream()
+                    .filter(port::conflictsWith)
+                    .allMatch(old.portsOn(node.carriesOverlays())::contains));
   }
 
   private static int growth(TaskPolicy old, TaskPolicy next, String kind) {

@@ -25,14 +25,13 @@ public final class Promises {
   /** Returns a stage that mirrors {@code stage}, unless {@link #close} fails it first. */
   public <T> CompletionStage<T> follow(CompletionStage<T> stage) {
     CompletableFuture<T> promise = open();
-    stage.whenComplete(
-        (value, error) -> {
-          if (error == null) {
-            promise.complete(value);
-          } else {
-            promise.completeExceptionally(error);
-          }
-        });
+    stage.whenComplete((value, error) -> {
+      if (error == null) {
+        promise.complete(value);
+      } else {
+        promise.completeExceptionally(error);
+      }
+    });
     return promise;
   }
 

@@ -53,9 +53,8 @@ public final class DomainProgress {
   public static List<String> matching(ProxyStatus proxy, String name) {
     return proxy.getDomainsList().stream()
         .map(DomainStatus::getName)
-        .filter(
-            one ->
-                one.equalsIgnoreCase(name) || DomainWildcards.covering(one).equalsIgnoreCase(name))
+        .filter(one ->
+            one.equalsIgnoreCase(name) || DomainWildcards.covering(one).equalsIgnoreCase(name))
         .toList();
   }
 }

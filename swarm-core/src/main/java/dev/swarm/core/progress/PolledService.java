@@ -57,11 +57,9 @@ public final class PolledService {
         .map(task -> task(service, task, now))
         .forEach(task -> tasks.put(task.id(), task));
     poll.upToDate().stream()
-        .filter(
-            task ->
-                !service.mode().isJob()
-                    || task.getJobIteration()
-                        .equals(poll.service().getJobStatus().getJobIteration()))
+        .filter(task ->
+            !service.mode().isJob()
+                || task.getJobIteration().equals(poll.service().getJobStatus().getJobIteration()))
         .forEach(task -> current.add(new TaskId(task.getId())));
     for (Task task : tasks.values()) {
       if (ServiceObservation.hasFailed(task)

@@ -15,10 +15,9 @@ import java.util.function.Predicate;
  */
 public record RootRotationProgress(NodeTLSInfo wanted, boolean rotating, List<Node> nodes) {
   public List<Node> withOldCertificate() {
-    return nodesMatching(
-        tls ->
-            !tls.getCertIssuerPublicKey().equals(wanted.getCertIssuerPublicKey())
-                || !tls.getCertIssuerSubject().equals(wanted.getCertIssuerSubject()));
+    return nodesMatching(tls ->
+        !tls.getCertIssuerPublicKey().equals(wanted.getCertIssuerPublicKey())
+            || !tls.getCertIssuerSubject().equals(wanted.getCertIssuerSubject()));
   }
 
   /** The trust root changes only after all nodes have a new certificate. */
@@ -53,14 +52,13 @@ public record RootRotationProgress(NodeTLSInfo wanted, boolean rotating, List<No
   private static Progress waiting(List<Node> late, String lack) {
     return Progresses.waitingForAll(
         late.stream()
-            .map(
-                node ->
-                    "node %s %s"
-                        .formatted(
-                            node.getDescription().getHostname(),
-                            node.getStatus().getState() == NodeStatus.State.DOWN
-                                ? "is down: start or remove it"
-                                : lack))
+            .map(node ->
+                "node %s %s"
+                    .formatted(
+                        node.getDescription().getHostname(),
+                        node.getStatus().getState() == NodeStatus.State.DOWN
+                            ? "is down: start or remove it"
+                            : lack))
             .toList());
   }
 }

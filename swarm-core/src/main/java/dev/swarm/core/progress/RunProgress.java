@@ -16,15 +16,14 @@ public final class RunProgress {
   public static Progress of(String job, ListRunsResponse list, long number) {
     String name = "run " + number + " of job " + job;
     return find(list, number)
-        .map(
-            run ->
-                switch (run.getState()) {
-                  case PENDING -> Progresses.waiting("the previous run's tasks are stopping");
-                  case RUNNING -> Progresses.waiting(name + " is in progress");
-                  case SUCCEEDED -> Progresses.done();
-                  case FAILED, REPLACED, SKIPPED, MISSED, UNRECOGNIZED ->
-                      Progresses.failed(name + " did not succeed: " + run.getMessage());
-                })
+        .map(run ->
+            switch (run.getState()) {
+              case PENDING -> Progresses.waiting("the previous run's tasks are stopping");
+              case RUNNING -> Progresses.waiting(name + " is in progress");
+              case SUCCEEDED -> Progresses.done();
+              case FAILED, REPLACED, SKIPPED, MISSED, UNRECOGNIZED ->
+                  Progresses.failed(name + " did not succeed: " + run.getMessage());
+            })
         .orElseGet(() -> Progresses.failed(name + " is not in the job's history"));
   }
 }

@@ -104,17 +104,15 @@ public final class ServiceConvergence {
     // Until a restore is finished, a task that the backup lists as running may be gone.
     boolean reliesOnTasks = state == Progress.State.DONE && progress.getDone() > 0;
     return OrchestrationPause.of(snapshot)
-        .filter(
-            pause ->
-                state == Progress.State.WAITING
-                    || (reliesOnTasks && pause == OrchestrationPause.RESTORE))
-        .map(
-            pause ->
-                progress.toBuilder()
-                    .setBlocked(true)
-                    .clearHealthy()
-                    .setProgress(Progresses.waiting(pause.refusal("start tasks")))
-                    .build())
+        .filter(pause ->
+            state == Progress.State.WAITING
+                || (reliesOnTasks && pause == OrchestrationPause.RESTORE))
+        .map(pause ->
+            progress.toBuilder()
+                .setBlocked(true)
+                .clearHealthy()
+                .setProgress(Progresses.waiting(pause.refusal("start tasks")))
+                .build())
         .orElse(progress);
   }
 
@@ -176,26 +174,22 @@ public final class ServiceConvergence {
       return progress;
     }
     return Volumes.awaitedBy(snapshot, service)
-        .map(
-            copy ->
-                Volumes.operations(snapshot, copy.name(), copy.node())
-                    .filter(VolumeOperation::isUnsuccessful)
-                    .findFirst()
-                    .map(
-                        move ->
-                            Progresses.failed(
-                                "volume %s has not moved, so service %s stays on its node: %s"
-                                    .formatted(copy.name(), service.name(), move.message())))
-                    .orElseGet(
-                        () -> Progresses.waiting("volume " + copy.name() + " is being moved")))
-        .map(
-            state ->
-                progress.toBuilder()
-                    .setBlocked(false)
-                    .clearStableIn()
-                    .clearHealthy()
-                    .setProgress(state)
-                    .build())
+        .map(copy ->
+            Volumes.operations(snapshot, copy.name(), copy.node())
+                .filter(VolumeOperation::isUnsuccessful)
+                .findFirst()
+                .map(move ->
+                    Progresses.failed(
+                        "volume %s has not moved, so service %s stays on its node: %s"
+                            .formatted(copy.name(), service.name(), move.message())))
+                .orElseGet(() -> Progresses.waiting("volume " + copy.name() + " is being moved")))
+        .map(state ->
+            progress.toBuilder()
+                .setBlocked(false)
+                .clearStableIn()
+                .clearHealthy()
+                .setProgress(state)
+                .build())
         .orElse(progress);
   }
 
@@ -391,11 +385,10 @@ public final class ServiceConvergence {
     }
     return seen.taskNamedIn(update.getMessage())
         .filter(unused -> update.getState() == UpdateState.ROLLBACK_STARTED)
-        .or(
-            () ->
-                newestSinceChange(
-                        task -> ServiceObservation.hasExited(task) && !seen.isCurrent().test(task))
-                    .map(seen::describe))
+        .or(() ->
+            newestSinceChange(
+                    task -> ServiceObservation.hasExited(task) && !seen.isCurrent().test(task))
+                .map(seen::describe))
         .orElse(
             "the cause is unknown because the task history has no failed task: either"
                 + " --task-history-limit removed the failed task, or another client requested the"
@@ -538,11 +531,10 @@ public final class ServiceConvergence {
   private boolean hasTakenOver() {
     return !update.hasCanary()
         && seen.tasks().stream()
-            .noneMatch(
-                task ->
-                    task.state() == TaskState.RUNNING
-                        && !seen.isCurrent().test(task)
-                        && !seen.isStranded(task));
+            .noneMatch(task ->
+                task.state() == TaskState.RUNNING
+                    && !seen.isCurrent().test(task)
+                    && !seen.isStranded(task));
   }
 
   /** A task with a health check is running only once it has passed the check. */

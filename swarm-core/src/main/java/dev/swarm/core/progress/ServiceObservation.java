@@ -56,10 +56,9 @@ record ServiceObservation(
   /** Whether a global service wants a task on any node, if only once that node is up again. */
   boolean matchesAnyNode() {
     return allNodes.stream()
-        .anyMatch(
-            node ->
-                (node.isActive() || service.isSystem())
-                    && Filters.select(node, service.template().policy()));
+        .anyMatch(node ->
+            (node.isActive() || service.isSystem())
+                && Filters.select(node, service.template().policy()));
   }
 
   private static boolean hasRegistered(Node node) {
@@ -152,11 +151,10 @@ record ServiceObservation(
     }
     return nodes
         .apply(task.node())
-        .map(
-            node ->
-                node.isDown()
-                    ? TaskPhrase.NODE_IS_DOWN
-                    : node.isDrained() ? TaskPhrase.NODE_IS_DRAINED : TaskPhrase.NODE_IS_NOT_READY)
+        .map(node ->
+            node.isDown()
+                ? TaskPhrase.NODE_IS_DOWN
+                : node.isDrained() ? TaskPhrase.NODE_IS_DRAINED : TaskPhrase.NODE_IS_NOT_READY)
         .orElse(TaskPhrase.NODE_IS_GONE)
         .text(nodeName(task.node()));
   }
@@ -173,13 +171,11 @@ record ServiceObservation(
   Stream<String> warnings() {
     return tasks.stream()
         .filter(task -> task.isRunnable() && isCurrent.test(task))
-        .flatMap(
-            task ->
-                StatusWarnings.in(task.status().message()).stream()
-                    .map(
-                        text ->
-                            "service %s on node %s: %s"
-                                .formatted(service.name(), nodeName(task.node()), text)))
+        .flatMap(task ->
+            StatusWarnings.in(task.status().message()).stream()
+                .map(text ->
+                    "service %s on node %s: %s"
+                        .formatted(service.name(), nodeName(task.node()), text)))
         .distinct();
   }
 }

@@ -50,10 +50,9 @@ final class CaddyClients {
     // Behind a Docker Engine node, any client has a node's private address on the ingress network.
     TaskNetworks.ingress(state).stream()
         .flatMap(ingress -> ingress.object().getIpam().getConfigsList().stream())
-        .forEach(
-            config ->
-                from(routes, config.getSubnet(), "vars")
-                    .put("client_ip", ClientAliases.UNKNOWN.toString()));
+        .forEach(config ->
+            from(routes, config.getSubnet(), "vars")
+                .put("client_ip", ClientAliases.UNKNOWN.toString()));
   }
 
   /** A backend must not reach another stack through the proxy's address on its own network. */

@@ -46,14 +46,13 @@ final class CaddyConfig {
             .putArray("load_files");
     domains
         .keySet()
-        .forEach(
-            domain ->
-                files
-                    .addObject()
-                    .put("certificate", certificateFile(domain))
-                    .put("key", certificateFile(domain))
-                    .putArray("tags")
-                    .add(domain));
+        .forEach(domain ->
+            files
+                .addObject()
+                .put("certificate", certificateFile(domain))
+                .put("key", certificateFile(domain))
+                .putArray("tags")
+                .add(domain));
     ObjectNode servers =
         apps.putObject("http")
             .put("grace_period", GRACE_PERIOD.toSeconds() + "s")

@@ -80,9 +80,8 @@ final class CaddyOptions {
           .filter(receiver -> receiver.coversPath(route.path()))
           .findFirst()
           .filter(receiver -> !receiver.path().equals(route.path()))
-          .ifPresent(
-              receiver ->
-                  leftOut.computeIfAbsent(receiver, key -> new TreeSet<>()).add(route.path()));
+          .ifPresent(receiver ->
+              leftOut.computeIfAbsent(receiver, key -> new TreeSet<>()).add(route.path()));
     }
   }
 
@@ -107,12 +106,11 @@ final class CaddyOptions {
     }
     backend
         .redirect()
-        .ifPresent(
-            domain ->
-                CaddyHandlers.add(handlers, "static_response")
-                    .put("status_code", 308)
-                    .withArray("/headers/Location")
-                    .add("https://" + domain + "{http.request.uri}"));
+        .ifPresent(domain ->
+            CaddyHandlers.add(handlers, "static_response")
+                .put("status_code", 308)
+                .withArray("/headers/Location")
+                .add("https://" + domain + "{http.request.uri}"));
     if (access.trustsIdentity()) {
       handlers.add(CaddyVisitorHeaders.dropIdentity(shared));
     } else if (authServices.contains(backend.service().id())) {
@@ -191,22 +189,20 @@ final class CaddyOptions {
         || leftOut.containsKey(route)
         || !closedBelow(route).isEmpty()
         || served.getOrDefault(route.domain(), List.of()).stream()
-            .anyMatch(
-                other ->
-                    (other.access().isRestricted() || !other.targets().excluded().isEmpty())
-                        && !other.route().equals(route));
+            .anyMatch(other ->
+                (other.access().isRestricted() || !other.targets().excluded().isEmpty())
+                    && !other.route().equals(route));
   }
 
   private static ObjectNode setHeaders(ArrayNode handlers, Map<String, String> headers) {
     ObjectNode response = CaddyHandlers.add(handlers, "headers").putObject("response");
-    headers.forEach(
-        (name, value) -> {
-          if (value.isEmpty()) {
-            response.withArray("/delete").add(name);
-          } else {
-            response.withObject("/set").putArray(name).add(value);
-          }
-        });
+    headers.forEach((name, value) -> {
+      if (value.isEmpty()) {
+        response.withArray("/delete").add(name);
+      } else {
+        response.withObject("/set").putArray(name).add(value);
+      }
+    });
     return response;
   }
 

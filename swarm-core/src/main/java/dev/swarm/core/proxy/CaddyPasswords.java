@@ -52,12 +52,11 @@ final class CaddyPasswords {
     basic.putObject("hash_cache");
     ArrayNode accounts = basic.putArray("accounts");
     file.hashes()
-        .forEach(
-            (user, hash) ->
-                accounts
-                    .addObject()
-                    .put("username", user)
-                    .put("password", "{env." + variablesByHash.get(hash) + "}"));
+        .forEach((user, hash) ->
+            accounts
+                .addObject()
+                .put("username", user)
+                .put("password", "{env." + variablesByHash.get(hash) + "}"));
   }
 
   /** For an unknown user, Caddy would spend about a second on a dummy hash of cost 14. */

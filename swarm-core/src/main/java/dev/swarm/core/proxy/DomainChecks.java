@@ -82,13 +82,12 @@ public final class DomainChecks {
     SortedMap<String, DomainCheck> checks = new TreeMap<>();
     proxy
         .served()
-        .forEach(
-            (name, backends) -> {
-              checks.put(name, of(name, backends));
-              for (Service service : services(backends).toList()) {
-                domains.computeIfAbsent(service.id(), id -> new TreeSet<>()).add(name);
-              }
-            });
+        .forEach((name, backends) -> {
+          checks.put(name, of(name, backends));
+          for (Service service : services(backends).toList()) {
+            domains.computeIfAbsent(service.id(), id -> new TreeSet<>()).add(name);
+          }
+        });
     return checks;
   }
 
@@ -117,11 +116,10 @@ public final class DomainChecks {
 
   private static Stream<Service> services(List<Backend> backends) {
     return backends.stream()
-        .flatMap(
-            backend ->
-                Stream.concat(
-                    Stream.of(backend.service()),
-                    backend.access().auths().stream().map(AuthService::service)));
+        .flatMap(backend ->
+            Stream.concat(
+                Stream.of(backend.service()),
+                backend.access().auths().stream().map(AuthService::service)));
   }
 
   private boolean hasSameVersions(Service service, Snapshot later) {

@@ -62,11 +62,10 @@ public final class DomainRollouts {
   public static Instant busyUntil(Snapshot state) {
     boolean starting =
         ProxyCatalog.tasks(state)
-            .anyMatch(
-                task ->
-                    task.isRunnable()
-                        && !task.state().isBefore(TaskState.ASSIGNED)
-                        && task.state().isBefore(TaskState.RUNNING));
+            .anyMatch(task ->
+                task.isRunnable()
+                    && !task.state().isBefore(TaskState.ASSIGNED)
+                    && task.state().isBefore(TaskState.RUNNING));
     if (!starting) {
       return Instant.MIN;
     }
@@ -106,11 +105,10 @@ public final class DomainRollouts {
     return running.stream()
         .filter(tasks -> !isCurrent(tasks, domain))
         .findFirst()
-        .map(
-            tasks ->
-                ERROR_START
-                    + "was not updated on node %s, so old routes, passwords or certificates still apply"
-                        .formatted(tasks.node));
+        .map(tasks ->
+            ERROR_START
+                + "was not updated on node %s, so old routes, passwords or certificates still apply"
+                    .formatted(tasks.node));
   }
 
   /** Whether a domain's error lies with the proxy, and not with the domain's services. */

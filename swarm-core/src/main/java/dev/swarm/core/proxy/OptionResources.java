@@ -51,14 +51,13 @@ final class OptionResources {
     List<String> others =
         container.getArgsList().stream().filter(word -> !word.equals(ARGUMENT)).toList();
     container.clearArgs().addAllArgs(others);
-    secret.ifPresent(
-        mounted ->
-            container
-                .addArgs(ARGUMENT)
-                .addSecretsBuilder()
-                .setSecretId(mounted.id())
-                .setSecretName(mounted.name())
-                .setFile(container.getConfigs(0).getFile().toBuilder().setName(FILE)));
+    secret.ifPresent(mounted ->
+        container
+            .addArgs(ARGUMENT)
+            .addSecretsBuilder()
+            .setSecretId(mounted.id())
+            .setSecretName(mounted.name())
+            .setFile(container.getConfigs(0).getFile().toBuilder().setName(FILE)));
     if (logs) {
       CaddyAccessLog.limit(proxy.getTaskBuilder());
     }

@@ -75,16 +75,15 @@ public final class ProxyControl {
 
   /** Changes the named settings, and keeps the others. */
   public static Decision<ProxyStatus> configure(UpdateProxyRequest request) {
-    return decide(
-        (draft, context) -> {
-          ProxyPlan plan = ProxyCatalog.plan(draft);
-          ProxySettings settings = ProxyOptions.updated(plan.getSettings(), request);
-          if (!plan.getEnabled()) {
-            throw new RejectedException(
-                Refuse.precondition("the proxy is disabled: run 'swarm proxy enable'"));
-          }
-          return start(draft, context, settings, plan.getAccount());
-        });
+    return decide((draft, context) -> {
+      ProxyPlan plan = ProxyCatalog.plan(draft);
+      ProxySettings settings = ProxyOptions.updated(plan.getSettings(), request);
+      if (!plan.getEnabled()) {
+        throw new RejectedException(
+            Refuse.precondition("the proxy is disabled: run 'swarm proxy enable'"));
+      }
+      return start(draft, context, settings, plan.getAccount());
+    });
   }
 
   private static List<Change> start(
@@ -119,17 +118,16 @@ public final class ProxyControl {
   }
 
   public static Decision<ProxyStatus> disable() {
-    return decide(
-        (draft, context) -> {
-          ProxyPlan plan = ProxyCatalog.plan(draft);
-          List<Change> changes = new ArrayList<>();
-          if (plan.getEnabled()) {
-            changes.add(ProxyCatalog.put(plan.toBuilder().setEnabled(false).clearError()));
-            ProxyCatalog.service(draft)
-                .ifPresent(service -> changes.add(new Change.RemoveService(service.id())));
-          }
-          return changes;
-        });
+    return decide((draft, context) -> {
+      ProxyPlan plan = ProxyCatalog.plan(draft);
+      List<Change> changes = new ArrayList<>();
+      if (plan.getEnabled()) {
+        changes.add(ProxyCatalog.put(plan.toBuilder().setEnabled(false).clearError()));
+        ProxyCatalog.service(draft)
+            .ifPresent(service -> changes.add(new Change.RemoveService(service.id())));
+      }
+      return changes;
+    });
   }
 
   public static Decision<ProxyStatus> update(UpdateDomainRequest request) {

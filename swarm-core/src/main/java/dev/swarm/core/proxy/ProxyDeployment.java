@@ -77,12 +77,8 @@ public final class ProxyDeployment {
   Optional<String> obstacle(Backend backend) {
     return backend
         .optionError()
-        .or(
-            () ->
-                backend
-                    .networks()
-                    .flatMap(network -> networks.obstacle(network).stream())
-                    .findFirst());
+        .or(() ->
+            backend.networks().flatMap(network -> networks.obstacle(network).stream()).findFirst());
   }
 
   SortedMap<String, List<Backend>> served() {
@@ -201,21 +197,19 @@ public final class ProxyDeployment {
     Set<String> wanted = Backend.domains(state);
     Set<String> used = new HashSet<>();
     ProxyCatalog.domains(state)
-        .forEach(
-            domain -> {
-              if (wanted.contains(domain.getName())
-                  || CertificateOrders.isWorthKeeping(domain, now)) {
-                used.add(domain.getSecretId());
-                if (!includes(domain.getName())
-                    && (domain.getVerified() || !domain.getHandshakeError().isEmpty())) {
-                  // The result says nothing about the services that the domain returns with.
-                  changes.add(
-                      ProxyCatalog.put(domain.toBuilder().clearVerified().clearHandshakeError()));
-                }
-              } else {
-                changes.add(new Change.Remove(StoredKinds.PROXY, domain.getName()));
-              }
-            });
+        .forEach(domain -> {
+          if (wanted.contains(domain.getName()) || CertificateOrders.isWorthKeeping(domain, now)) {
+            used.add(domain.getSecretId());
+            if (!includes(domain.getName())
+                && (domain.getVerified() || !domain.getHandshakeError().isEmpty())) {
+              // The result says nothing about the services that the domain returns with.
+              changes.add(
+                  ProxyCatalog.put(domain.toBuilder().clearVerified().clearHandshakeError()));
+            }
+          } else {
+            changes.add(new Change.Remove(StoredKinds.PROXY, domain.getName()));
+          }
+        });
     Stream.concat(
             service.map(Service::template).stream(),
             ProxyCatalog.tasks(state)
@@ -223,11 +217,10 @@ public final class ProxyDeployment {
                 .map(Task::template))
         .map(TaskTemplate::spec)
         .distinct()
-        .forEach(
-            spec -> {
-              TaskFiles.secrets(spec).forEach(reference -> used.add(reference.getSecretId()));
-              TaskFiles.configs(spec).forEach(reference -> used.add(reference.getConfigId()));
-            });
+        .forEach(spec -> {
+          TaskFiles.secrets(spec).forEach(reference -> used.add(reference.getSecretId()));
+          TaskFiles.configs(spec).forEach(reference -> used.add(reference.getConfigId()));
+        });
     unused(state.secrets().stream(), used, References::usesSecret)
         .map(Change.RemoveSecret::new)
         .forEach(changes::add);
@@ -241,10 +234,9 @@ public final class ProxyDeployment {
       Stream<? extends Payload<?>> all, Set<String> used, BiPredicate<ServiceSpec, String> uses) {
     return all.filter(one -> ProxyCatalog.isManaged(one.annotations()))
         .map(Payload::id)
-        .filter(
-            id ->
-                !used.contains(id)
-                    && state.services().stream().noneMatch(other -> uses.test(other.spec(), id)))
+        .filter(id ->
+            !used.contains(id)
+                && state.services().stream().noneMatch(other -> uses.test(other.spec(), id)))
         .sorted();
   }
 
@@ -275,13 +267,11 @@ public final class ProxyDeployment {
     }
     return outdated()
         .filter(task -> task.template().policy().fixedPorts().isEmpty())
-        .filter(
-            task ->
-                state.nodes().find(task.node()).orElseThrow().spec().getAvailability()
-                    == NodeSpec.Availability.PAUSE)
-        .<Change>map(
-            task ->
-                Change.AdvanceTask.desire(task.id(), TaskState.SHUTDOWN, task.attempt().cause()))
+        .filter(task ->
+            state.nodes().find(task.node()).orElseThrow().spec().getAvailability()
+                == NodeSpec.Availability.PAUSE)
+        .<Change>map(task ->
+            Change.AdvanceTask.desire(task.id(), TaskState.SHUTDOWN, task.attempt().cause()))
         .toList();
   }
 
@@ -336,9 +326,8 @@ public final class ProxyDeployment {
         || delta.services().stream()
             .flatMap(changed -> Stream.concat(changed.before().stream(), changed.after().stream()))
             .map(service -> service.spec().getAnnotations())
-            .anyMatch(
-                service ->
-                    service.containsLabels(DomainRoute.LABEL) || ProxyCatalog.isManaged(service))
+            .anyMatch(service ->
+                service.containsLabels(DomainRoute.LABEL) || ProxyCatalog.isManaged(service))
         || delta.tasks().stream().anyMatch(changed -> changed.latest().serviceId().equals(proxy))
         || delta.tasks().stream().anyMatch(changed -> DrainLimits.awaitsAddress(changed.latest()))
         || delta.nodes().stream().anyMatch(Delta::concernsTasks);

@@ -100,26 +100,22 @@ final class ProxyNetworks {
 
   private Stream<String> refusals(List<Node> nodes, Network network) {
     return nodes.stream()
-        .flatMap(
-            node -> {
-              String name = "node " + state.nodeName(node.id());
-              if (network.isEncrypted() && !EncryptionSupport.of(state).includes(node)) {
-                return Stream.of(name + " cannot encrypt traffic");
-              }
-              return TaskNetworks.reach(state, network, node)
-                  ? Stream.empty()
-                  : Stream.of(name + " cannot reach the network's other nodes");
-            });
+        .flatMap(node -> {
+          String name = "node " + state.nodeName(node.id());
+          if (network.isEncrypted() && !EncryptionSupport.of(state).includes(node)) {
+            return Stream.of(name + " cannot encrypt traffic");
+          }
+          return TaskNetworks.reach(state, network, node)
+              ? Stream.empty()
+              : Stream.of(name + " cannot reach the network's other nodes");
+        });
   }
 
   /** A node needs an address of its own besides its task's. */
   private static IntStream needs(List<Node> nodes, Network network) {
     return nodes.stream()
-        .mapToInt(
-            node ->
-                node.networks().stream().anyMatch(own -> own.network().equals(network.id()))
-                    ? 1
-                    : 2);
+        .mapToInt(node ->
+            node.networks().stream().anyMatch(own -> own.network().equals(network.id())) ? 1 : 2);
   }
 
   /** The addresses of draining tasks count as free, because {@link DrainLimits} reclaims them. */

@@ -85,13 +85,10 @@ final class ServiceBackends {
             .min(
                 Comparator.comparing(
                     network -> !live.stream().allMatch(tasks -> isOn(tasks, network))));
-    return chosen.flatMap(
-        network ->
-            Backend.virtualIp(service, network)
-                .map(
-                    address ->
-                        new ServiceBackends(
-                            state, service, network, address, live, declaredDomains)));
+    return chosen.flatMap(network ->
+        Backend.virtualIp(service, network)
+            .map(address ->
+                new ServiceBackends(state, service, network, address, live, declaredDomains)));
   }
 
   private static boolean isOn(TaskTemplate tasks, Network network) {
@@ -121,13 +118,11 @@ final class ServiceBackends {
     return newest
         .all()
         .filter(route -> redirect(route).isEmpty())
-        .flatMap(
-            route ->
-                otherPaths(route)
-                    .filter(path -> !path.equals(route.path()))
-                    .filter(
-                        path -> newest.receiver(route.domain(), path).equals(Optional.of(route)))
-                    .map(path -> backend(route, path)));
+        .flatMap(route ->
+            otherPaths(route)
+                .filter(path -> !path.equals(route.path()))
+                .filter(path -> newest.receiver(route.domain(), path).equals(Optional.of(route)))
+                .map(path -> backend(route, path)));
   }
 
   private Stream<String> otherPaths(DomainRoute route) {

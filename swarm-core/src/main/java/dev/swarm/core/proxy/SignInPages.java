@@ -32,10 +32,9 @@ record SignInPages(SortedMap<String, List<Backend>> served) {
     return served.keySet().stream()
         .filter(other -> !DomainWildcards.isWildcard(other) && leadsTo(auth, other, page))
         .findFirst()
-        .map(
-            other ->
-                "https://%s%s?rd=https://{http.request.host}{http.request.uri_escaped}"
-                    .formatted(other, page));
+        .map(other ->
+            "https://%s%s?rd=https://{http.request.host}{http.request.uri_escaped}"
+                .formatted(other, page));
   }
 
   private boolean leadsTo(AuthService auth, String domain, String path) {

@@ -73,9 +73,8 @@ public final class AutoRebalanceController implements Controller<RebalanceKey> {
       }
     }
     if (delta.nodes().stream()
-        .anyMatch(
-            node ->
-                Copies.isCopy(node.latest()) && node.before().filter(Copies::isCopy).isEmpty())) {
+        .anyMatch(node ->
+            Copies.isCopy(node.latest()) && node.before().filter(Copies::isCopy).isEmpty())) {
       all(now).forEach(wake);
     }
   }

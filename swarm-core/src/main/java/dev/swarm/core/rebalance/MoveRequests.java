@@ -69,18 +69,16 @@ public final class MoveRequests {
   private static List<String> failures(Snapshot snapshot, Service service, long since) {
     return snapshot.tasksOf(service.id()).slots().keys().stream()
         .sorted()
-        .flatMap(
-            slot ->
-                snapshot.tasksIn(service.id(), slot).stream()
-                    .filter(task -> task.meta().createdAtMillis() >= since && showsAnExit(task))
-                    .limit(1))
+        .flatMap(slot ->
+            snapshot.tasksIn(service.id(), slot).stream()
+                .filter(task -> task.meta().createdAtMillis() >= since && showsAnExit(task))
+                .limit(1))
         .limit(LISTED_MAX)
-        .map(
-            task ->
-                FailureMessages.ofMove(
-                    name(snapshot, service, task.slot()),
-                    snapshot.nodeName(task.node()),
-                    hasFailed(task) ? task.status().err() : TaskPhrase.REPLACEMENT_EXITED.text()))
+        .map(task ->
+            FailureMessages.ofMove(
+                name(snapshot, service, task.slot()),
+                snapshot.nodeName(task.node()),
+                hasFailed(task) ? task.status().err() : TaskPhrase.REPLACEMENT_EXITED.text()))
         .toList();
   }
 

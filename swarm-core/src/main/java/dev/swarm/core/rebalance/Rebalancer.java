@@ -180,17 +180,16 @@ public final class Rebalancer {
     MovePlan.Builder plan =
         MovePlan.newBuilder().setStartedAtMillis(at.toEpochMilli()).addAllSkipped(skipped);
     List<Change> changes = new ArrayList<>();
-    planned.forEach(
-        (service, moves) -> {
-          if (!isUnchanged(draft, service, moves)) {
-            plan.addSkipped(skip(service, "it changed while the moves were planned"));
-            return;
-          }
-          for (PlannedMove move : moves) {
-            plan.addMoves(MoveRequests.describe(draft, move.task(), move.target()));
-            changes.add(TaskMoves.rebalance(move.task(), move.target()));
-          }
-        });
+    planned.forEach((service, moves) -> {
+      if (!isUnchanged(draft, service, moves)) {
+        plan.addSkipped(skip(service, "it changed while the moves were planned"));
+        return;
+      }
+      for (PlannedMove move : moves) {
+        plan.addMoves(MoveRequests.describe(draft, move.task(), move.target()));
+        changes.add(TaskMoves.rebalance(move.task(), move.target()));
+      }
+    });
     MovePlan reply = plan.build();
     return Verdict.accept(dryRun ? List.of() : changes, snapshot -> reply);
   }
@@ -201,12 +200,11 @@ public final class Rebalancer {
         && current.spec().equals(service.spec())
         && draft.tasksOf(service.id()).moves().isEmpty()
         && moves.stream()
-            .allMatch(
-                move ->
-                    draft
-                        .tasks()
-                        .find(move.task().id())
-                        .filter(task -> TaskMoves.canMove(draft, task))
-                        .isPresent());
+            .allMatch(move ->
+                draft
+                    .tasks()
+                    .find(move.task().id())
+                    .filter(task -> TaskMoves.canMove(draft, task))
+                    .isPresent());
   }
 }

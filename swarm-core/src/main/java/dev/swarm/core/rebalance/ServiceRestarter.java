@@ -50,13 +50,11 @@ public final class ServiceRestarter {
       List<Task> tasks = liveTasks(draft, service, node);
       Optional<Rejection> refused =
           MoveRequests.unsupported(draft, "restart service " + service.name())
-              .or(
-                  () ->
-                      obstacle(draft, service, node, tasks)
-                          .map(
-                              why ->
-                                  Refuse.precondition(
-                                      "cannot restart service " + service.name() + ": " + why)));
+              .or(() ->
+                  obstacle(draft, service, node, tasks)
+                      .map(why ->
+                          Refuse.precondition(
+                              "cannot restart service " + service.name() + ": " + why)));
 
       return refused.isPresent()
           ? Verdict.reject(refused.get())
@@ -74,11 +72,10 @@ public final class ServiceRestarter {
         if ((node.isNone() || last.node().equals(node))
             && !last.meta().createdAt().isAfter(until)) {
           SlotReconciler.startAgain(draft, service, slot, context.now())
-              .ifPresent(
-                  create -> {
-                    create.materialize(draft, context, changes::add);
-                    plan.addMoves(MoveRequests.describe(draft, last, create.node()));
-                  });
+              .ifPresent(create -> {
+                create.materialize(draft, context, changes::add);
+                plan.addMoves(MoveRequests.describe(draft, last, create.node()));
+              });
         }
       }
       MovePlan reply = plan.build();

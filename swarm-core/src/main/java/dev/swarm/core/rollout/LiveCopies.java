@@ -36,10 +36,9 @@ public final class LiveCopies {
     nodes =
         state.nodes().stream()
             .filter(LiveCopies::isLive)
-            .filter(
-                node ->
-                    versionOf(node) != ApplicationVersion.NONE
-                        || runtimes.stream().anyMatch(node::supportsRuntime))
+            .filter(node ->
+                versionOf(node) != ApplicationVersion.NONE
+                    || runtimes.stream().anyMatch(node::supportsRuntime))
             .toList();
     if (declared.getDeclarationsList().stream()
         .allMatch(each -> each.getVersion() == ApplicationVersion.NONE)) {

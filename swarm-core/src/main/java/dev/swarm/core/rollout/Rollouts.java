@@ -43,13 +43,12 @@ public record Rollouts(Snapshot state, Service service, Instant now) {
   /** Returns a rollout. One that was replaced and is not stored counts as superseded. */
   public ServiceRollout find(long id) {
     return stored(id)
-        .orElseGet(
-            () ->
-                rollout(
-                    id,
-                    id != idOf(service)
-                        ? Outcome.SUPERSEDED
-                        : hasTakenOver() ? Outcome.COMPLETED : Outcome.OPEN));
+        .orElseGet(() ->
+            rollout(
+                id,
+                id != idOf(service)
+                    ? Outcome.SUPERSEDED
+                    : hasTakenOver() ? Outcome.COMPLETED : Outcome.OPEN));
   }
 
   /**

@@ -78,14 +78,12 @@ public final class JobRuns {
   /** Returns when the next run is due; empty if the job is suspended or has no schedule. */
   public static Optional<Instant> next(Service service) {
     return of(service)
-        .flatMap(
-            status ->
-                Schedule.of(service.spec())
-                    .filter(schedule -> !schedule.suspended())
-                    .map(
-                        schedule ->
-                            ScheduledTimes.next(
-                                schedule, status, Durations.toJava(status.getCheckedUntil()))));
+        .flatMap(status ->
+            Schedule.of(service.spec())
+                .filter(schedule -> !schedule.suspended())
+                .map(schedule ->
+                    ScheduledTimes.next(
+                        schedule, status, Durations.toJava(status.getCheckedUntil()))));
   }
 
   /** Says when the job runs next. */

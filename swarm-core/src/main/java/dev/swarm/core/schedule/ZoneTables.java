@@ -62,12 +62,11 @@ public final class ZoneTables {
             .addOffsetSeconds(Objects.requireNonNull(offsets.floorEntry(start)).getValue());
     offsets
         .subMap(start, table.getUntilEpochSeconds())
-        .forEach(
-            (at, offset) -> {
-              if (!offset.equals(table.getOffsetSecondsList().getLast())) {
-                table.addChangeEpochSeconds(at).addOffsetSeconds(offset);
-              }
-            });
+        .forEach((at, offset) -> {
+          if (!offset.equals(table.getOffsetSecondsList().getLast())) {
+            table.addChangeEpochSeconds(at).addOffsetSeconds(offset);
+          }
+        });
     return table.build();
   }
 

@@ -38,10 +38,9 @@ final class AddressReleaseDetector {
     Node before = changed.before().get();
     return changed
         .after()
-        .filter(
-            after ->
-                Set.copyOf(after.networks()).containsAll(before.networks())
-                    && NetworkReach.bindAlike(before, after))
+        .filter(after ->
+            Set.copyOf(after.networks()).containsAll(before.networks())
+                && NetworkReach.bindAlike(before, after))
         .isEmpty();
   }
 

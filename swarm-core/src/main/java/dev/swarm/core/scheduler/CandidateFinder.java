@@ -54,12 +54,11 @@ final class CandidateFinder {
   private Set<NodeId> lastFailedOn(Collection<Task> waiting) {
     return waiting.stream()
         .filter(task -> task.attempt().failures() > 1)
-        .flatMap(
-            task ->
-                snapshot.tasksIn(service.id(), task.slot()).reversed().stream()
-                    .map(Task::node)
-                    .filter(node -> !node.isNone())
-                    .limit(1))
+        .flatMap(task ->
+            snapshot.tasksIn(service.id(), task.slot()).reversed().stream()
+                .map(Task::node)
+                .filter(node -> !node.isNone())
+                .limit(1))
         .collect(Collectors.toSet());
   }
 

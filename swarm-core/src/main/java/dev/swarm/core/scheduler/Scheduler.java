@@ -135,14 +135,13 @@ public final class Scheduler {
         .filter(node -> ReplacementPolicy.hasOutdatedError(held, node))
         .map(node -> node.status().since())
         .findFirst()
-        .ifPresent(
-            since -> {
-              if (now.isBefore(since)) {
-                plan.wakeAt(since);
-              } else {
-                explain(held, "", now, plan);
-              }
-            });
+        .ifPresent(since -> {
+          if (now.isBefore(since)) {
+            plan.wakeAt(since);
+          } else {
+            explain(held, "", now, plan);
+          }
+        });
   }
 
   /**
@@ -309,10 +308,8 @@ public final class Scheduler {
     NodeId volumeLeftOn = volumes.leftOn(task, node.id());
     attachments
         .node()
-        .ifPresent(
-            reached ->
-                plan.add(
-                    new Command.Make(new Change.PutNode(reached), Cause.Plain.NETWORKS_CHANGED)));
+        .ifPresent(reached ->
+            plan.add(new Command.Make(new Change.PutNode(reached), Cause.Plain.NETWORKS_CHANGED)));
     volumes.claim(task, node).forEach(plan::add);
     plan.add(
         new Command.Make(

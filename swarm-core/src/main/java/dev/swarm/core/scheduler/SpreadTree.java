@@ -44,15 +44,14 @@ final class SpreadTree {
     Map<String, List<CandidateNode>> countedByValue = byValue(counted, labels.getFirst());
     List<String> rest = labels.subList(1, labels.size());
     byValue(candidates, labels.getFirst())
-        .forEach(
-            (v, members) ->
-                branches.add(
-                    new SpreadTree(
-                        v,
-                        members,
-                        countedByValue.getOrDefault(v, List.of()),
-                        Collections.emptyIterator(),
-                        rest)));
+        .forEach((v, members) ->
+            branches.add(
+                new SpreadTree(
+                    v,
+                    members,
+                    countedByValue.getOrDefault(v, List.of()),
+                    Collections.emptyIterator(),
+                    rest)));
   }
 
   private static Map<String, List<CandidateNode>> byValue(List<CandidateNode> nodes, String label) {

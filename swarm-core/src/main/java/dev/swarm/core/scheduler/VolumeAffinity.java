@@ -125,10 +125,9 @@ final class VolumeAffinity {
     }
     return VolumeNames.written(task.template()).stream()
         .map(mount -> name(task, mount))
-        .filter(
-            name ->
-                Volumes.isSingle(snapshot, name)
-                    && !(hasHome(task, name) && choose(task) instanceof Choice.Return))
+        .filter(name ->
+            Volumes.isSingle(snapshot, name)
+                && !(hasHome(task, name) && choose(task) instanceof Choice.Return))
         .flatMap(name -> Volumes.users(snapshot, name).stream())
         .anyMatch(user -> user.service().id().equals(service.id()) && user.replicas() > 1);
   }
@@ -237,11 +236,10 @@ final class VolumeAffinity {
   /** Returns the status error of a task that no node takes, if the task waits for its data. */
   Optional<String> waitingFor(Task task) {
     return waitingForLocalData(task)
-        .or(
-            () ->
-                mountsClusterVolumes(task)
-                    ? clusterVolumes.obstacleEverywhere(task)
-                    : Optional.empty());
+        .or(() ->
+            mountsClusterVolumes(task)
+                ? clusterVolumes.obstacleEverywhere(task)
+                : Optional.empty());
   }
 
   private Optional<String> waitingForLocalData(Task task) {
@@ -350,13 +348,11 @@ final class VolumeAffinity {
       // Another writer may have chosen a different node for a volume that has no data yet.
       return byWriters(task, name -> !hasHome(task, name))
           .filter(other -> !other.equals(byData))
-          .map(
-              other ->
-                  other instanceof Choice.Return(Room room)
-                      ? new Choice.Wait(
-                          describe(room.node(), "another volume of the task") + TOGETHER,
-                          Instant.MAX)
-                      : other)
+          .map(other ->
+              other instanceof Choice.Return(Room room)
+                  ? new Choice.Wait(
+                      describe(room.node(), "another volume of the task") + TOGETHER, Instant.MAX)
+                  : other)
           .orElse(byData);
     }
     return byData instanceof Choice.Wait
@@ -373,20 +369,18 @@ final class VolumeAffinity {
    */
   private Optional<Choice> awaitTakeover(Task task, Node home) {
     return homes(task).stream()
-        .flatMap(
-            data ->
-                rule.writingTasks(data.volume()).filter(writer -> takesOver(writer, task, data)))
+        .flatMap(data ->
+            rule.writingTasks(data.volume()).filter(writer -> takesOver(writer, task, data)))
         .filter(writer -> writer.isRunnable() && writer.occupiesNode() && !writer.isHeld())
         .filter(writer -> writer.state().isBefore(TaskState.RUNNING))
         .filter(writer -> !writer.node().equals(home.id()) && isUsable(writer.node()))
         .findFirst()
-        .map(
-            writer ->
-                new Choice.Wait(
-                    VolumeNodes.WAITING
-                        + snapshot.nodeName(writer.node())
-                        + ", where another task is starting without the volume's data",
-                    Instant.MAX));
+        .map(writer ->
+            new Choice.Wait(
+                VolumeNodes.WAITING
+                    + snapshot.nodeName(writer.node())
+                    + ", where another task is starting without the volume's data",
+                Instant.MAX));
   }
 
   private boolean takesOver(Task writer, Task task, Home data) {
@@ -468,49 +462,45 @@ final class VolumeAffinity {
     return task.template().spec().getContainer().getMountsList().stream()
         .filter(ProjectLabels::inherits)
         .findFirst()
-        .flatMap(
-            mount ->
-                snapshot.tasksIn(service.id(), task.slot()).reversed().stream()
-                    .filter(old -> old.attempt().hasRun() || old.state() == TaskState.COMPLETE)
-                    .findFirst()
-                    .filter(old -> !VolumeNames.local(old.template()).contains(mount))
-                    .flatMap(old -> snapshot.nodes().find(old.node()))
-                    .filter(node -> isUsable(node.id()))
-                    .map(
-                        node ->
-                            place(
-                                task,
-                                node,
-                                needs,
-                                problem ->
-                                    new Choice.Wait(
-                                        describe(node, "its anonymous volume") + " but " + problem,
-                                        Instant.MAX))));
+        .flatMap(mount ->
+            snapshot.tasksIn(service.id(), task.slot()).reversed().stream()
+                .filter(old -> old.attempt().hasRun() || old.state() == TaskState.COMPLETE)
+                .findFirst()
+                .filter(old -> !VolumeNames.local(old.template()).contains(mount))
+                .flatMap(old -> snapshot.nodes().find(old.node()))
+                .filter(node -> isUsable(node.id()))
+                .map(node ->
+                    place(
+                        task,
+                        node,
+                        needs,
+                        problem ->
+                            new Choice.Wait(
+                                describe(node, "its anonymous volume") + " but " + problem,
+                                Instant.MAX))));
   }
 
   /** A replica stays with the host paths that it writes, unless the operator chose its node. */
   private Optional<Choice> byHostPath(Task task) {
     return Storage.writtenHostPath(task.template().spec())
         .filter(unused -> task.node().isNone() && needs.hostPaths().home().isEmpty())
-        .flatMap(
-            path ->
-                VolumeNodes.ofHostPaths(snapshot, service.id(), task.slot())
-                    .flatMap(snapshot.nodes()::find)
-                    .filter(node -> isUsable(node.id()) || keepsPathsDespiteDrain(node))
-                    .filter(node -> needs.hostPaths().allows(node.id()))
-                    .filter(node -> VolumeRule.hold(snapshot, task, node).isEmpty())
-                    .map(
-                        node ->
-                            place(
+        .flatMap(path ->
+            VolumeNodes.ofHostPaths(snapshot, service.id(), task.slot())
+                .flatMap(snapshot.nodes()::find)
+                .filter(node -> isUsable(node.id()) || keepsPathsDespiteDrain(node))
+                .filter(node -> needs.hostPaths().allows(node.id()))
+                .filter(node -> VolumeRule.hold(snapshot, task, node).isEmpty())
+                .map(node ->
+                    place(
+                        task,
+                        node,
+                        needs,
+                        problem ->
+                            timeouts.waitFor(
                                 task,
                                 node,
-                                needs,
-                                problem ->
-                                    timeouts.waitFor(
-                                        task,
-                                        node,
-                                        describe(node, "host path " + path) + " but " + problem,
-                                        VolumeRule.delay(snapshot, service, Storage.SHARED)))));
+                                describe(node, "host path " + path) + " but " + problem,
+                                VolumeRule.delay(snapshot, service, Storage.SHARED)))));
   }
 
   /**

@@ -43,24 +43,19 @@ final class VolumePreferences implements Predicate<Node> {
     rule = new VolumeRule(snapshot);
     byHostPaths = HostPathGroups.preference(snapshot, service);
     add(service, slot);
-    withData.removeIf(
-        id ->
-            snapshot
-                .nodes()
-                .find(id)
-                .filter(
-                    node ->
-                        node.isActive() && !node.isDown() && VolumeUsers.canRunOn(service, node))
-                .isEmpty());
+    withData.removeIf(id ->
+        snapshot
+            .nodes()
+            .find(id)
+            .filter(
+                node -> node.isActive() && !node.isDown() && VolumeUsers.canRunOn(service, node))
+            .isEmpty());
     companions
         .values()
-        .removeIf(
-            other ->
-                snapshot.nodes().stream()
-                    .noneMatch(
-                        node ->
-                            VolumeUsers.canRunOn(service, node)
-                                && VolumeUsers.canRunOn(other, node)));
+        .removeIf(other ->
+            snapshot.nodes().stream()
+                .noneMatch(node ->
+                    VolumeUsers.canRunOn(service, node) && VolumeUsers.canRunOn(other, node)));
   }
 
   private void add(Service service, Slot slot) {
@@ -78,11 +73,10 @@ final class VolumePreferences implements Predicate<Node> {
       if (single) {
         // An earlier start without the data may have written a copy before it failed.
         Volumes.named(snapshot, name).stream()
-            .filter(
-                copy ->
-                    copy.state() == NodeVolume.State.FOUND
-                        && copy.mark().getGeneration() != 0
-                        && companions.isEmpty())
+            .filter(copy ->
+                copy.state() == NodeVolume.State.FOUND
+                    && copy.mark().getGeneration() != 0
+                    && companions.isEmpty())
             .max(Comparator.comparingLong(copy -> copy.mark().getGeneration()))
             .ifPresent(copy -> withData.add(copy.node()));
         rule.writingTasks(name)

@@ -45,16 +45,14 @@ record VolumeTimeouts(Snapshot snapshot, Service service, VolumeRule rule, Insta
   /** A held task waits for its slot's earlier tasks after its assignment, with its image pulled. */
   Optional<Choice.Wait> waitForEarlierWriter(Task task) {
     return SoleWriters.earlierWriter(snapshot, service, task, now)
-        .filter(
-            old ->
-                !(task.isHeld()
-                    && old.serviceId().equals(service.id())
-                    && old.slot().equals(task.slot())))
-        .map(
-            old ->
-                new Choice.Wait(
-                    DataWaits.forEarlierWriter(snapshot, old),
-                    SoleWriters.freeAt(snapshot, service, old)));
+        .filter(old ->
+            !(task.isHeld()
+                && old.serviceId().equals(service.id())
+                && old.slot().equals(task.slot())))
+        .map(old ->
+            new Choice.Wait(
+                DataWaits.forEarlierWriter(snapshot, old),
+                SoleWriters.freeAt(snapshot, service, old)));
   }
 
   /**
@@ -64,17 +62,15 @@ record VolumeTimeouts(Snapshot snapshot, Service service, VolumeRule rule, Insta
   private RescheduleDelay delay(Task task, Node node, List<Home> homes) {
     List<Service> others =
         homes.stream()
-            .filter(
-                home ->
-                    home.node().equals(node.id())
-                        && !rule.isShared(home)
-                        && Volumes.isSingle(snapshot, home.volume()))
+            .filter(home ->
+                home.node().equals(node.id())
+                    && !rule.isShared(home)
+                    && Volumes.isSingle(snapshot, home.volume()))
             .flatMap(home -> Volumes.users(snapshot, home.volume()).stream())
-            .filter(
-                user ->
-                    user.writes()
-                        && user.admits(node)
-                        && (user.replicas() > 1 || !user.service().id().equals(service.id())))
+            .filter(user ->
+                user.writes()
+                    && user.admits(node)
+                    && (user.replicas() > 1 || !user.service().id().equals(service.id())))
             .map(VolumeUsers.User::service)
             .toList();
     boolean reads = VolumeNames.written(task.template()).isEmpty();

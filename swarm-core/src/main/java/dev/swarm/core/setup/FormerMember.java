@@ -15,12 +15,11 @@ public record FormerMember(Member node, String host) {
     List<String> present = hosts.stream().map(host -> host.daemon().nodeId()).toList();
     return swarm.members().stream()
         .filter(node -> !node.ready() && !present.contains(node.id()))
-        .flatMap(
-            node ->
-                hosts.stream()
-                    .filter(host -> ranOn(node, host))
-                    .limit(1)
-                    .map(host -> new FormerMember(node, host.name())))
+        .flatMap(node ->
+            hosts.stream()
+                .filter(host -> ranOn(node, host))
+                .limit(1)
+                .map(host -> new FormerMember(node, host.name())))
         .toList();
   }
 

@@ -71,11 +71,8 @@ public record HostNetwork(List<Entry> addresses, List<Entry> routes) {
 
   boolean hasPublicIpv4(String device) {
     return external().stream()
-        .anyMatch(
-            own ->
-                own.device.equals(device)
-                    && own.subnet.isIpv4()
-                    && !AddressScope.isPrivate(own.ip));
+        .anyMatch(own ->
+            own.device.equals(device) && own.subnet.isIpv4() && !AddressScope.isPrivate(own.ip));
   }
 
   boolean overlaps(Subnet subnet) {

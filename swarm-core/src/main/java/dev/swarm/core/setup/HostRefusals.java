@@ -78,11 +78,10 @@ final class HostRefusals {
   private static Optional<String> disks(HostFacts host, SetupRequest request) {
     return request
         .archiveFor(host)
-        .flatMap(
-            archive ->
-                host.software().disks().stream()
-                    .flatMap(disk -> disk.obstacle(archive).stream())
-                    .findFirst());
+        .flatMap(archive ->
+            host.software().disks().stream()
+                .flatMap(disk -> disk.obstacle(archive).stream())
+                .findFirst());
   }
 
   static Optional<String> versionConflict(HostFacts host, SetupRequest request, SwarmFacts swarm) {

@@ -233,11 +233,10 @@ public final class SetupPlanner {
     if (setting == DataPathEncryption.ON && !swarm.exists()) {
       HostRefusals.initialVersion(request).stream()
           .filter(version -> WITHOUT_ENCRYPTION_SETTING.matcher(version).matches())
-          .forEach(
-              version ->
-                  refusals.add(
-                      "Swarm %s cannot encrypt all overlay traffic: install 0.5.0 or later, or accept clear text with --data-path-encryption off"
-                          .formatted(version)));
+          .forEach(version ->
+              refusals.add(
+                  "Swarm %s cannot encrypt all overlay traffic: install 0.5.0 or later, or accept clear text with --data-path-encryption off"
+                      .formatted(version)));
     }
     for (HostFacts host : newHosts) {
       String address = addresses.getOrDefault(host, "");

@@ -99,9 +99,8 @@ public final class HiddenValues {
     Message.Builder result = message.toBuilder();
     message
         .getAllFields()
-        .forEach(
-            (field, value) ->
-                result.setField(field, field(own + "." + field.getName(), field, value)));
+        .forEach((field, value) ->
+            result.setField(field, field(own + "." + field.getName(), field, value)));
     return result.build();
   }
 

@@ -51,11 +51,10 @@ public final class HostData {
   public static Stream<HostPathMount> allMounts(TaskSpec task) {
     Stream<HostPathMount> bound =
         task.getContainer().getMountsList().stream()
-            .flatMap(
-                mount ->
-                    boundPath(mount)
-                        .map(path -> new HostPathMount(path, !mount.getReadonly(), false))
-                        .stream());
+            .flatMap(mount ->
+                boundPath(mount)
+                    .map(path -> new HostPathMount(path, !mount.getReadonly(), false))
+                    .stream());
     return Stream.concat(HostPathMount.binds(task), bound);
   }
 

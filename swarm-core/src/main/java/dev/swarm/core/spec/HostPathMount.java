@@ -67,12 +67,11 @@ public record HostPathMount(String path, boolean writes, boolean creates) {
   public static Stream<HostPathMount> binds(TaskSpec task) {
     return task.getContainer().getMountsList().stream()
         .filter(mount -> mount.getType() == Mount.Type.BIND && mount.getSource().startsWith("/"))
-        .map(
-            mount ->
-                new HostPathMount(
-                    normalize(mount.getSource()),
-                    !mount.getReadonly(),
-                    mount.getBindOptions().getCreatemountpoint()))
+        .map(mount ->
+            new HostPathMount(
+                normalize(mount.getSource()),
+                !mount.getReadonly(),
+                mount.getBindOptions().getCreatemountpoint()))
         .distinct();
   }
 

@@ -107,13 +107,12 @@ public enum LabelScope {
         new ArrayList<>(SERVICE.warnings(service, spec.getAnnotations().getLabelsMap()));
     warnings.addAll(CONTAINER.warnings("the containers of " + service, container.getLabelsMap()));
     container.getMountsList().stream()
-        .flatMap(
-            mount ->
-                VOLUME
-                    .warnings(
-                        "the volume at " + mount.getTarget() + " of " + service,
-                        mount.getVolumeOptions().getLabelsMap())
-                    .stream())
+        .flatMap(mount ->
+            VOLUME
+                .warnings(
+                    "the volume at " + mount.getTarget() + " of " + service,
+                    mount.getVolumeOptions().getLabelsMap())
+                .stream())
         .limit(WARNINGS_MAX)
         .forEach(warnings::add);
     return warnings;
@@ -125,11 +124,10 @@ public enum LabelScope {
         .filter(key -> key.startsWith(PREFIX) && !accepts(key))
         .sorted()
         .limit(WARNINGS_MAX)
-        .map(
-            key ->
-                Printable.of(
-                    "the label %s has no effect on %s: %s"
-                        .formatted(HostPort.excerpt(key), object, remedy(key))))
+        .map(key ->
+            Printable.of(
+                "the label %s has no effect on %s: %s"
+                    .formatted(HostPort.excerpt(key), object, remedy(key))))
         .toList();
   }
 

@@ -52,13 +52,12 @@ public record RescheduleDelay(Optional<Duration> limit) {
    */
   public static RescheduleDelay of(Annotations service, Storage storage, RescheduleDelay swarm) {
     return configured(service)
-        .orElseGet(
-            () ->
-                switch (storage) {
-                  case NONE -> after(Duration.ZERO);
-                  case SHARED -> after(SHARED_STORAGE);
-                  case LOCAL -> swarm;
-                });
+        .orElseGet(() ->
+            switch (storage) {
+              case NONE -> after(Duration.ZERO);
+              case SHARED -> after(SHARED_STORAGE);
+              case LOCAL -> swarm;
+            });
   }
 
   /** Returns the default of a swarm that has set none. */

@@ -87,12 +87,11 @@ public final class RouteOptionParser {
         throw invalid(label.key, "its value has over %d characters".formatted(VALUE_CHARS_MAX));
       }
       BiConsumer<DomainRoute, RouteOptions> setter = setter(label);
-      routes.forEach(
-          (route, options) -> {
-            if (route.isIn(label.scope)) {
-              setter.accept(route, options);
-            }
-          });
+      routes.forEach((route, options) -> {
+        if (route.isIn(label.scope)) {
+          setter.accept(route, options);
+        }
+      });
     }
     if (configBytes(routes) > SERVICE_KIB_MAX << 10) {
       throw new RouteOptionException(
@@ -133,12 +132,11 @@ public final class RouteOptionParser {
     return DomainRoute.parse(text)
         .map(DomainRoute::address)
         .filter(scope -> routes.keySet().stream().anyMatch(route -> route.address().equals(scope)))
-        .orElseThrow(
-            () ->
-                invalid(
-                    key,
-                    "the DOMAIN[/PATH] after @ is not a route of the service; add the route to %s, or remove the option"
-                        .formatted(DomainRoute.LABEL)));
+        .orElseThrow(() ->
+            invalid(
+                key,
+                "the DOMAIN[/PATH] after @ is not a route of the service; add the route to %s, or remove the option"
+                    .formatted(DomainRoute.LABEL)));
   }
 
   private BiConsumer<DomainRoute, RouteOptions> setter(Label label) throws RouteOptionException {

@@ -60,12 +60,11 @@ public final class RoutePorts {
     return entries
         .map(TCP_PORTS::matcher)
         .filter(Matcher::matches)
-        .flatMapToInt(
-            range ->
-                IntStream.rangeClosed(
-                        Integer.parseInt(range.group(1)),
-                        Integer.parseInt(range.group(range.group(2) == null ? 1 : 2)))
-                    .limit(EXPOSED_MAX))
+        .flatMapToInt(range ->
+            IntStream.rangeClosed(
+                    Integer.parseInt(range.group(1)),
+                    Integer.parseInt(range.group(range.group(2) == null ? 1 : 2)))
+                .limit(EXPOSED_MAX))
         .filter(RoutePorts::canBeHttp)
         .distinct()
         .limit(EXPOSED_MAX)

@@ -37,15 +37,14 @@ public record StrayAccessLabel(
   private static Stream<StrayAccessLabel> among(
       Map<String, String> labels, boolean isOnContainers, List<DomainRoute> routes) {
     List<StrayAccessLabel> found = new ArrayList<>();
-    labels.forEach(
-        (key, value) -> {
-          String[] parts = key.split("@", 2);
-          Optional<RouteOption> meant = meant(parts[0]);
-          if (meant.isPresent() && !value.strip().equalsIgnoreCase("false")) {
-            String scope = parts.length == 1 ? "" : scope(parts[1], routes);
-            found.add(new StrayAccessLabel(key, isOnContainers, meant.get(), scope));
-          }
-        });
+    labels.forEach((key, value) -> {
+      String[] parts = key.split("@", 2);
+      Optional<RouteOption> meant = meant(parts[0]);
+      if (meant.isPresent() && !value.strip().equalsIgnoreCase("false")) {
+        String scope = parts.length == 1 ? "" : scope(parts[1], routes);
+        found.add(new StrayAccessLabel(key, isOnContainers, meant.get(), scope));
+      }
+    });
     return found.stream();
   }
 

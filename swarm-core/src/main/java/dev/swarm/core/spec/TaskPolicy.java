@@ -237,10 +237,9 @@ public record TaskPolicy(
     }
     if (PushedReference.isPushed(spec.getContainer().getImage())
         || spec.getContainer().getMountsList().stream()
-            .anyMatch(
-                mount ->
-                    mount.getType() == Mount.Type.IMAGE
-                        && PushedReference.isPushed(mount.getSource()))) {
+            .anyMatch(mount ->
+                mount.getType() == Mount.Type.IMAGE
+                    && PushedReference.isPushed(mount.getSource()))) {
       needed.add(PUSHED_IMAGES);
     }
     if (spec.getContainer().getMountsList().stream().anyMatch(ProjectLabels::isFile)) {

@@ -46,13 +46,12 @@ public final class StatsQuery {
     state.nodes().stream()
         .filter(node -> nodes.isEmpty() || nodes.contains(node.id().value()))
         .sorted(Comparator.comparing(Node::name).thenComparing(Node::id))
-        .forEach(
-            node -> {
-              List<Task> running = running(node);
-              if (services.isEmpty() || !nodes.isEmpty() || !running.isEmpty()) {
-                tasks.put(node.id(), running);
-              }
-            });
+        .forEach(node -> {
+          List<Task> running = running(node);
+          if (services.isEmpty() || !nodes.isEmpty() || !running.isEmpty()) {
+            tasks.put(node.id(), running);
+          }
+        });
   }
 
   /** Rejects a request that names an unknown service or node. */
@@ -61,12 +60,9 @@ public final class StatsQuery {
             "service",
             request.getServiceIdsList(),
             id -> state.services().contains(new ServiceId(id)))
-        .or(
-            () ->
-                unknown(
-                    "node",
-                    request.getNodeIdsList(),
-                    id -> state.nodes().contains(new NodeId(id))));
+        .or(() ->
+            unknown(
+                "node", request.getNodeIdsList(), id -> state.nodes().contains(new NodeId(id))));
   }
 
   private static Optional<Rejection> unknown(
@@ -93,12 +89,11 @@ public final class StatsQuery {
   /** Returns the nodes to ask, each with the IDs of its tasks. An idle node is not asked. */
   public Map<NodeId, List<String>> targets() {
     Map<NodeId, List<String>> targets = new LinkedHashMap<>();
-    tasks.forEach(
-        (node, running) -> {
-          if (!running.isEmpty()) {
-            targets.put(node, running.stream().map(task -> task.id().value()).toList());
-          }
-        });
+    tasks.forEach((node, running) -> {
+      if (!running.isEmpty()) {
+        targets.put(node, running.stream().map(task -> task.id().value()).toList());
+      }
+    });
     return targets;
   }
 
@@ -113,38 +108,36 @@ public final class StatsQuery {
     StatsReport.Builder report = StatsReport.newBuilder().setAt(Durations.toWire(now));
     Map<ServiceId, UsageTotal> byService = new HashMap<>();
     List<TaskUsage> listed = new ArrayList<>();
-    tasks.forEach(
-        (id, running) -> {
-          Node node = state.nodes().find(id).orElseThrow();
-          NodeSample sample = samples.getOrDefault(id, idle(node));
-          UsageTotal total = new UsageTotal();
-          for (Task task : running) {
-            Optional<ResourceAmount> usage =
-                Optional.ofNullable(sample.usage().get(task.id().value()))
-                    .map(sent -> UsageTotal.amount(sent.getNanoCpus(), sent.getMemoryBytes()));
-            total.add(task, usage);
-            byService.computeIfAbsent(task.serviceId(), key -> new UsageTotal()).add(task, usage);
-            if (request.getTasks()) {
-              listed.add(
-                  new TaskUsage(task, usage, sample.health().getOrDefault(task.id().value(), "")));
-            }
-          }
-          NodeStats.Builder stats =
-              node(node, sample, total).setPaths(paths.getOrDefault(id, NodeStats.Paths.UNCHECKED));
-          HostReport host = hosts.getOrDefault(id, HostReport.getDefaultInstance());
-          if (node.isReady() && host.hasMemory()) {
-            stats.setHostMemory(host.getMemory());
-          }
-          report.addNodes(stats);
-        });
+    tasks.forEach((id, running) -> {
+      Node node = state.nodes().find(id).orElseThrow();
+      NodeSample sample = samples.getOrDefault(id, idle(node));
+      UsageTotal total = new UsageTotal();
+      for (Task task : running) {
+        Optional<ResourceAmount> usage =
+            Optional.ofNullable(sample.usage().get(task.id().value()))
+                .map(sent -> UsageTotal.amount(sent.getNanoCpus(), sent.getMemoryBytes()));
+        total.add(task, usage);
+        byService.computeIfAbsent(task.serviceId(), key -> new UsageTotal()).add(task, usage);
+        if (request.getTasks()) {
+          listed.add(
+              new TaskUsage(task, usage, sample.health().getOrDefault(task.id().value(), "")));
+        }
+      }
+      NodeStats.Builder stats =
+          node(node, sample, total).setPaths(paths.getOrDefault(id, NodeStats.Paths.UNCHECKED));
+      HostReport host = hosts.getOrDefault(id, HostReport.getDefaultInstance());
+      if (node.isReady() && host.hasMemory()) {
+        stats.setHostMemory(host.getMemory());
+      }
+      report.addNodes(stats);
+    });
     state.services().stream()
         .filter(service -> selects(service.id()))
         .filter(service -> request.getNodeIdsCount() == 0 || byService.containsKey(service.id()))
         .sorted(Comparator.comparing(Service::name))
-        .forEach(
-            service ->
-                report.addServices(
-                    service(service, byService.getOrDefault(service.id(), new UsageTotal()))));
+        .forEach(service ->
+            report.addServices(
+                service(service, byService.getOrDefault(service.id(), new UsageTotal()))));
     listed.sort(
         Comparator.comparing(
             TaskUsage::task,

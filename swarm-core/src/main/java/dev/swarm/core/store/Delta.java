@@ -80,9 +80,8 @@ public record Delta(
     }
     return objects.stream()
         .filter(one -> kind.type.isInstance(one.latest()))
-        .map(
-            one ->
-                new Changed<T>(one.before().map(kind.type::cast), one.after().map(kind.type::cast)))
+        .map(one ->
+            new Changed<T>(one.before().map(kind.type::cast), one.after().map(kind.type::cast)))
         .toList();
   }
 

@@ -94,10 +94,9 @@ final class HostPathRecorder {
       for (HostPathState state : overlapping(spec, mount)) {
         HostPathState.Builder next = state.toBuilder();
         next.getUsesBuilderList().stream()
-            .filter(
-                use ->
-                    use.getService().equals(service.name())
-                        && admits(service, new NodeId(use.getNodeId())))
+            .filter(use ->
+                use.getService().equals(service.name())
+                    && admits(service, new NodeId(use.getNodeId())))
             .forEach(use -> use.clearConstraints().addAllConstraints(HostPaths.constraints(spec)));
         put(spec, next);
       }
@@ -106,11 +105,10 @@ final class HostPathRecorder {
 
   private static boolean wroteUntracked(ServiceSpec old, HostPathMount mount) {
     return HostPathMount.binds(old.getTask())
-        .anyMatch(
-            bind ->
-                bind.writes()
-                    && bind.path().equals(mount.path())
-                    && !HostPathMount.of(old).contains(bind));
+        .anyMatch(bind ->
+            bind.writes()
+                && bind.path().equals(mount.path())
+                && !HostPathMount.of(old).contains(bind));
   }
 
   /** Forgets the nodes' answers about a path that was never written and is no longer mounted. */
@@ -138,10 +136,9 @@ final class HostPathRecorder {
       return;
     }
     store.services().stream()
-        .filter(
-            service ->
-                HostData.mounts(service.spec().getTask())
-                    .anyMatch(mount -> mount.writes() && HostPaths.concerns(held, mount)))
+        .filter(service ->
+            HostData.mounts(service.spec().getTask())
+                .anyMatch(mount -> mount.writes() && HostPaths.concerns(held, mount)))
         .forEach(service -> store.moveHostPaths(service.id(), new NodeId(from), new NodeId(to)));
     for (HostPath record :
         store.table(StoredKinds.HOST_PATHS).stream()

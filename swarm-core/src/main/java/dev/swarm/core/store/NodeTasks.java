@@ -51,11 +51,8 @@ public record NodeTasks(
     }
     Instant oldest = now.minus(FAILURES_WINDOW);
     return failures.stream()
-            .filter(
-                f ->
-                    f.service.equals(service)
-                        && f.specVersion == specVersion
-                        && f.at.isAfter(oldest))
+            .filter(f ->
+                f.service.equals(service) && f.specVersion == specVersion && f.at.isAfter(oldest))
             .count()
         >= FAILURES_TOLERATED_MAX;
   }

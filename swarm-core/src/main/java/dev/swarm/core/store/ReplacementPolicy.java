@@ -37,11 +37,10 @@ public final class ReplacementPolicy {
   /** Returns when an at-most-one task has certainly stopped, even if its node reports nothing. */
   public static Optional<Instant> fencedUntil(Task task, Node node) {
     return fence(task)
-        .map(
-            fence ->
-                node.isDown()
-                    ? fence.endedBy(node.status().since(), task.template().spec())
-                    : Instant.MAX);
+        .map(fence ->
+            node.isDown()
+                ? fence.endedBy(node.status().since(), task.template().spec())
+                : Instant.MAX);
   }
 
   /** Whether the slot's task keeps running until its replacement runs. */
@@ -72,11 +71,10 @@ public final class ReplacementPolicy {
         service,
         !startsFirst(snapshot, service, slot, policy)
             && snapshot.tasksIn(service.id(), slot).stream()
-                .anyMatch(
-                    task ->
-                        task.isRunnable()
-                            ? !task.state().isBefore(TaskState.ASSIGNED)
-                            : mustStopFirst(snapshot, task)));
+                .anyMatch(task ->
+                    task.isRunnable()
+                        ? !task.state().isBefore(TaskState.ASSIGNED)
+                        : mustStopFirst(snapshot, task)));
   }
 
   /** Returns the desired state of a new task for one that ended, was evicted or is unreachable. */
@@ -166,11 +164,10 @@ public final class ReplacementPolicy {
       if (node != null && stopping.occupiesNode() && !EngineOutage.releases(node, stopping)) {
         Instant free =
             fencedUntil(stopping, node)
-                .orElseGet(
-                    () ->
-                        node.isDown()
-                            ? afterNodeLoss.apply(stopping, node.status().since())
-                            : killedBy(stopping));
+                .orElseGet(() ->
+                    node.isDown()
+                        ? afterNodeLoss.apply(stopping, node.status().since())
+                        : killedBy(stopping));
         startAt = later(startAt, later(free, SoleWriters.freeAt(snapshot, service, stopping)));
       }
     }

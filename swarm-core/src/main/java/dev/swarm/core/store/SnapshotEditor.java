@@ -453,11 +453,10 @@ final class SnapshotEditor {
         && featureLevel() >= ClusterFeature.HOST_PATHS.level()) {
       // A task that started below level 8 has no record.
       tasks.tasks().stream()
-          .filter(
-              task ->
-                  task.isRunnable()
-                      && VolumeNodes.hasUsedHostPath(task)
-                      && services.contains(task.serviceId()))
+          .filter(task ->
+              task.isRunnable()
+                  && VolumeNodes.hasUsedHostPath(task)
+                  && services.contains(task.serviceId()))
           .filter(task -> !volumeNodes.contains(task.serviceId(), task.slot()))
           .sorted(Comparator.comparing(Task::id))
           .forEach(task -> volumeNodes.put(task.serviceId(), task.slot(), task.node()));

@@ -29,11 +29,10 @@ import java.util.stream.Stream;
  */
 public final class SoleWriters {
   private static final TableIndex<Task, String> STOPPING_BY_SERVICE_NAME =
-      TableIndex.byEach(
-          task ->
-              task.isRunnable() || !task.occupiesNode()
-                  ? List.of()
-                  : List.of(task.template().service().getName()));
+      TableIndex.byEach(task ->
+          task.isRunnable() || !task.occupiesNode()
+              ? List.of()
+              : List.of(task.template().service().getName()));
 
   private SoleWriters() {}
 
@@ -187,10 +186,8 @@ public final class SoleWriters {
     return snapshot
         .tasks()
         .in(STOPPING_BY_SERVICE_NAME, service.name())
-        .filter(
-            old ->
-                old.serviceId().equals(service.id())
-                    || !snapshot.services().contains(old.serviceId()))
+        .filter(old ->
+            old.serviceId().equals(service.id()) || !snapshot.services().contains(old.serviceId()))
         .filter(old -> isSingleReplica(service) || old.slot().equals(next.slot()))
         .filter(old -> freeAt(snapshot, service, old).isAfter(now))
         .filter(old -> sharedSources(snapshot, service, old).anyMatch(written::contains))

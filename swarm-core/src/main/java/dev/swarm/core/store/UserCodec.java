@@ -15,12 +15,11 @@ final class UserCodec {
   static UserRecord encode(User user) {
     UserRecord.Builder record = UserRecord.newBuilder();
     user.renewal()
-        .ifPresent(
-            last ->
-                record
-                    .setRenewedEpochMillis(last.at().toEpochMilli())
-                    .setPreviousKeyDigest(last.previousKeyDigest())
-                    .setPreviousUntilEpochMillis(last.previousUntil().toEpochMilli()));
+        .ifPresent(last ->
+            record
+                .setRenewedEpochMillis(last.at().toEpochMilli())
+                .setPreviousKeyDigest(last.previousKeyDigest())
+                .setPreviousUntilEpochMillis(last.previousUntil().toEpochMilli()));
     return record
         .setSpec(user.spec())
         .setVersion(user.meta().version())

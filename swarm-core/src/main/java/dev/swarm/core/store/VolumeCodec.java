@@ -20,13 +20,12 @@ final class VolumeCodec {
       record.setMark(copy.mark());
     }
     new TreeMap<>(copy.departures())
-        .forEach(
-            (service, how) -> {
-              switch (how) {
-                case WITHOUT_DATA -> record.addLeavingServices(service);
-                case WITH_DATA -> record.addMovingServices(service);
-              }
-            });
+        .forEach((service, how) -> {
+          switch (how) {
+            case WITHOUT_DATA -> record.addLeavingServices(service);
+            case WITH_DATA -> record.addMovingServices(service);
+          }
+        });
     return record
         .setName(copy.name())
         .setNodeId(copy.node().value())

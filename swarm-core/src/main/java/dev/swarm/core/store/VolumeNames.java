@@ -76,10 +76,9 @@ public final class VolumeNames {
   public static boolean mayWrite(Service service, String name) {
     return written(service.template()).stream()
         .map(Mount::getSource)
-        .anyMatch(
-            source ->
-                source.contains("{{")
-                    ? name.startsWith(source.substring(0, source.indexOf("{{")))
-                    : name.equals(source));
+        .anyMatch(source ->
+            source.contains("{{")
+                ? name.startsWith(source.substring(0, source.indexOf("{{")))
+                : name.equals(source));
   }
 }

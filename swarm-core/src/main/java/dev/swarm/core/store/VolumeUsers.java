@@ -163,16 +163,14 @@ public final class VolumeUsers {
           .matcher(name)
           .results()
           .map(MatchResult::group)
-          .flatMapToInt(
-              digits ->
-                  IntStream.range(0, digits.length())
-                      .map(from -> Integer.parseInt(digits.substring(from)) + offset))
+          .flatMapToInt(digits ->
+              IntStream.range(0, digits.length())
+                  .map(from -> Integer.parseInt(digits.substring(from)) + offset))
           .filter(replica -> replica > 0 && name(user, replica).equals(name))
           .findFirst()
-          .ifPresent(
-              replica ->
-                  users.add(
-                      new User(user.service, user.mount, Optional.of(new Slot.Replica(replica)))));
+          .ifPresent(replica ->
+              users.add(
+                  new User(user.service, user.mount, Optional.of(new Slot.Replica(replica)))));
     }
     return users;
   }
@@ -208,9 +206,8 @@ public final class VolumeUsers {
       return Optional.empty();
     }
     return users.stream()
-        .flatMap(
-            user ->
-                spreads(user, users).map(why -> "service " + user.service.name() + why).stream())
+        .flatMap(user ->
+            spreads(user, users).map(why -> "service " + user.service.name() + why).stream())
         .findFirst();
   }
 

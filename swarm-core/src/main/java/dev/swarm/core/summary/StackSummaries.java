@@ -84,12 +84,11 @@ public final class StackSummaries {
         StackSummary.newBuilder().setName(stack).addAllSites(sites(services));
     Optional<Deployment> deploy =
         state.table(StoredKinds.DEPLOYS).find(stack).map(Deploy::deployment);
-    deploy.ifPresent(
-        last ->
-            summary
-                .setDeployedAt(last.getStartedAt())
-                .setDeployState(last.getState())
-                .setRollback(DeployReport.isRollback(last)));
+    deploy.ifPresent(last ->
+        summary
+            .setDeployedAt(last.getStartedAt())
+            .setDeployState(last.getState())
+            .setRollback(DeployReport.isRollback(last)));
     boolean updating =
         deploy.filter(DeployReport::isActive).isPresent()
             || services.stream().anyMatch(one -> one.isUpdating() || one.stable().isPresent());
@@ -107,10 +106,9 @@ public final class StackSummaries {
   private List<DomainStatus> sites(List<Service> services) {
     Set<String> names = services.stream().map(Service::name).collect(Collectors.toSet());
     return domains.stream()
-        .filter(
-            domain ->
-                domain.getBackendsList().stream()
-                    .anyMatch(backend -> names.contains(backend.getService())))
+        .filter(domain ->
+            domain.getBackendsList().stream()
+                .anyMatch(backend -> names.contains(backend.getService())))
         .toList();
   }
 

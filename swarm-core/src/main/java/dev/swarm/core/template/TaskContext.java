@@ -239,20 +239,17 @@ public final class TaskContext {
       mount
           .getVolumeOptions()
           .getLabelsMap()
-          .forEach(
-              (key, value) ->
-                  volume.putLabels(key, fields.expandHidden(value, "volume label " + key)));
+          .forEach((key, value) ->
+              volume.putLabels(key, fields.expandHidden(value, "volume label " + key)));
       if (volume.hasDriverConfig()) {
         mount
             .getVolumeOptions()
             .getDriverConfig()
             .getOptionsMap()
-            .forEach(
-                (key, value) ->
-                    volume
-                        .getDriverConfigBuilder()
-                        .putOptions(
-                            key, fields.expandHidden(value, "volume driver option " + key)));
+            .forEach((key, value) ->
+                volume
+                    .getDriverConfigBuilder()
+                    .putOptions(key, fields.expandHidden(value, "volume driver option " + key)));
       }
     }
     return next.build();

@@ -27,10 +27,9 @@ public final class Nearest {
   public static String to(String written, Collection<String> known) {
     return known.stream()
         .min(Comparator.comparingInt(word -> typos(written, word)))
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "cannot suggest a spelling: the list of known words is empty"));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "cannot suggest a spelling: the list of known words is empty"));
   }
 
   /** Whether {@code written} differs from {@code meant} by at most two letters. */

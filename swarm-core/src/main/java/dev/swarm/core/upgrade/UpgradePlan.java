@@ -74,10 +74,9 @@ public record UpgradePlan(UpgradeFacts facts, Set<String> skipped) {
     return order().stream()
         .filter(node -> Versions.isOlder(node.version(), OLDEST_SUPPORTED))
         .findFirst()
-        .map(
-            node ->
-                "node %s runs a version before %s: upgrade it by hand (see 'swarm node upgrade-order')"
-                    .formatted(node.name(), OLDEST_SUPPORTED))
+        .map(node ->
+            "node %s runs a version before %s: upgrade it by hand (see 'swarm node upgrade-order')"
+                .formatted(node.name(), OLDEST_SUPPORTED))
         .or(() -> refusalOfDowngrade(version));
   }
 
@@ -126,10 +125,9 @@ public record UpgradePlan(UpgradeFacts facts, Set<String> skipped) {
     }
     return operations.deployingStacks().stream()
         .findFirst()
-        .map(
-            stack ->
-                "stack %s is being deployed: wait for it, or run 'swarm stack cancel %s'"
-                    .formatted(stack, stack));
+        .map(stack ->
+            "stack %s is being deployed: wait for it, or run 'swarm stack cancel %s'"
+                .formatted(stack, stack));
   }
 
   /**
@@ -203,12 +201,11 @@ public record UpgradePlan(UpgradeFacts facts, Set<String> skipped) {
         unfinished()
             .filter(pin -> pin.level() == level)
             .map(UpgradePin::from)
-            .or(
-                () ->
-                    facts.managers().stream()
-                        .filter(manager -> facts.serving().contains(manager.id()))
-                        .map(UpgradeNode::version)
-                        .min(Versions.ORDER))
+            .or(() ->
+                facts.managers().stream()
+                    .filter(manager -> facts.serving().contains(manager.id()))
+                    .map(UpgradeNode::version)
+                    .min(Versions.ORDER))
             .or(() -> facts.managers().stream().map(UpgradeNode::version).max(Versions.ORDER))
             .orElse(OLDEST_SUPPORTED);
     return new UpgradePin(from, level, usersLimit());

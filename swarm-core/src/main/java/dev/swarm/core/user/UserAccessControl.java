@@ -75,25 +75,23 @@ public final class UserAccessControl {
     UserAccess access =
         stored
             .map(old -> old.withSpec(spec))
-            .orElseGet(
-                () ->
-                    new UserAccess(
-                        Meta.NONE,
-                        spec,
-                        ByteString.copyFrom(fresh.certificatePem()),
-                        ByteString.copyFrom(fresh.keyPem())));
+            .orElseGet(() ->
+                new UserAccess(
+                    Meta.NONE,
+                    spec,
+                    ByteString.copyFrom(fresh.certificatePem()),
+                    ByteString.copyFrom(fresh.keyPem())));
     return Verdict.accept(
         List.of(new Change.Put<>(StoredKinds.USER_ACCESS, access)), snapshot -> spec);
   }
 
   private static Optional<Rejection> check(UserAccessSpec spec) {
     return Checks.range(Integer.toUnsignedLong(spec.getPort()), 1, PORT_MAX, "the port for users")
-        .or(
-            () ->
-                Checks.refuseIf(
-                    spec.getPort() == HostPort.SWARM_PORT,
-                    "the managers use port %d for nodes: choose another port for users"
-                        .formatted(HostPort.SWARM_PORT)))
+        .or(() ->
+            Checks.refuseIf(
+                spec.getPort() == HostPort.SWARM_PORT,
+                "the managers use port %d for nodes: choose another port for users"
+                    .formatted(HostPort.SWARM_PORT)))
         .or(() -> Checks.range(spec.getNamesCount(), 0, NAMES_MAX, "the number of server names"))
         .or(() -> Checks.each(spec.getNamesList(), UserAccessControl::checkName));
   }

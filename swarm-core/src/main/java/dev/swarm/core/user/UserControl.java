@@ -198,11 +198,10 @@ public final class UserControl {
   private static Optional<Rejection> checkDuration(
       com.google.protobuf.Duration given, String what) {
     return Checks.durationAtLeast(given, Duration.ofSeconds(1), "1s", what)
-        .or(
-            () ->
-                Checks.refuseIf(
-                    Durations.toJava(given).compareTo(LIFETIME_MAX) > 0,
-                    "%s cannot be longer than %d days".formatted(what, LIFETIME_MAX.toDays())));
+        .or(() ->
+            Checks.refuseIf(
+                Durations.toJava(given).compareTo(LIFETIME_MAX) > 0,
+                "%s cannot be longer than %d days".formatted(what, LIFETIME_MAX.toDays())));
   }
 
   private static Instant expiry(com.google.protobuf.Duration lifetime, Instant now) {

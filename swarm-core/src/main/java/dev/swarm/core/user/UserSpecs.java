@@ -57,23 +57,20 @@ public final class UserSpecs {
   static Optional<Rejection> check(UserSpec spec) {
     boolean deployer = spec.getRole() == UserRole.USER_ROLE_DEPLOYER;
     return NameRules.fileName("user", spec.getName())
-        .or(
-            () ->
-                Checks.refuseIf(
-                    spec.getRole() == UserRole.USER_ROLE_UNSPECIFIED
-                        || spec.getRole() == UserRole.UNRECOGNIZED,
-                    "a user needs a role: viewer, deployer or admin"))
-        .or(
-            () ->
-                Checks.refuseIf(
-                    !deployer && !principal(spec).grants().isEmpty(),
-                    "only a deployer has stacks and other grants: the other roles apply to the"
-                        + " whole swarm"))
-        .or(
-            () ->
-                Checks.refuseIf(
-                    deployer && spec.getStacksCount() == 0,
-                    "a deployer needs at least one stack, such as 'shop' or 'shop-*'"))
+        .or(() ->
+            Checks.refuseIf(
+                spec.getRole() == UserRole.USER_ROLE_UNSPECIFIED
+                    || spec.getRole() == UserRole.UNRECOGNIZED,
+                "a user needs a role: viewer, deployer or admin"))
+        .or(() ->
+            Checks.refuseIf(
+                !deployer && !principal(spec).grants().isEmpty(),
+                "only a deployer has stacks and other grants: the other roles apply to the"
+                    + " whole swarm"))
+        .or(() ->
+            Checks.refuseIf(
+                deployer && spec.getStacksCount() == 0,
+                "a deployer needs at least one stack, such as 'shop' or 'shop-*'"))
         .or(() -> Checks.each(List.of(Grant.values()), kind -> check(kind, kind.get(spec, ""))));
   }
 

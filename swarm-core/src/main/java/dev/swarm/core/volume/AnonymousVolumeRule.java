@@ -94,9 +94,8 @@ public final class AnonymousVolumeRule {
     Stream<ServiceId> edited =
         delta.services().stream()
             .filter(changed -> changed.before().isPresent() && changed.after().isPresent())
-            .filter(
-                changed ->
-                    isAtMostOne(changed.before().orElseThrow()) || isAtMostOne(changed.latest()))
+            .filter(changed ->
+                isAtMostOne(changed.before().orElseThrow()) || isAtMostOne(changed.latest()))
             .map(changed -> changed.latest().id());
     Stream<ServiceId> recorded =
         delta.of(StoredKinds.KEPT_VOLUMES).stream()

@@ -26,11 +26,10 @@ public enum CopyUse {
   public Optional<String> obstacle(Snapshot snapshot, String name, NodeId node) {
     return UnfinishedInstalls.obstacle(snapshot, name, node)
         .filter(why -> this != KEEP)
-        .or(
-            () ->
-                Volumes.find(snapshot, name, node)
-                    .filter(copy -> !accepts(snapshot, copy))
-                    .map(copy -> describe(snapshot, copy)));
+        .or(() ->
+            Volumes.find(snapshot, name, node)
+                .filter(copy -> !accepts(snapshot, copy))
+                .map(copy -> describe(snapshot, copy)));
   }
 
   private boolean accepts(Snapshot snapshot, NodeVolume copy) {

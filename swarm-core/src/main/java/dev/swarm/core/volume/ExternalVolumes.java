@@ -35,14 +35,13 @@ public final class ExternalVolumes {
   public Optional<String> obstacle(TaskTemplate template, Slot slot, Node node) {
     return missing(template, slot, node)
         .findFirst()
-        .map(
-            name ->
-                "%s%s, which lacks external volume %s%s"
-                    .formatted(
-                        VolumeNodes.WAITING,
-                        node.name(),
-                        name,
-                        VolumeRemedy.CREATE_VOLUME.suffix(name)));
+        .map(name ->
+            "%s%s, which lacks external volume %s%s"
+                .formatted(
+                    VolumeNodes.WAITING,
+                    node.name(),
+                    name,
+                    VolumeRemedy.CREATE_VOLUME.suffix(name)));
   }
 
   /** Returns the names of the replica's external volumes that the node lacks. */
@@ -70,10 +69,9 @@ public final class ExternalVolumes {
             .filter(found -> found.state() != NodeVolume.State.MISSING);
     // Without a data ID, a copy's record outlives the volume.
     return unmarked(node)
-        .map(
-            reported ->
-                reported.names().contains(name)
-                    || copy.filter(found -> found.mark().getDataId() != 0).isPresent())
+        .map(reported ->
+            reported.names().contains(name)
+                || copy.filter(found -> found.mark().getDataId() != 0).isPresent())
         .orElseGet(() -> copy.isPresent() || Storage.isShared(node.description(), name));
   }
 
@@ -84,10 +82,9 @@ public final class ExternalVolumes {
             name,
             key ->
                 snapshot.nodes().stream()
-                    .anyMatch(
-                        other ->
-                            reportsAll(other)
-                                && has(other, name)
-                                && VolumeUsers.admits(service, other)));
+                    .anyMatch(other ->
+                        reportsAll(other)
+                            && has(other, name)
+                            && VolumeUsers.admits(service, other)));
   }
 }

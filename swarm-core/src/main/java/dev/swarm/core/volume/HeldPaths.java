@@ -133,27 +133,24 @@ public final class HeldPaths {
     List<HostPathMount> tied = HostPathMount.of(service.spec());
     return VolumeNodes.ofHostPaths(state, service.id(), new Slot.Replica(1)).stream()
         .filter(home -> !home.equals(node) && state.has(ClusterFeature.HOST_PATHS))
-        .flatMap(
-            home ->
-                HostData.mounts(service.spec().getTask())
-                    .filter(mount -> mount.writes() && !isRecordedOn(state, mount.path(), node))
-                    .filter(
-                        mount ->
-                            BackupPathsLabel.of(service.spec(), mount)
-                                .map(mode -> mode != VolumeBackup.Mode.OFF)
-                                .orElse(tied.contains(mount)))
-                    .map(mount -> leave(mount.path(), node, home, HeldPath.Reason.SUPERSEDED)))
+        .flatMap(home ->
+            HostData.mounts(service.spec().getTask())
+                .filter(mount -> mount.writes() && !isRecordedOn(state, mount.path(), node))
+                .filter(mount ->
+                    BackupPathsLabel.of(service.spec(), mount)
+                        .map(mode -> mode != VolumeBackup.Mode.OFF)
+                        .orElse(tied.contains(mount)))
+                .map(mount -> leave(mount.path(), node, home, HeldPath.Reason.SUPERSEDED)))
         .toList();
   }
 
   private static boolean isRecordedOn(Snapshot state, String path, NodeId node) {
     return state.services().stream()
         .filter(service -> HostData.uses(service.spec().getTask(), path))
-        .anyMatch(
-            service ->
-                service.mode().isGlobal()
-                    || state.volumeNodes().getOrDefault(service.id(), Table.empty()).stream()
-                        .anyMatch(node::equals));
+        .anyMatch(service ->
+            service.mode().isGlobal()
+                || state.volumeNodes().getOrDefault(service.id(), Table.empty()).stream()
+                    .anyMatch(node::equals));
   }
 
   public static Change end(String path, NodeId node) {

@@ -56,13 +56,10 @@ public final class HostPathGroups {
       nodes =
           nodes.stream()
               .filter(node -> VolumeUsers.canRunOn(member, node))
-              .filter(
-                  node ->
-                      limits.limits().stream()
-                          .allMatch(
-                              limit ->
-                                  limit.allows(node.id())
-                                      || limit.kind() == HostPathLimits.Kind.NOWHERE))
+              .filter(node ->
+                  limits.limits().stream()
+                      .allMatch(limit ->
+                          limit.allows(node.id()) || limit.kind() == HostPathLimits.Kind.NOWHERE))
               .filter(node -> volumes.stream().allMatch(home -> home.node().equals(node.id())))
               .toList();
     }

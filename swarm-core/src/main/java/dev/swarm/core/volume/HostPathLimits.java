@@ -124,13 +124,12 @@ public record HostPathLimits(List<Limit> limits) {
     return limits.stream()
         .filter(other -> !other.allows(home.nodes().getFirst()))
         .findFirst()
-        .map(
-            other ->
-                other.kind() == Kind.ON
-                    ? ", and node " + other.describe(snapshot) + VolumeRemedy.UNITE_PATHS.suffix()
-                    : " but lacks host path "
-                        + other.mount().path()
-                        + VolumeRemedy.CREATE_PATH.suffix())
+        .map(other ->
+            other.kind() == Kind.ON
+                ? ", and node " + other.describe(snapshot) + VolumeRemedy.UNITE_PATHS.suffix()
+                : " but lacks host path "
+                    + other.mount().path()
+                    + VolumeRemedy.CREATE_PATH.suffix())
         .map(problem -> home.describe(snapshot) + problem);
   }
 }

@@ -134,12 +134,11 @@ public final class HostPathRule {
   /** Returns the node on which a replica last ran. */
   public Optional<NodeId> lastNode(Slot slot) {
     return VolumeNodes.ofHostPaths(snapshot, service.id(), slot)
-        .or(
-            () ->
-                snapshot.tasksIn(service.id(), slot).reversed().stream()
-                    .filter(task -> task.attempt().hasRun())
-                    .map(Task::node)
-                    .findFirst());
+        .or(() ->
+            snapshot.tasksIn(service.id(), slot).reversed().stream()
+                .filter(task -> task.attempt().hasRun())
+                .map(Task::node)
+                .findFirst());
   }
 
   /** Returns the limit of one mount. The first source that names a node decides. */
@@ -201,10 +200,9 @@ public final class HostPathRule {
   private List<NodeId> starting(HostPathMount mount) {
     return paths
         .services(snapshot.services())
-        .flatMap(
-            other ->
-                assignedTasks(snapshot, other)
-                    .filter(task -> writes(other, task.template().spec(), mount)))
+        .flatMap(other ->
+            assignedTasks(snapshot, other)
+                .filter(task -> writes(other, task.template().spec(), mount)))
         .sorted(
             Comparator.comparing((Task task) -> !admits(task.node()))
                 .thenComparing(task -> !task.serviceId().equals(service.id())))
@@ -246,15 +244,14 @@ public final class HostPathRule {
   static Optional<Node> declaredNode(Snapshot snapshot, Service service) {
     Annotations annotations = service.spec().getAnnotations();
     return Optional.ofNullable(annotations.getLabelsMap().get(ProjectLabels.NODE))
-        .map(
-            node ->
-                snapshot
-                    .table(StoredKinds.PROJECTS)
-                    .find(StackLabel.of(annotations))
-                    .map(project -> project.state().getDirectory())
-                    .filter(directory -> directory.getFormerNodeIdsList().contains(node))
-                    .map(ProjectDirectory::getNodeId)
-                    .orElse(node))
+        .map(node ->
+            snapshot
+                .table(StoredKinds.PROJECTS)
+                .find(StackLabel.of(annotations))
+                .map(project -> project.state().getDirectory())
+                .filter(directory -> directory.getFormerNodeIdsList().contains(node))
+                .map(ProjectDirectory::getNodeId)
+                .orElse(node))
         .map(NodeId::new)
         .flatMap(snapshot.nodes()::find);
   }

@@ -53,10 +53,9 @@ public final class MoveObstacles {
     return Volumes.services(snapshot, copy).stream()
         .filter(service -> service.mode().isGlobal())
         .findFirst()
-        .map(
-            service ->
-                "volume %s belongs to global service %s, which has a copy on each node"
-                    .formatted(name, service.name()));
+        .map(service ->
+            "volume %s belongs to global service %s, which has a copy on each node"
+                .formatted(name, service.name()));
   }
 
   /** Returns why the destination cannot take the source's copies of the volumes. */
@@ -104,10 +103,9 @@ public final class MoveObstacles {
   public static Optional<VolumeMark> overwritten(
       Snapshot snapshot, String name, NodeId source, NodeId destination) {
     return Volumes.find(snapshot, name, source)
-        .flatMap(
-            current ->
-                Volumes.find(snapshot, name, destination)
-                    .filter(old -> VolumeMarks.mayOverwrite(current, old)))
+        .flatMap(current ->
+            Volumes.find(snapshot, name, destination)
+                .filter(old -> VolumeMarks.mayOverwrite(current, old)))
         .map(NodeVolume::mark);
   }
 }

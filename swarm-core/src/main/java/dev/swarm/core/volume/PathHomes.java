@@ -76,10 +76,9 @@ public record PathHomes(Snapshot snapshot, Service service) {
   /** Returns the changes by which the operator gives up a path whose node was removed. */
   public static List<Change> giveUp(Snapshot snapshot, String path) {
     return snapshot.table(StoredKinds.PATH_HOMES).stream()
-        .filter(
-            home ->
-                home.state().getLocalPathsList().contains(path)
-                    && !snapshot.nodes().contains(home.node()))
+        .filter(home ->
+            home.state().getLocalPathsList().contains(path)
+                && !snapshot.nodes().contains(home.node()))
         .filter(home -> !home.state().getReleased())
         .sorted(Comparator.comparing(PathHome::id))
         .map(PathHomes::release)
@@ -103,10 +102,8 @@ public record PathHomes(Snapshot snapshot, Service service) {
     }
     List<PathHome> removed =
         snapshot.table(StoredKinds.PATH_HOMES).stream()
-            .filter(
-                home ->
-                    home.state().getStack().equals(stack)
-                        && snapshot.serviceNamed(home.id()).isEmpty())
+            .filter(home ->
+                home.state().getStack().equals(stack) && snapshot.serviceNamed(home.id()).isEmpty())
             .filter(home -> !localPaths(home, service.spec().getTask()).isEmpty())
             .sorted(Comparator.comparing(PathHome::id))
             .toList();
@@ -148,9 +145,8 @@ public record PathHomes(Snapshot snapshot, Service service) {
   private Stream<HostPathMount> written(TaskSpec task, List<String> recorded) {
     return HostData.writtenPaths(task).stream()
         .map(path -> new HostPathMount(path, true, false))
-        .filter(
-            mount ->
-                recorded.stream().anyMatch(mount::overlaps) && !mount.isSharedBy(service.spec()));
+        .filter(mount ->
+            recorded.stream().anyMatch(mount::overlaps) && !mount.isSharedBy(service.spec()));
   }
 
   /** Whether the service's next task must run on the node. */
@@ -162,10 +158,9 @@ public record PathHomes(Snapshot snapshot, Service service) {
   public boolean waitsBrieflyFor(Node node) {
     return !node.isDrainedWithoutData()
         && find()
-            .filter(
-                home ->
-                    home.node().equals(node.id())
-                        && !localPaths(home, service.spec().getTask()).isEmpty())
+            .filter(home ->
+                home.node().equals(node.id())
+                    && !localPaths(home, service.spec().getTask()).isEmpty())
             .isPresent();
   }
 
@@ -192,10 +187,8 @@ public record PathHomes(Snapshot snapshot, Service service) {
     }
     if (!leaves) {
       written(task, home.state().getSharedPathsList())
-          .forEach(
-              mount ->
-                  limits.add(
-                      new Limit(mount, Kind.NOT_ON, withoutSharedMount(mount.path()), false)));
+          .forEach(mount ->
+              limits.add(new Limit(mount, Kind.NOT_ON, withoutSharedMount(mount.path()), false)));
     }
     return new HostPathLimits(limits);
   }

@@ -64,17 +64,12 @@ final class PerNodeHomes {
         .filter(other -> other.attempt().hasRun())
         .map(Task::node)
         .findFirst()
-        .flatMap(
-            previous ->
-                Stream.concat(
-                        Stream.of(previous),
-                        Volumes.operations(snapshot, name, previous)
-                            .map(VolumeOperation::destination))
-                    .filter(
-                        node ->
-                            Volumes.find(snapshot, name, node)
-                                .filter(NodeVolume::isLatest)
-                                .isPresent())
-                    .findFirst());
+        .flatMap(previous ->
+            Stream.concat(
+                    Stream.of(previous),
+                    Volumes.operations(snapshot, name, previous).map(VolumeOperation::destination))
+                .filter(node ->
+                    Volumes.find(snapshot, name, node).filter(NodeVolume::isLatest).isPresent())
+                .findFirst());
   }
 }

@@ -15,22 +15,16 @@ public record StrayReader(Service service, NodeVolume data) {
     VolumeRule rule = new VolumeRule(snapshot);
     return Volumes.all(snapshot).stream()
         .filter(copy -> copy.isLatest() && !copy.gathers())
-        .flatMap(
-            copy ->
-                Volumes.users(snapshot, copy.name()).stream()
-                    .filter(
-                        user ->
-                            !user.writes()
-                                && user.slots(snapshot)
-                                    .flatMap(
-                                        slot ->
-                                            snapshot.tasksIn(user.service().id(), slot).stream())
-                                    .filter(
-                                        task ->
-                                            task.isRunnable() && task.state() == TaskState.RUNNING)
-                                    .flatMap(rule::missedByReader)
-                                    .anyMatch(copy::equals))
-                    .map(user -> new StrayReader(user.service(), copy)))
+        .flatMap(copy ->
+            Volumes.users(snapshot, copy.name()).stream()
+                .filter(user ->
+                    !user.writes()
+                        && user.slots(snapshot)
+                            .flatMap(slot -> snapshot.tasksIn(user.service().id(), slot).stream())
+                            .filter(task -> task.isRunnable() && task.state() == TaskState.RUNNING)
+                            .flatMap(rule::missedByReader)
+                            .anyMatch(copy::equals))
+                .map(user -> new StrayReader(user.service(), copy)))
         .distinct()
         .toList();
   }

@@ -53,10 +53,9 @@ public final class UnfinishedInstalls {
   /** Returns why the copy must not be used, and the remedy. */
   public static Optional<String> obstacle(Snapshot state, String name, NodeId node) {
     return find(state, name, node)
-        .map(
-            install ->
-                "the restore of volume %s is unfinished".formatted(name)
-                    + VolumeRemedy.REPEAT_RESTORE.suffix(name, NodeNames.argument(state, node)));
+        .map(install ->
+            "the restore of volume %s is unfinished".formatted(name)
+                + VolumeRemedy.REPEAT_RESTORE.suffix(name, NodeNames.argument(state, node)));
   }
 
   /** {@code group} has the volumes that a repeated restore must install too. */
@@ -90,9 +89,8 @@ public final class UnfinishedInstalls {
     long attempt =
         group.stream().mapToLong(one -> one.getMark().getGeneration()).max().orElseThrow();
     return group.stream()
-        .map(
-            one ->
-                one.toBuilder().setMark(one.getMark().toBuilder().setUnfinished(attempt)).build())
+        .map(one ->
+            one.toBuilder().setMark(one.getMark().toBuilder().setUnfinished(attempt)).build())
         .toList();
   }
 
@@ -110,25 +108,23 @@ public final class UnfinishedInstalls {
     }
     Map<String, Long> attempts = new TreeMap<>();
     disk.getMarksMap()
-        .forEach(
-            (name, mark) -> {
-              if (mark.getUnfinished() != 0) {
-                attempts.put(name, mark.getUnfinished());
-              }
-            });
+        .forEach((name, mark) -> {
+          if (mark.getUnfinished() != 0) {
+            attempts.put(name, mark.getUnfinished());
+          }
+        });
     List<Change> changes = new ArrayList<>();
     on(state, node)
         .filter(install -> install.getReported() != 0 && !attempts.containsKey(install.getName()))
         .forEach(install -> changes.add(remove(install)));
-    attempts.forEach(
-        (name, attempt) -> {
-          UnfinishedInstall.Builder install =
-              stored(state, name, node).orElse(UnfinishedInstall.getDefaultInstance()).toBuilder();
-          if (install.getReported() != attempt) {
-            install.setName(name).setNodeId(node.value()).setReported(attempt).clearAccepted();
-            changes.add(put(install));
-          }
-        });
+    attempts.forEach((name, attempt) -> {
+      UnfinishedInstall.Builder install =
+          stored(state, name, node).orElse(UnfinishedInstall.getDefaultInstance()).toBuilder();
+      if (install.getReported() != attempt) {
+        install.setName(name).setNodeId(node.value()).setReported(attempt).clearAccepted();
+        changes.add(put(install));
+      }
+    });
     return changes;
   }
 

@@ -28,19 +28,15 @@ public record VolumeConflict(NodeVolume first, NodeVolume found) {
         // A copy of a per-node volume matters only to the replicas that have written it.
         latestLike(snapshot, found)
             .filter(latest -> snapshot.nodes().contains(latest.node()))
-            .or(
-                () ->
-                    copies.stream()
-                        .filter(one -> one.state() == State.FOUND && isSame(snapshot, one, found))
-                        .filter(one -> one.id().compareTo(found.id()) < 0)
-                        .filter(
-                            one ->
-                                copies.stream()
-                                    .noneMatch(copy -> Volumes.isDeclared(snapshot, copy)))
-                        .findFirst())
-            .filter(
-                first ->
-                    Volumes.isSingle(snapshot, name) || !Volumes.writers(snapshot, first).isEmpty())
+            .or(() ->
+                copies.stream()
+                    .filter(one -> one.state() == State.FOUND && isSame(snapshot, one, found))
+                    .filter(one -> one.id().compareTo(found.id()) < 0)
+                    .filter(one ->
+                        copies.stream().noneMatch(copy -> Volumes.isDeclared(snapshot, copy)))
+                    .findFirst())
+            .filter(first ->
+                Volumes.isSingle(snapshot, name) || !Volumes.writers(snapshot, first).isEmpty())
             .ifPresent(first -> conflicts.add(new VolumeConflict(first, found)));
       }
     }

@@ -62,11 +62,10 @@ public final class VolumeEvents {
     for (Changed<Service> changed : delta.services()) {
       if (changesMounter(changed)) {
         Stream.concat(changed.before().stream(), changed.after().stream())
-            .flatMap(
-                service ->
-                    Stream.concat(
-                        Stream.of(service),
-                        VolumeUsers.of(now.services()).sharingWith(service.template())))
+            .flatMap(service ->
+                Stream.concat(
+                    Stream.of(service),
+                    VolumeUsers.of(now.services()).sharingWith(service.template())))
             .map(Service::id)
             .distinct()
             .forEach(id -> wakeSlots(now, id, wake));
@@ -184,11 +183,10 @@ public final class VolumeEvents {
     return changesMounter(changed)
         && Stream.concat(changed.before().stream(), changed.after().stream())
             .map(Service::template)
-            .anyMatch(
-                template ->
-                    VolumeNames.local(template).stream()
-                            .anyMatch(mount -> mount.getSource().contains("{{"))
-                        || users.sharingWith(template).findAny().isPresent());
+            .anyMatch(template ->
+                VolumeNames.local(template).stream()
+                        .anyMatch(mount -> mount.getSource().contains("{{"))
+                    || users.sharingWith(template).findAny().isPresent());
   }
 
   private static boolean leadsOthers(Snapshot now, Changed<Task> changed) {

@@ -117,15 +117,13 @@ public final class VolumeRule {
         .map(mount -> VolumeNames.of(mount, task.template(), task.slot(), null))
         .flatMap(name -> onlyCopy(name).stream())
         .filter(copy -> !copy.node().equals(task.node()))
-        .filter(
-            copy ->
-                snapshot
-                    .nodes()
-                    .find(copy.node())
-                    .filter(
-                        home ->
-                            home.isActive() && home.isReady() && VolumeUsers.admits(service, home))
-                    .isPresent());
+        .filter(copy ->
+            snapshot
+                .nodes()
+                .find(copy.node())
+                .filter(
+                    home -> home.isActive() && home.isReady() && VolumeUsers.admits(service, home))
+                .isPresent());
   }
 
   /** Whether the task stays on its node until a drain or an update has moved data that it needs. */
@@ -136,12 +134,11 @@ public final class VolumeRule {
     String service = task.template().service().getName();
     return homes(task).stream()
         .filter(home -> home.node().equals(node.id()) && !isShared(home))
-        .anyMatch(
-            home ->
-                drainMoves(node, home.volume())
-                    || copy(home)
-                        .filter(copy -> copy.departs(service, NodeVolume.Departure.WITH_DATA))
-                        .isPresent());
+        .anyMatch(home ->
+            drainMoves(node, home.volume())
+                || copy(home)
+                    .filter(copy -> copy.departs(service, NodeVolume.Departure.WITH_DATA))
+                    .isPresent());
   }
 
   /**
@@ -176,11 +173,10 @@ public final class VolumeRule {
                 Volumes.find(snapshot, volume, node).stream()
                     .flatMap(copy -> Volumes.services(snapshot, copy).stream()))
             .filter(service -> !service.mode().isGlobal())
-            .anyMatch(
-                service ->
-                    snapshot.has(ClusterFeature.DATA_SAFETY)
-                        || ProjectLabels.isProject(service.spec().getAnnotations())
-                        || delay(snapshot, service, Storage.LOCAL).equals(RescheduleDelay.NEVER));
+            .anyMatch(service ->
+                snapshot.has(ClusterFeature.DATA_SAFETY)
+                    || ProjectLabels.isProject(service.spec().getAnnotations())
+                    || delay(snapshot, service, Storage.LOCAL).equals(RescheduleDelay.NEVER));
   }
 
   /** Whether the operator has made no decision that takes the service's tasks from this data. */
@@ -212,10 +208,8 @@ public final class VolumeRule {
     }
     boolean needed =
         copy(home)
-            .filter(
-                copy ->
-                    copy.isLatest()
-                        && !copy.departs(service.name(), NodeVolume.Departure.WITHOUT_DATA))
+            .filter(copy ->
+                copy.isLatest() && !copy.departs(service.name(), NodeVolume.Departure.WITHOUT_DATA))
             .isPresent();
     // The first writer that starts elsewhere takes a single volume's other writers along.
     Stream<Service> others =
@@ -291,10 +285,9 @@ public final class VolumeRule {
     return Volumes.users(snapshot, home.volume()).stream()
             .anyMatch(user -> user.service().id().equals(service.id()))
         || copy(home)
-            .filter(
-                copy ->
-                    Volumes.services(snapshot, copy).stream()
-                        .anyMatch(writer -> writer.id().equals(service.id())))
+            .filter(copy ->
+                Volumes.services(snapshot, copy).stream()
+                    .anyMatch(writer -> writer.id().equals(service.id())))
             .isPresent();
   }
 
@@ -377,12 +370,11 @@ public final class VolumeRule {
   /** Whether the change set or cleared the swarm's default for {@code --reschedule-after}. */
   public static boolean changesDefaultDelay(Delta delta) {
     return delta.clusters().stream()
-        .anyMatch(
-            changed ->
-                !changed
-                    .before()
-                    .flatMap(Cluster::rescheduleDelay)
-                    .equals(changed.after().flatMap(Cluster::rescheduleDelay)));
+        .anyMatch(changed ->
+            !changed
+                .before()
+                .flatMap(Cluster::rescheduleDelay)
+                .equals(changed.after().flatMap(Cluster::rescheduleDelay)));
   }
 
   /** Returns the home of each of the replica's node-local volumes that has data. */
@@ -398,14 +390,12 @@ public final class VolumeRule {
       recorded(task, mount, source)
           .or(() -> joined(source).filter(home -> service == null || !isGivenUp(service, home)))
           .or(() -> starting(task, mount).map(node -> new Home(source, node, false)))
-          .or(
-              () ->
-                  inherited(task, mount, source)
-                      .filter(
-                          home ->
-                              service == null
-                                  || !isGivenUp(service, home)
-                                  || copy(home).filter(NodeVolume::isLatest).isPresent()))
+          .or(() ->
+              inherited(task, mount, source)
+                  .filter(home ->
+                      service == null
+                          || !isGivenUp(service, home)
+                          || copy(home).filter(NodeVolume::isLatest).isPresent()))
           .ifPresent(homes::add);
     }
     return homes.isEmpty() && service != null ? declared(service, task) : homes;
@@ -479,12 +469,11 @@ public final class VolumeRule {
       recorded(task, mount, source)
           .or(() -> joined(source))
           .or(() -> inherited(task, mount, source))
-          .or(
-              () ->
-                  writingTasks(source)
-                      .filter(Task::occupiesNode)
-                      .findFirst()
-                      .map(other -> new Home(source, other.node(), true)))
+          .or(() ->
+              writingTasks(source)
+                  .filter(Task::occupiesNode)
+                  .findFirst()
+                  .map(other -> new Home(source, other.node(), true)))
           .filter(home -> snapshot.nodes().contains(home.node()) && !isShared(home))
           .ifPresent(homes::add);
     }
@@ -531,10 +520,9 @@ public final class VolumeRule {
     return snapshot.tasksIn(task.serviceId(), task.slot()).reversed().stream()
         .filter(other -> other.occupiesNode() && !other.isHeld())
         .filter(other -> !(other.attempt().hasRun() && isRedirected(snapshot, other, other.node())))
-        .filter(
-            other ->
-                VolumeNames.written(other.template()).stream()
-                    .anyMatch(same -> same.getSource().equals(mount.getSource())))
+        .filter(other ->
+            VolumeNames.written(other.template()).stream()
+                .anyMatch(same -> same.getSource().equals(mount.getSource())))
         .map(Task::node)
         .findFirst();
   }
@@ -555,10 +543,9 @@ public final class VolumeRule {
     return Volumes.users(snapshot, name).stream()
         .filter(user -> user.writes() && Volumes.isSingle(snapshot, name))
         .flatMap(user -> user.slots(snapshot).flatMap(slot -> activeTasks(user.service(), slot)))
-        .filter(
-            task ->
-                VolumeNames.mounted(task.template(), task.slot(), null).contains(name)
-                    && !Volumes.isShared(snapshot, name, task.node()));
+        .filter(task ->
+            VolumeNames.mounted(task.template(), task.slot(), null).contains(name)
+                && !Volumes.isShared(snapshot, name, task.node()));
   }
 
   private static boolean backsOff(Task task) {
@@ -574,13 +561,12 @@ public final class VolumeRule {
         tasks.stream().limit(1),
         tasks.stream()
             .skip(1)
-            .filter(
-                old ->
-                    snapshot
-                        .nodes()
-                        .find(old.node())
-                        .filter(node -> !node.isDown() && !node.isDrained())
-                        .isPresent()));
+            .filter(old ->
+                snapshot
+                    .nodes()
+                    .find(old.node())
+                    .filter(node -> !node.isDown() && !node.isDrained())
+                    .isPresent()));
   }
 
   /** Whether the node has a copy of one of the task's volumes that the task must not trust. */

@@ -101,10 +101,9 @@ public final class Volumes {
     List<NodeVolume> data = withData(snapshot, name);
     return VolumeUsers.of(snapshot.services())
         .whyPerNode(name)
-        .or(
-            () ->
-                Optional.of("it has data on " + data.size() + " nodes")
-                    .filter(unused -> data.size() > 1));
+        .or(() ->
+            Optional.of("it has data on " + data.size() + " nodes")
+                .filter(unused -> data.size() > 1));
   }
 
   /** Returns the kind of a volume that a service mounts. */
@@ -113,13 +112,11 @@ public final class Volumes {
     boolean apart =
         users.size() > 1
             && withData(snapshot, name).stream()
-                .anyMatch(
-                    copy ->
-                        users.stream()
-                            .anyMatch(
-                                user ->
-                                    copy.departs(
-                                        user.service().name(), NodeVolume.Departure.WITHOUT_DATA)));
+                .anyMatch(copy ->
+                    users.stream()
+                        .anyMatch(user ->
+                            copy.departs(
+                                user.service().name(), NodeVolume.Departure.WITHOUT_DATA)));
     return users.isEmpty()
         ? Optional.empty()
         : Optional.of(
@@ -188,14 +185,12 @@ public final class Volumes {
     return snapshot
         .tasksOnInOrder(id)
         .filter(Task::occupiesNode)
-        .filter(
-            task ->
-                switch (TaskData.named(name)) {
-                  case TaskData.HostPath(String path) ->
-                      HostData.uses(task.template().spec(), path);
-                  case TaskData.Volume(String volume) ->
-                      VolumeNames.mounted(task.template(), task.slot(), node).contains(volume);
-                })
+        .filter(task ->
+            switch (TaskData.named(name)) {
+              case TaskData.HostPath(String path) -> HostData.uses(task.template().spec(), path);
+              case TaskData.Volume(String volume) ->
+                  VolumeNames.mounted(task.template(), task.slot(), node).contains(volume);
+            })
         .toList();
   }
 
@@ -203,11 +198,10 @@ public final class Volumes {
   public static Stream<Task> writing(Snapshot snapshot, NodeVolume copy) {
     Node node = snapshot.nodes().get(copy.node());
     return tasksUsing(snapshot, copy.name(), copy.node()).stream()
-        .filter(
-            task ->
-                VolumeNames.written(task.template()).stream()
-                    .map(mount -> VolumeNames.of(mount, task.template(), task.slot(), node))
-                    .anyMatch(copy.name()::equals));
+        .filter(task ->
+            VolumeNames.written(task.template()).stream()
+                .map(mount -> VolumeNames.of(mount, task.template(), task.slot(), node))
+                .anyMatch(copy.name()::equals));
   }
 
   /** Whether a writer runs on the copy, and its node confirms that. */

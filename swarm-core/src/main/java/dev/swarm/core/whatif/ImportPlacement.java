@@ -127,14 +127,12 @@ final class ImportPlacement {
         .map(task -> task.status().err())
         .filter(error -> !error.isEmpty())
         .findFirst()
-        .orElseGet(
-            () ->
-                "no available node suits all services that mount the volume"
-                    + needed.stream()
-                        .map(
-                            home ->
-                                " and has volume %s, which is on node %s"
-                                    .formatted(home.volume(), after.nodeName(home.node())))
-                        .collect(Collectors.joining(",")));
+        .orElseGet(() ->
+            "no available node suits all services that mount the volume"
+                + needed.stream()
+                    .map(home ->
+                        " and has volume %s, which is on node %s"
+                            .formatted(home.volume(), after.nodeName(home.node())))
+                    .collect(Collectors.joining(",")));
   }
 }

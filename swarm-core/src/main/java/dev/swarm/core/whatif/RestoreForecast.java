@@ -95,10 +95,8 @@ public final class RestoreForecast {
         .sorted()
         .flatMap(paused::tasksOnInOrder)
         .filter(task -> task.isRunnable() && task.occupiesNode() && !task.serviceId().isNone())
-        .forEach(
-            task ->
-                running.add(
-                    new Running(task.id(), task.node(), task.template().service().getName())));
+        .forEach(task ->
+            running.add(new Running(task.id(), task.node(), task.template().service().getName())));
     return running;
   }
 
@@ -111,12 +109,11 @@ public final class RestoreForecast {
         paused.nodes().stream()
             .filter(node -> node.status().state() == Node.State.UNKNOWN)
             .sorted(Comparator.comparing(Node::id))
-            .<Change>map(
-                node ->
-                    new Change.PutNode(
-                        node.withStatus(
-                            new Node.Status(
-                                Node.State.DOWN, "", node.status().addr(), simulation.now()))))
+            .<Change>map(node ->
+                new Change.PutNode(
+                    node.withStatus(
+                        new Node.Status(
+                            Node.State.DOWN, "", node.status().addr(), simulation.now()))))
             .toList());
     var unused = simulation.settle(() -> false);
     return simulation.snapshot();

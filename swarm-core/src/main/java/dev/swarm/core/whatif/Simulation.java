@@ -162,16 +162,12 @@ final class Simulation {
   private boolean advanceMove() {
     Optional<VolumeOperation> next =
         VolumeOperations.all(snapshot).filter(VolumeOperation::isTransferring).findFirst();
-    next.ifPresent(
-        move -> {
-          MoveSteps steps = MoveSteps.of(move);
-          var unused =
-              submit(
-                      move.phase() == VolumeOperation.Phase.COPYING
-                          ? steps.freeze()
-                          : steps.commit())
-                  .flatMap(why -> submit(steps.fail(why.message())));
-        });
+    next.ifPresent(move -> {
+      MoveSteps steps = MoveSteps.of(move);
+      var unused =
+          submit(move.phase() == VolumeOperation.Phase.COPYING ? steps.freeze() : steps.commit())
+              .flatMap(why -> submit(steps.fail(why.message())));
+    });
     return next.isPresent();
   }
 
@@ -179,10 +175,9 @@ final class Simulation {
   private boolean applyRoutes() {
     List<Change> applied =
         RouteChanges.all(snapshot)
-            .flatMap(
-                change ->
-                    RouteChanges.store(change, change.toBuilder().clearPendingDomains().build())
-                        .stream())
+            .flatMap(change ->
+                RouteChanges.store(change, change.toBuilder().clearPendingDomains().build())
+                    .stream())
             .toList();
     if (!applied.isEmpty()) {
       apply(applied);

@@ -114,15 +114,14 @@ final class SlotOutcome {
     return live(before, key).stream()
         .filter(task -> task.state() == TaskState.RUNNING && !task.id().value().equals(currentId()))
         .filter(task -> remaining.stream().noneMatch(kept -> kept.id().equals(task.id())))
-        .map(
-            task ->
-                TaskChange.newBuilder()
-                    .setService(service())
-                    .setTask(taskName())
-                    .setTaskId(task.id().value())
-                    .setKind(TaskChange.Kind.STOP)
-                    .setFromNode(nameOf(task.node()))
-                    .build())
+        .map(task ->
+            TaskChange.newBuilder()
+                .setService(service())
+                .setTask(taskName())
+                .setTaskId(task.id().value())
+                .setKind(TaskChange.Kind.STOP)
+                .setFromNode(nameOf(task.node()))
+                .build())
         .toList();
   }
 
@@ -158,11 +157,10 @@ final class SlotOutcome {
             && after
                 .nodes()
                 .find(task.node())
-                .filter(
-                    node ->
-                        node.isDown()
-                            || node.isDrained()
-                            || new VolumeRule(after).awaitsMove(task, node))
+                .filter(node ->
+                    node.isDown()
+                        || node.isDrained()
+                        || new VolumeRule(after).awaitsMove(task, node))
                 .isPresent();
     return mustLeave || task.state() != TaskState.RUNNING ? Optional.of(task) : Optional.empty();
   }
@@ -197,37 +195,34 @@ final class SlotOutcome {
     VolumeRule rule = new VolumeRule(before);
     return rule.homes(next).stream()
         .filter(home -> !rule.isShared(home) || !rule.reaches(next.node(), home))
-        .filter(
-            home ->
-                !hasMoved(home)
-                    && !(home.node().equals(next.node())
-                        && after
-                            .nodes()
-                            .find(home.node())
-                            .filter(DrainPolicy::movesVolumes)
-                            .isPresent()))
+        .filter(home ->
+            !hasMoved(home)
+                && !(home.node().equals(next.node())
+                    && after
+                        .nodes()
+                        .find(home.node())
+                        .filter(DrainPolicy::movesVolumes)
+                        .isPresent()))
         .map(VolumeRule.Home::node)
         .filter(
             node -> scenario.vacates(node) || (next.occupiesNode() && !next.node().equals(node)))
         .findFirst()
-        .map(
-            node ->
-                VolumeLeft.newBuilder()
-                    .setService(service())
-                    .setTask(taskName())
-                    .setNode(nameOf(node))
-                    .addAllVolumes(volumes)
-                    .setLost(scenario.lost().contains(node))
-                    .build());
+        .map(node ->
+            VolumeLeft.newBuilder()
+                .setService(service())
+                .setTask(taskName())
+                .setNode(nameOf(node))
+                .addAllVolumes(volumes)
+                .setLost(scenario.lost().contains(node))
+                .build());
   }
 
   private boolean hasMoved(VolumeRule.Home home) {
     return Volumes.operations(after, home.volume(), home.node())
-        .anyMatch(
-            move ->
-                !move.isUnsuccessful()
-                    && VolumeOperations.find(before, move.id())
-                        .filter(old -> !old.isTransferring())
-                        .isEmpty());
+        .anyMatch(move ->
+            !move.isUnsuccessful()
+                && VolumeOperations.find(before, move.id())
+                    .filter(old -> !old.isTransferring())
+                    .isEmpty());
   }
 }

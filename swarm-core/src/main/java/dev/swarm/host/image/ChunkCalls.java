@@ -38,12 +38,11 @@ public final class ChunkCalls<T> implements AutoCloseable {
 
   public void start(Callable<T> call) {
     inFlight.add(
-        threads.submit(
-            () -> {
-              long start = clock.nanoTime();
-              T result = call.call();
-              return new Answer<>(result, clock.nanoTime() - start);
-            }));
+        threads.submit(() -> {
+          long start = clock.nanoTime();
+          T result = call.call();
+          return new Answer<>(result, clock.nanoTime() - start);
+        }));
   }
 
   /** Waits for the oldest call, and returns its result or throws its exception. */

@@ -46,10 +46,9 @@ public final class InspectedImage extends ImageSource {
     List<Map<?, ?>> details =
         new DockerImageSource(String.join(" or ", names), System.getenv()).inspect(names, json);
     return IntStream.range(0, names.size())
-        .mapToObj(
-            i ->
-                new InspectedImage(
-                    new DockerImageSource(names.get(i), System.getenv()), details.get(i)))
+        .mapToObj(i ->
+            new InspectedImage(
+                new DockerImageSource(names.get(i), System.getenv()), details.get(i)))
         .toList();
   }
 

@@ -42,10 +42,8 @@ record SavedImage(TarFile archive, ByteString config, List<?> layers) implements
       if (entry instanceof Map<?, ?> image
           && (images.size() == 1
               || list(image, "RepoTags").stream()
-                  .anyMatch(
-                      tag ->
-                          PushedReference.of(String.valueOf(tag))
-                              .equals(PushedReference.of(name))))) {
+                  .anyMatch(tag ->
+                      PushedReference.of(String.valueOf(tag)).equals(PushedReference.of(name))))) {
         return new SavedImage(
             archive, small(archive, String.valueOf(image.get("Config"))), list(image, "Layers"));
       }
@@ -122,11 +120,10 @@ record SavedImage(TarFile archive, ByteString config, List<?> layers) implements
         .limit(1)
         .flatMap(path -> archive.find(String.valueOf(path)).stream())
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IOException(
-                    "the image's archive lacks layer %d, which the engine did not export: remove the image and its base image, then pull or build them again"
-                        .formatted(position + 1)));
+        .orElseThrow(() ->
+            new IOException(
+                "the image's archive lacks layer %d, which the engine did not export: remove the image and its base image, then pull or build them again"
+                    .formatted(position + 1)));
   }
 
   @Override

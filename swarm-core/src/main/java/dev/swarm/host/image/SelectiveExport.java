@@ -154,16 +154,15 @@ final class SelectiveExport implements ExportedImage {
     CompletableFuture<Optional<Offer>> next = new CompletableFuture<>();
     offer = next;
     try (ExecutorService pushing = NodeThreads.executor("swarm-export")) {
-      pushing.execute(
-          () -> {
-            try {
-              push(digest);
-            } catch (IOException e) {
-              // If the layer has not arrived, the caller exports the whole image.
-            } finally {
-              next.complete(Optional.empty());
-            }
-          });
+      pushing.execute(() -> {
+        try {
+          push(digest);
+        } catch (IOException e) {
+          // If the layer has not arrived, the caller exports the whole image.
+        } finally {
+          next.complete(Optional.empty());
+        }
+      });
       Optional<Offer> layer = next.join();
       if (layer.isPresent()) {
         try {

@@ -28,15 +28,14 @@ public final class PipedContent extends FilterInputStream {
   public static InputStream of(Writer writer) throws IOException {
     Pipe pipe = Pipe.open();
     PipedContent content = new PipedContent(pipe);
-    NodeThreads.start(
-        () -> {
-          try (OutputStream out = Channels.newOutputStream(pipe.sink())) {
-            writer.write(out);
-          } catch (IOException | RuntimeException | Error e) {
-            content.failure.complete(Optional.of(e));
-          }
-          content.failure.complete(Optional.empty());
-        });
+    NodeThreads.start(() -> {
+      try (OutputStream out = Channels.newOutputStream(pipe.sink())) {
+        writer.write(out);
+      } catch (IOException | RuntimeException | Error e) {
+        content.failure.complete(Optional.of(e));
+      }
+      content.failure.complete(Optional.empty());
+    });
     return content;
   }
 

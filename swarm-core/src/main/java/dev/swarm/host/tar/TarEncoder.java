@@ -154,12 +154,9 @@ public final class TarEncoder {
     header.put(TarHeader.MINOR, entry.minor());
     entry
         .xattrs()
-        .forEach(
-            (key, value) ->
-                record(
-                    pax,
-                    TarHeader.XATTR_PREFIX + key.replace("%", "%25").replace("=", "%3D"),
-                    value));
+        .forEach((key, value) ->
+            record(
+                pax, TarHeader.XATTR_PREFIX + key.replace("%", "%25").replace("=", "%3D"), value));
     return header;
   }
 

@@ -62,12 +62,11 @@ public final class TarHeader {
     return OTHER_FORMATS.entrySet().stream()
         .filter(format -> start.startsWith(format.getKey()))
         .findAny()
-        .map(
-            format ->
-                malformed(
-                    "it has the "
-                        + format.getValue()
-                        + " format; convert it to a tar or tar.gz archive"));
+        .map(format ->
+            malformed(
+                "it has the "
+                    + format.getValue()
+                    + " format; convert it to a tar or tar.gz archive"));
   }
 
   public boolean isZero() {

@@ -154,11 +154,10 @@ final class DockerSwarmFixture {
   /** Allocates an address; empty on a node-local network. */
   private String address(String network) {
     return network(network).getIpam().getConfigsList().stream()
-        .map(
-            config ->
-                config
-                    .getSubnet()
-                    .replace(".0/", "." + (1 + lastAddress.merge(network, 1, Integer::sum)) + "/"))
+        .map(config ->
+            config
+                .getSubnet()
+                .replace(".0/", "." + (1 + lastAddress.merge(network, 1, Integer::sum)) + "/"))
         .findFirst()
         .orElse("");
   }
@@ -197,11 +196,10 @@ final class DockerSwarmFixture {
     }
     spec.getEndpoint().getPortsList().stream()
         .sorted(Comparator.comparing(ServiceConverter::lacksNumber))
-        .map(
-            port ->
-                ServiceConverter.lacksNumber(port)
-                    ? port.toBuilder().setPublishedPort(nextPort++).build()
-                    : port)
+        .map(port ->
+            ServiceConverter.lacksNumber(port)
+                ? port.toBuilder().setPublishedPort(nextPort++).build()
+                : port)
         .forEach(endpoint::addPorts);
     if (!dnsrr) {
       // An update that publishes the first port appends the ingress address.

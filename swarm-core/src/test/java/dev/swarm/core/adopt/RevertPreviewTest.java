@@ -37,11 +37,10 @@ class RevertPreviewTest {
 
   RevertPreviewTest() {
     cluster.cluster();
-    editCluster(
-        object -> {
-          object.clearNetworkBootstrapKeys();
-          object.getUnlockKeysBuilder(0).setSubsystem("swarm-manager");
-        });
+    editCluster(object -> {
+      object.clearNetworkBootstrapKeys();
+      object.getUnlockKeysBuilder(0).setSubsystem("swarm-manager");
+    });
     rotateKeys();
     manager = cluster.node("m", Node.State.READY, NodeRole.MANAGER);
     worker = cluster.node("w", Node.State.READY, NodeRole.WORKER);
@@ -160,11 +159,10 @@ class RevertPreviewTest {
   @Test
   void joinedChangedAndRemovedNodesAreListed() {
     cluster.node("x", Node.State.READY, NodeRole.WORKER);
-    editWorker(
-        spec ->
-            spec.setAvailability(NodeSpec.Availability.PAUSE)
-                .getAnnotationsBuilder()
-                .putLabels("zone\u001b", "a"));
+    editWorker(spec ->
+        spec.setAvailability(NodeSpec.Availability.PAUSE)
+            .getAnnotationsBuilder()
+            .putLabels("zone\u001b", "a"));
     List<String> changes = changes();
     assertEquals(3, changes.size());
     assertTrue(changes.get(0).startsWith("NODE host-w: changes to these labels"), changes.get(0));
@@ -178,12 +176,11 @@ class RevertPreviewTest {
 
   @Test
   void rotatedTokensAndKeysAreListedWithoutTheirValues() {
-    editCluster(
-        object -> {
-          object.getRootCaBuilder().getJoinTokensBuilder().setWorker("worker-2");
-          object.getUnlockKeysBuilder(0).setKey(ByteString.copyFromUtf8("other"));
-          object.getSpecBuilder().getOrchestrationBuilder().setTaskHistoryRetentionLimit(1);
-        });
+    editCluster(object -> {
+      object.getRootCaBuilder().getJoinTokensBuilder().setWorker("worker-2");
+      object.getUnlockKeysBuilder(0).setKey(ByteString.copyFromUtf8("other"));
+      object.getSpecBuilder().getOrchestrationBuilder().setTaskHistoryRetentionLimit(1);
+    });
 
     assertEquals(
         List.of(
@@ -206,12 +203,8 @@ class RevertPreviewTest {
     editCluster(object -> object.getRootCaBuilder().getRootRotationBuilder());
     assertEquals(List.of(RevertRules.ROOT_ROTATED), refusals());
 
-    editCluster(
-        object ->
-            object
-                .getRootCaBuilder()
-                .clearRootRotation()
-                .setCaCert(ByteString.copyFromUtf8("new")));
+    editCluster(object ->
+        object.getRootCaBuilder().clearRootRotation().setCaCert(ByteString.copyFromUtf8("new")));
     assertEquals(List.of(RevertRules.ROOT_ROTATED), refusals());
   }
 

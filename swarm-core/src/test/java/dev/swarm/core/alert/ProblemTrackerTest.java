@@ -102,12 +102,9 @@ class ProblemTrackerTest {
     see(
         20,
         IntStream.rangeClosed(0, 500)
-            .mapToObj(
-                i ->
-                    problem(
-                            i < 500 ? ProblemKind.RUN_FAILED : ProblemKind.VOLUME_DATA_MISSING,
-                            "n" + i)
-                        .build())
+            .mapToObj(i ->
+                problem(i < 500 ? ProblemKind.RUN_FAILED : ProblemKind.VOLUME_DATA_MISSING, "n" + i)
+                    .build())
             .toArray(Problem[]::new));
     assertEquals(
         "volume/n500", outbox.getAlerts(ProblemTracker.ALERTS_MAX).getProblem().getObject());

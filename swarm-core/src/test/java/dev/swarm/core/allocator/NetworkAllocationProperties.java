@@ -119,14 +119,12 @@ class NetworkAllocationProperties {
       Map<String, Set<Boolean>> kinds = new HashMap<>();
       clusterFixture.tasks().stream()
           .filter(Task::bindsNetworks)
-          .forEach(
-              task ->
-                  task.networks()
-                      .forEach(
-                          at ->
-                              kinds
-                                  .computeIfAbsent(at.network(), n -> new HashSet<>())
-                                  .add(clusterFixture.node(task.node()).carriesOverlaysAsTold())));
+          .forEach(task ->
+              task.networks()
+                  .forEach(at ->
+                      kinds
+                          .computeIfAbsent(at.network(), n -> new HashSet<>())
+                          .add(clusterFixture.node(task.node()).carriesOverlaysAsTold())));
       kinds.forEach((network, at) -> assertEquals(1, at.size(), network));
     }
   }
@@ -313,10 +311,7 @@ class NetworkAllocationProperties {
             .map(config -> Subnet.parse(config.getSubnet()).orElseThrow())
             .toList();
     IntStream.range(0, subnets.size())
-        .forEach(
-            i ->
-                subnets
-                    .subList(0, i)
-                    .forEach(other -> assertFalse(other.overlaps(subnets.get(i)))));
+        .forEach(i ->
+            subnets.subList(0, i).forEach(other -> assertFalse(other.overlaps(subnets.get(i)))));
   }
 }

@@ -55,11 +55,10 @@ class DeployControllerTest {
   void rollbackHappensAlthoughTheLeaderChangesEverySecond() {
     stack.deploy(stack.request(WEB));
     stack.start(stack.guarded(image(WEB, BROKEN), DB));
-    stack.runUntil(
-        deploy -> {
-          stack.cluster.failOver();
-          return !DeployReport.isActive(deploy);
-        });
+    stack.runUntil(deploy -> {
+      stack.cluster.failOver();
+      return !DeployReport.isActive(deploy);
+    });
     stack.finish(State.ROLLED_BACK);
     assertEquals(Map.of("web", "one"), stack.images());
   }

@@ -175,15 +175,13 @@ final class DeployFixture {
     for (int second = 0; second < time.toSeconds(); second++) {
       cluster.apply(
           cluster.tasks().stream()
-              .filter(
-                  task ->
-                      task.isDispatched()
-                          && !task.state().isTerminal()
-                          && task.state().isBefore(next(task)))
-              .map(
-                  task ->
-                      Change.AdvanceTask.report(
-                          task.id(), TaskStatus.of(next(task), cluster.now(), "")))
+              .filter(task ->
+                  task.isDispatched()
+                      && !task.state().isTerminal()
+                      && task.state().isBefore(next(task)))
+              .map(task ->
+                  Change.AdvanceTask.report(
+                      task.id(), TaskStatus.of(next(task), cluster.now(), "")))
               .toArray(Change[]::new));
       cluster.advanceTime(Duration.ofSeconds(1));
     }

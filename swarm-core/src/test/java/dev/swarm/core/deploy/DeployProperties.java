@@ -158,15 +158,14 @@ class DeployProperties {
     return plan.getServicesList().stream()
         .filter(StackPlan.Service::hasAfter)
         .map(side)
-        .map(
-            spec ->
-                with(
-                    spec,
-                    s ->
-                        s.getTaskBuilder()
-                            .getContainerBuilder()
-                            .getSecretsBuilderList()
-                            .forEach(secret -> secret.clearSecretId())))
+        .map(spec ->
+            with(
+                spec,
+                s ->
+                    s.getTaskBuilder()
+                        .getContainerBuilder()
+                        .getSecretsBuilderList()
+                        .forEach(secret -> secret.clearSecretId())))
         .toList();
   }
 

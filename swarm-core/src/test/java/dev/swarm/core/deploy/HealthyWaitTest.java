@@ -49,10 +49,8 @@ class HealthyWaitTest {
         stack.cluster.tasks().stream()
             .filter(Task::isRunnable)
             .filter(task -> task.state().isBefore(state))
-            .map(
-                task ->
-                    Change.AdvanceTask.report(
-                        task.id(), TaskStatus.of(state, stack.cluster.now(), "")))
+            .map(task ->
+                Change.AdvanceTask.report(task.id(), TaskStatus.of(state, stack.cluster.now(), "")))
             .toArray(Change[]::new));
   }
 

@@ -219,10 +219,9 @@ class RouteDeployTest {
     assertEquals("shop_staff", web().spec().getTask().getContainer().getSecrets(0).getSecretName());
     assertTrue(
         stack.snapshot().secrets().stream()
-            .anyMatch(
-                secret ->
-                    secret.name().equals("shop_staff")
-                        && !secret.data().toStringUtf8().contains("bob")));
+            .anyMatch(secret ->
+                secret.name().equals("shop_staff")
+                    && !secret.data().toStringUtf8().contains("bob")));
   }
 
   @Test

@@ -102,13 +102,12 @@ class GossipCodecProperties {
     List<Peer> peers =
         random
             .ints(random.nextInt(50))
-            .mapToObj(
-                bits ->
-                    new Peer(
-                        Integer.toHexString(bits),
-                        new MemberAddress(new Ipv4(bits), 1 + random.nextInt(65_535)),
-                        Integer.toUnsignedLong(random.nextInt()),
-                        State.values()[random.nextInt(4)]))
+            .mapToObj(bits ->
+                new Peer(
+                    Integer.toHexString(bits),
+                    new MemberAddress(new Ipv4(bits), 1 + random.nextInt(65_535)),
+                    Integer.toUnsignedLong(random.nextInt()),
+                    State.values()[random.nextInt(4)]))
             .toList();
     byte[] state = new byte[random.nextInt(70_000)];
     random.nextBytes(state);

@@ -92,18 +92,17 @@ final class GossipSimulation {
     SimulatedHost machine = machine(host);
     machine
         .member()
-        .ifPresent(
-            member -> {
-              machine.leaves = true;
-              member.leave();
-              later(
-                  GOODBYE,
-                  () -> {
-                    if (machine.has(member)) {
-                      machine.end();
-                    }
-                  });
-            });
+        .ifPresent(member -> {
+          machine.leaves = true;
+          member.leave();
+          later(
+              GOODBYE,
+              () -> {
+                if (machine.has(member)) {
+                  machine.end();
+                }
+              });
+        });
   }
 
   void cut(int host) {
@@ -283,9 +282,8 @@ final class GossipSimulation {
     for (SimulatedHost machine : machines.values()) {
       machine
           .rows()
-          .forEach(
-              (network, rows) ->
-                  truth.computeIfAbsent(network, key -> new HashSet<>()).addAll(rows));
+          .forEach((network, rows) ->
+              truth.computeIfAbsent(network, key -> new HashSet<>()).addAll(rows));
     }
     if (behind.filter(machine -> !machine.knows(truth)).isEmpty()) {
       behind = machines.values().stream().filter(machine -> !machine.knows(truth)).findFirst();

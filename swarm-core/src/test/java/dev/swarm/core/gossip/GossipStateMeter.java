@@ -38,13 +38,12 @@ final class GossipStateMeter {
 
   List<String> grownSince(GossipStateMeter before, int slack) {
     List<String> grown = new ArrayList<>();
-    sizes.forEach(
-        (field, size) -> {
-          int known = before.sizes.getOrDefault(field, 0);
-          if (size > known + slack) {
-            grown.add("%s held %d and holds %d".formatted(field, known, size));
-          }
-        });
+    sizes.forEach((field, size) -> {
+      int known = before.sizes.getOrDefault(field, 0);
+      if (size > known + slack) {
+        grown.add("%s held %d and holds %d".formatted(field, known, size));
+      }
+    });
     return grown;
   }
 

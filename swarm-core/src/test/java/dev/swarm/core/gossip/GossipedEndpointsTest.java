@@ -128,12 +128,11 @@ class GossipedEndpointsTest {
     }
     own.endpoints()
         .values()
-        .forEach(
-            mine -> {
-              String at = mine.address().toString();
-              rows.add(peer(mine.task().value(), at, "", "192.168.7.9"));
-              rows.add(task(mine.task().value(), at, ServiceRow.newBuilder().setServiceId("x")));
-            });
+        .forEach(mine -> {
+          String at = mine.address().toString();
+          rows.add(peer(mine.task().value(), at, "", "192.168.7.9"));
+          rows.add(task(mine.task().value(), at, ServiceRow.newBuilder().setServiceId("x")));
+        });
     assertEquals(own, OthersRows.in(own, SELF, rows));
   }
 

@@ -69,17 +69,13 @@ final class SimulatedHost {
 
   private List<TableRow> rows(String owner, SortedMap<Integer, Container> containers) {
     List<TableRow> rows = new ArrayList<>();
-    containers.forEach(
-        (container, how) -> {
-          String key = owner + "." + container;
-          rows.add(new TableRow(TableRow.PEERS, key, ByteString.copyFromUtf8(at.toString())));
-          ServiceRow named =
-              ServiceRow.newBuilder()
-                  .setName(key)
-                  .setServiceDisabled(how == Container.DRAINS)
-                  .build();
-          rows.add(new TableRow(TableRow.SERVICES, key, named.toByteString()));
-        });
+    containers.forEach((container, how) -> {
+      String key = owner + "." + container;
+      rows.add(new TableRow(TableRow.PEERS, key, ByteString.copyFromUtf8(at.toString())));
+      ServiceRow named =
+          ServiceRow.newBuilder().setName(key).setServiceDisabled(how == Container.DRAINS).build();
+      rows.add(new TableRow(TableRow.SERVICES, key, named.toByteString()));
+    });
     return rows;
   }
 
@@ -96,12 +92,11 @@ final class SimulatedHost {
     member.news().ifPresent(news -> told = news);
     Map<String, Set<TableRow>> others = new TreeMap<>();
     rows()
-        .forEach(
-            (network, own) -> {
-              Set<TableRow> rows = new HashSet<>(truth.getOrDefault(network, Set.of()));
-              own.forEach(rows::remove);
-              others.put(network, rows);
-            });
+        .forEach((network, own) -> {
+          Set<TableRow> rows = new HashSet<>(truth.getOrDefault(network, Set.of()));
+          own.forEach(rows::remove);
+          others.put(network, rows);
+        });
     Map<String, Set<TableRow>> received = new TreeMap<>();
     told.forEach((network, rows) -> received.put(network, new HashSet<>(rows)));
     return received.equals(others);

@@ -147,13 +147,12 @@ class AdviceTest {
   @Test
   void logOptionsOfTheSwarmCountWithoutADriver() {
     cluster.cluster(7, 5);
-    edit(
-        swarm ->
-            swarm
-                .getSpecBuilder()
-                .getTaskDefaultsBuilder()
-                .getLogDriverBuilder()
-                .putOptions("max-size", "1m"));
+    edit(swarm ->
+        swarm
+            .getSpecBuilder()
+            .getTaskDefaultsBuilder()
+            .getLogDriverBuilder()
+            .putOptions("max-size", "1m"));
     assertEquals("ImagePruningOff", kinds());
   }
 }

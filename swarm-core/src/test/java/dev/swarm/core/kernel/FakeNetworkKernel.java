@@ -167,9 +167,8 @@ final class FakeNetworkKernel {
   private static boolean isReachable(Namespace.Builder in, Route route) {
     return isUp(in, route.link())
         && in.addresses.stream()
-            .anyMatch(
-                held ->
-                    held.link().equals(route.link()) && held.address().contains(route.gateway()));
+            .anyMatch(held ->
+                held.link().equals(route.link()) && held.address().contains(route.gateway()));
   }
 
   private static void deleteAddress(Namespace.Builder in, KernelCommand.DeleteAddress delete) {

@@ -60,17 +60,16 @@ class IncrementalKernelDiffProperties {
   private static NetworkView edited(
       NetworkView view, RandomNetworkGenerator views, Random random, int news) {
     SortedMap<String, NetworkState> next = new TreeMap<>(view.networks());
-    next.replaceAll(
-        (id, state) -> {
-          int number = id.charAt(id.length() - 1) - '0';
-          NetworkChange all = NetworkChange.between(state, views.network(number));
-          return state.apply(
-              new NetworkChange(
-                  Optional.empty(),
-                  some(all.endpoints(), random, news),
-                  some(all.services(), random, random.nextInt(2)),
-                  some(all.nodes(), random, random.nextInt(2))));
-        });
+    next.replaceAll((id, state) -> {
+      int number = id.charAt(id.length() - 1) - '0';
+      NetworkChange all = NetworkChange.between(state, views.network(number));
+      return state.apply(
+          new NetworkChange(
+              Optional.empty(),
+              some(all.endpoints(), random, news),
+              some(all.services(), random, random.nextInt(2)),
+              some(all.nodes(), random, random.nextInt(2))));
+    });
     return new NetworkView(2, next);
   }
 
@@ -87,14 +86,13 @@ class IncrementalKernelDiffProperties {
   private static NodeFacts facts(NetworkView view, Random random) {
     SortedMap<String, SortedMap<Ipv4, String>> vethPairs = new TreeMap<>();
     view.networks()
-        .forEach(
-            (id, state) -> {
-              SortedMap<Ipv4, String> plugged = new TreeMap<>();
-              state.endpoints().stream()
-                  .filter(endpoint -> random.nextInt(3) == 0)
-                  .forEach(one -> plugged.put(one.address(), id + one.address()));
-              vethPairs.put(id, plugged);
-            });
+        .forEach((id, state) -> {
+          SortedMap<Ipv4, String> plugged = new TreeMap<>();
+          state.endpoints().stream()
+              .filter(endpoint -> random.nextInt(3) == 0)
+              .forEach(one -> plugged.put(one.address(), id + one.address()));
+          vethPairs.put(id, plugged);
+        });
     Set<LocalPort> local = new HashSet<>();
     Set<PublishedPort> held = new HashSet<>();
     if (random.nextInt(3) == 0) {

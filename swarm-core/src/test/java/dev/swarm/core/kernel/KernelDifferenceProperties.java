@@ -21,17 +21,16 @@ class KernelDifferenceProperties {
   private static NodeFacts facts(Random random, NetworkView view) {
     SortedMap<String, SortedMap<Ipv4, String>> ports = new TreeMap<>();
     view.networks()
-        .forEach(
-            (id, state) -> {
-              SortedMap<Ipv4, String> plugged = new TreeMap<>();
-              for (NetworkEndpoint endpoint : state.endpoints().values()) {
-                boolean here = endpoint.node().equals(RandomNetworkGenerator.node(0));
-                if (here || random.nextInt(8) == 0) {
-                  plugged.put(endpoint.address(), id + endpoint.address());
-                }
-              }
-              ports.put(id, plugged);
-            });
+        .forEach((id, state) -> {
+          SortedMap<Ipv4, String> plugged = new TreeMap<>();
+          for (NetworkEndpoint endpoint : state.endpoints().values()) {
+            boolean here = endpoint.node().equals(RandomNetworkGenerator.node(0));
+            if (here || random.nextInt(8) == 0) {
+              plugged.put(endpoint.address(), id + endpoint.address());
+            }
+          }
+          ports.put(id, plugged);
+        });
     Set<String> settings = new HashSet<>(Settings.asked());
     if (random.nextInt(4) == 0) {
       settings.remove(Settings.FILTER_BRIDGES);

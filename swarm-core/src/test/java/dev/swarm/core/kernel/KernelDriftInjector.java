@@ -34,14 +34,10 @@ final class KernelDriftInjector {
       case 1 -> any(in.links().keySet()).ifPresent(link -> deleteLink(name, link));
       case 2 ->
           any(in.links().entrySet())
-              .ifPresent(
-                  link ->
-                      kernel.run(
-                          new KernelCommand.SetLink(
-                              name,
-                              link.getKey(),
-                              link.getValue(),
-                              link.getValue().withUp(false))));
+              .ifPresent(link ->
+                  kernel.run(
+                      new KernelCommand.SetLink(
+                          name, link.getKey(), link.getValue(), link.getValue().withUp(false))));
       case 3 ->
           any(in.addresses())
               .ifPresent(address -> kernel.run(new KernelCommand.DeleteAddress(name, address)));
@@ -51,17 +47,14 @@ final class KernelDriftInjector {
                   neighbour -> kernel.run(new KernelCommand.DeleteNeighbour(name, neighbour)));
       case 5 ->
           any(in.bridge().entrySet())
-              .ifPresent(
-                  row ->
-                      kernel.run(
-                          new KernelCommand.DeleteBridgeRow(name, row.getKey(), row.getValue())));
+              .ifPresent(row ->
+                  kernel.run(
+                      new KernelCommand.DeleteBridgeRow(name, row.getKey(), row.getValue())));
       case 6 ->
           any(in.tunnel().entrySet())
-              .ifPresent(
-                  row ->
-                      kernel.run(
-                          new KernelCommand.PutTunnelRow(
-                              name, row.getKey(), Ipv4.of("192.168.7.99"))));
+              .ifPresent(row ->
+                  kernel.run(
+                      new KernelCommand.PutTunnelRow(name, row.getKey(), Ipv4.of("192.168.7.99"))));
       case 7 ->
           any(in.tables().keySet())
               .ifPresent(table -> kernel.run(new KernelCommand.DeleteTable(name, table)));
@@ -86,25 +79,21 @@ final class KernelDriftInjector {
 
   private void chain(String name, Map.Entry<String, NftTable> table) {
     Optional<Map.Entry<String, NftChain>> chain = any(table.getValue().chains().entrySet());
-    chain.ifPresent(
-        found ->
-            kernel.run(
-                random.nextBoolean()
-                    ? new KernelCommand.FlushChain(name, table.getKey(), found.getKey())
-                    : new KernelCommand.AddRuleTo(
-                        name, table.getKey(), found.getKey(), "counter drop")));
+    chain.ifPresent(found ->
+        kernel.run(
+            random.nextBoolean()
+                ? new KernelCommand.FlushChain(name, table.getKey(), found.getKey())
+                : new KernelCommand.AddRuleTo(
+                    name, table.getKey(), found.getKey(), "counter drop")));
   }
 
   private void element(String name, Map.Entry<String, NftTable> table) {
     any(table.getValue().sets().entrySet())
-        .ifPresent(
-            set ->
-                any(set.getValue().elements().keySet())
-                    .ifPresent(
-                        key ->
-                            kernel.run(
-                                new KernelCommand.DeleteElement(
-                                    name, table.getKey(), set.getKey(), key))));
+        .ifPresent(set ->
+            any(set.getValue().elements().keySet())
+                .ifPresent(key ->
+                    kernel.run(
+                        new KernelCommand.DeleteElement(name, table.getKey(), set.getKey(), key))));
   }
 
   private void add(String name, Namespace in) {

@@ -55,10 +55,8 @@ class PlanSummaryTest {
     ServiceId id = clusterFixture.service(ServiceSpecFixtures.replicated("web", 1));
     List<Command> many =
         IntStream.range(0, 9)
-            .<Command>mapToObj(
-                code ->
-                    Command.callOff(
-                        new TaskId("t" + code), TaskState.SHUTDOWN, new Cause.Exited(code)))
+            .<Command>mapToObj(code ->
+                Command.callOff(new TaskId("t" + code), TaskState.SHUTDOWN, new Cause.Exited(code)))
             .toList();
     assertEquals(
         "service web: 1 marked for shutdown (exited with 0); 1 marked for shutdown (exited with 1);"

@@ -60,15 +60,14 @@ final class MaintenanceFixture implements MaintenanceFacts {
     var answer = Optional.of(new ManagerHealth.Answer(trial, trial, ManagerHealth.Disk.NONE));
     List<ManagerHealth> managers =
         List.of("m1", "m2", "m3").stream()
-            .map(
-                id ->
-                    new ManagerHealth(
-                        id,
-                        id,
-                        id,
-                        id.equals(leader),
-                        answer.filter(unused -> !unresponsive.contains(id)),
-                        ""))
+            .map(id ->
+                new ManagerHealth(
+                    id,
+                    id,
+                    id,
+                    id.equals(leader),
+                    answer.filter(unused -> !unresponsive.contains(id)),
+                    ""))
             .toList();
     return HealthFacts.of(
         cluster.now(),

@@ -37,11 +37,10 @@ class DnsResolutionProperties {
 
   private static void everywhere(NetworkView view, Check check) {
     view.networks()
-        .forEach(
-            (network, state) ->
-                state.endpoints().values().stream()
-                    .filter(endpoint -> endpoint.node().equals(SELF))
-                    .forEach(asking -> names().forEach(name -> check.of(network, asking, name))));
+        .forEach((network, state) ->
+            state.endpoints().values().stream()
+                .filter(endpoint -> endpoint.node().equals(SELF))
+                .forEach(asking -> names().forEach(name -> check.of(network, asking, name))));
   }
 
   @Property
@@ -83,22 +82,20 @@ class DnsResolutionProperties {
         (network, asking, name) -> {
           Answer answer = names.answer(network, asking.address(), address(name), 0);
           view.networks()
-              .forEach(
-                  (other, state) ->
-                      state
-                          .endpoints()
-                          .find(asking.task())
-                          .filter(endpoint -> endpoint.node().equals(SELF))
-                          .ifPresent(
-                              endpoint ->
-                                  assertEquals(
-                                      output(answer),
-                                      output(
-                                          names.answer(
-                                              other,
-                                              endpoint.address(),
-                                              address(name.toUpperCase(Locale.ROOT)),
-                                              0)))));
+              .forEach((other, state) ->
+                  state
+                      .endpoints()
+                      .find(asking.task())
+                      .filter(endpoint -> endpoint.node().equals(SELF))
+                      .ifPresent(endpoint ->
+                          assertEquals(
+                              output(answer),
+                              output(
+                                  names.answer(
+                                      other,
+                                      endpoint.address(),
+                                      address(name.toUpperCase(Locale.ROOT)),
+                                      0)))));
         });
   }
 
@@ -142,19 +139,17 @@ class DnsResolutionProperties {
                 fresh.answer(network, asking.address(), address(name), 0),
                 names.answer(network, asking.address(), address(name), 0)));
     view.networks()
-        .forEach(
-            (network, state) ->
-                state.endpoints().values().stream()
-                    .filter(endpoint -> endpoint.node().equals(SELF))
-                    .forEach(
-                        asking -> {
-                          for (int host = 0; host < 256; host++) {
-                            String name = host + ".1.0.10.in-addr.arpa";
-                            Question who = new Question(name, Question.Kind.POINTER);
-                            assertEquals(
-                                fresh.answer(network, asking.address(), who, 0),
-                                names.answer(network, asking.address(), who, 0));
-                          }
-                        }));
+        .forEach((network, state) ->
+            state.endpoints().values().stream()
+                .filter(endpoint -> endpoint.node().equals(SELF))
+                .forEach(asking -> {
+                  for (int host = 0; host < 256; host++) {
+                    String name = host + ".1.0.10.in-addr.arpa";
+                    Question who = new Question(name, Question.Kind.POINTER);
+                    assertEquals(
+                        fresh.answer(network, asking.address(), who, 0),
+                        names.answer(network, asking.address(), who, 0));
+                  }
+                }));
   }
 }

@@ -25,11 +25,10 @@ class IpAddressTest {
             "2001:db8:0:1:1:1:1:1", "2001:db8:0:1:1:1:1:1",
             "fd00:1:0:0:0:0:0:0", "fd00:1::",
             "0:0:0:0:0:0:0:0", "::")
-        .forEach(
-            (text, canonical) -> {
-              assertEquals(canonical, parse(text).toString());
-              assertEquals(Optional.of(parse(text)), IpAddress.of(parse(text).bytes()));
-            });
+        .forEach((text, canonical) -> {
+          assertEquals(canonical, parse(text).toString());
+          assertEquals(Optional.of(parse(text)), IpAddress.of(parse(text).bytes()));
+        });
   }
 
   @Test

@@ -363,15 +363,14 @@ class FailoverTest {
       trace.append("\nstep " + step + ", down " + cluster.snapshot().down().keys());
       cluster
           .liveTasks(id)
-          .forEach(
-              t ->
-                  trace.append(
-                      List.of(
-                          t.id(),
-                          t.node(),
-                          t.state(),
-                          t.template().spec().getContainer().getImage(),
-                          t.attempt().cause())));
+          .forEach(t ->
+              trace.append(
+                  List.of(
+                      t.id(),
+                      t.node(),
+                      t.state(),
+                      t.template().spec().getContainer().getImage(),
+                      t.attempt().cause())));
     }
     cluster.snapshot().down().keys().forEach(node -> cluster.state(node, READY));
     for (int i = 0; i < 3; i++) {

@@ -90,9 +90,8 @@ final class FullScanUpdater {
     }
     if (skipped) {
       made.filter(task -> !old.isEmpty())
-          .ifPresent(
-              task ->
-                  plan.add(Command.callOff(task.id(), TaskState.SHUTDOWN, Cause.Plain.SUPERSEDED)));
+          .ifPresent(task ->
+              plan.add(Command.callOff(task.id(), TaskState.SHUTDOWN, Cause.Plain.SUPERSEDED)));
       return;
     }
     if (slot instanceof Slot.OnNode(NodeId node) && snapshot.down().contains(node)) {

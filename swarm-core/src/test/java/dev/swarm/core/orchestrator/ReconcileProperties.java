@@ -165,17 +165,16 @@ class ReconcileProperties {
   // Whether the plan only advances an update, which follows once slots are filled.
   private static boolean isUpdateOnly(Plan plan) {
     return plan.commands().stream()
-        .allMatch(
-            command ->
-                switch (command) {
-                  case dev.swarm.core.plan.Command.Create create -> !create.attempt().restart();
-                  case dev.swarm.core.plan.Command.Make make ->
-                      make.change() instanceof Change.PutService
-                          || make.change() instanceof Change.AdvanceTask
-                          || (make.change() instanceof Change.Put<?> put
-                              && put.object() instanceof RolloutHistory);
-                  case dev.swarm.core.plan.Command.Draw ignored -> false;
-                });
+        .allMatch(command ->
+            switch (command) {
+              case dev.swarm.core.plan.Command.Create create -> !create.attempt().restart();
+              case dev.swarm.core.plan.Command.Make make ->
+                  make.change() instanceof Change.PutService
+                      || make.change() instanceof Change.AdvanceTask
+                      || (make.change() instanceof Change.Put<?> put
+                          && put.object() instanceof RolloutHistory);
+              case dev.swarm.core.plan.Command.Draw ignored -> false;
+            });
   }
 
   @Property(tries = 300)
@@ -209,10 +208,8 @@ class ReconcileProperties {
     for (Service service : clusterFixture.snapshot().services().values()) {
       Set<Slot> filled =
           clusterFixture.tasks(service.id()).stream()
-              .filter(
-                  t ->
-                      t.isRunnable()
-                          || (endedPermanently(service, t) && !isHistory(clusterFixture, t)))
+              .filter(t ->
+                  t.isRunnable() || (endedPermanently(service, t) && !isHistory(clusterFixture, t)))
               .map(Task::slot)
               .collect(Collectors.toSet());
       int expected =

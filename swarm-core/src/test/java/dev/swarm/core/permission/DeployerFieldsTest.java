@@ -58,21 +58,20 @@ class DeployerFieldsTest {
   private final DeployerFixture shop = new DeployerFixture();
 
   private final ServiceSpec base =
-      web(
-          spec -> {
-            mount(spec, Mount.Type.VOLUME, "shop_data");
-            spec.getTaskBuilder().addNetworksBuilder().setTarget(shop.network("shop_net", "shop"));
-            var container = spec.getTaskBuilder().getContainerBuilder();
-            container.addUlimitsBuilder().setName("nofile");
-            container
-                .addSecretsBuilder()
-                .setSecretName("shop_key")
-                .setSecretId(shop.secret("shop_key", "shop"));
-            container
-                .addConfigsBuilder()
-                .setConfigName("shop_conf")
-                .setConfigId(shop.config("shop_conf", "shop"));
-          });
+      web(spec -> {
+        mount(spec, Mount.Type.VOLUME, "shop_data");
+        spec.getTaskBuilder().addNetworksBuilder().setTarget(shop.network("shop_net", "shop"));
+        var container = spec.getTaskBuilder().getContainerBuilder();
+        container.addUlimitsBuilder().setName("nofile");
+        container
+            .addSecretsBuilder()
+            .setSecretName("shop_key")
+            .setSecretId(shop.secret("shop_key", "shop"));
+        container
+            .addConfigsBuilder()
+            .setConfigName("shop_conf")
+            .setConfigId(shop.config("shop_conf", "shop"));
+      });
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
@@ -141,12 +140,11 @@ class DeployerFieldsTest {
 
   private static Stream<List<FieldDescriptor>> leaves(Descriptor type) {
     return type.getFields().stream()
-        .flatMap(
-            field ->
-                isLeaf(field)
-                    ? Stream.of(List.of(field))
-                    : leaves(field.getMessageType())
-                        .map(rest -> Stream.concat(Stream.of(field), rest.stream()).toList()));
+        .flatMap(field ->
+            isLeaf(field)
+                ? Stream.of(List.of(field))
+                : leaves(field.getMessageType())
+                    .map(rest -> Stream.concat(Stream.of(field), rest.stream()).toList()));
   }
 
   private static Message set(Message message, List<FieldDescriptor> path, Random random) {

@@ -183,30 +183,25 @@ class DeployerRulesTest {
     shop.allowed(create(service("shop", "shop_db", PLAIN)));
     shop.allowed(
         create(
-            web(
-                spec -> {
-                  spec.getAnnotationsBuilder()
-                      .putLabels("dev.swarm.with", "db")
-                      .putLabels("dev.swarm.keep-anonymous-volumes", "false")
-                      .putLabels("dev.swarm.security-opt", "no-new-privileges:true");
-                  container(spec).addCapabilityDrop("ALL").addCapabilityAdd("CAP_NET_BIND_SERVICE");
-                  spec.getTaskBuilder()
-                      .getLogDriverBuilder()
-                      .setName("json-file")
-                      .putOptions("max-size", "1m");
-                })));
+            web(spec -> {
+              spec.getAnnotationsBuilder()
+                  .putLabels("dev.swarm.with", "db")
+                  .putLabels("dev.swarm.keep-anonymous-volumes", "false")
+                  .putLabels("dev.swarm.security-opt", "no-new-privileges:true");
+              container(spec).addCapabilityDrop("ALL").addCapabilityAdd("CAP_NET_BIND_SERVICE");
+              spec.getTaskBuilder()
+                  .getLogDriverBuilder()
+                  .setName("json-file")
+                  .putOptions("max-size", "1m");
+            })));
   }
 
   @ParameterizedTest
   @ValueSource(ints = {22, 443, 2376, 2377, 4789, 7946})
   void reservedPortsAreDeniedUnlessAnAdministratorPublishedThem(int port) {
     ServiceSpec web =
-        web(
-            spec ->
-                spec.getEndpointBuilder()
-                    .addPortsBuilder()
-                    .setTargetPort(80)
-                    .setPublishedPort(port));
+        web(spec ->
+            spec.getEndpointBuilder().addPortsBuilder().setTargetPort(80).setPublishedPort(port));
     shop.denied("published_port", create(web));
     shop.api.create(web);
     shop.allowed(shop.update("shop_web", spec -> container(spec).setImage("nginx:2")));
@@ -396,12 +391,11 @@ class DeployerRulesTest {
         createNetwork(it -> it.getIpamBuilder().addConfigsBuilder().setSubnet("10.9.0.0/16")));
     shop.denied("set network", createNetwork(it -> it.setNetwork("host-config")));
     shop.allowed(
-        createNetwork(
-            it ->
-                it.setInternal(true)
-                    .getDriverConfigBuilder()
-                    .setName("overlay")
-                    .putOptions("encrypted", "")));
+        createNetwork(it ->
+            it.setInternal(true)
+                .getDriverConfigBuilder()
+                .setName("overlay")
+                .putOptions("encrypted", "")));
     shop.allowed(
         NetworkControl.remove(RemoveNetworkRequest.newBuilder().setName("shop_net").build()));
   }
@@ -477,12 +471,11 @@ class DeployerRulesTest {
   @Test
   void storedCredentialsNeverGoToAnotherRegistry() throws RejectedException {
     shop.api.create(
-        web(
-            spec ->
-                container(spec)
-                    .setImage("a.example/web:1")
-                    .getPullOptionsBuilder()
-                    .setRegistryAuth("stored")));
+        web(spec ->
+            container(spec)
+                .setImage("a.example/web:1")
+                .getPullOptionsBuilder()
+                .setRegistryAuth("stored")));
     assertEquals(
         "stored", credentialsAfter(it -> it.clearPullOptions().setImage("a.example/web:2")));
     assertEquals("", credentialsAfter(it -> it.setImage("b.example/web")));

@@ -34,10 +34,8 @@ class RouteOptionPermissionTest {
   void deployerSetsOptionsButCannotNameAnotherStacksSecret() {
     shop.secret("bank_users", "bank");
     ServiceSpec foreign =
-        web(
-            spec ->
-                spec.getAnnotationsBuilder()
-                    .putLabels(RouteOption.BASIC_AUTH.label(), "bank_users"));
+        web(spec ->
+            spec.getAnnotationsBuilder().putLabels(RouteOption.BASIC_AUTH.label(), "bank_users"));
     assertTrue(
         shop.api
             .reject(DeployerFixture.DEPLOYER.guard(DeployerFixture.create(foreign)))
@@ -45,10 +43,8 @@ class RouteOptionPermissionTest {
             .contains("a secret that the service has"));
     shop.allowed(
         DeployerFixture.create(
-            web(
-                spec ->
-                    spec.getAnnotationsBuilder()
-                        .putLabels(RouteOption.HEADER.label() + ".X", "1"))));
+            web(spec ->
+                spec.getAnnotationsBuilder().putLabels(RouteOption.HEADER.label() + ".X", "1"))));
   }
 
   @ParameterizedTest

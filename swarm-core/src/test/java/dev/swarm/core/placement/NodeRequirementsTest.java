@@ -43,12 +43,11 @@ class NodeRequirementsTest {
   }
 
   private void allow(Privilege privilege) {
-    describe(
-        d ->
-            d.getEngineBuilder()
-                .addPluginsBuilder()
-                .setType(Privilege.PLUGIN_TYPE)
-                .setName(privilege.key()));
+    describe(d ->
+        d.getEngineBuilder()
+            .addPluginsBuilder()
+            .setType(Privilege.PLUGIN_TYPE)
+            .setName(privilege.key()));
   }
 
   private Task task(ServiceId service) {
@@ -99,13 +98,12 @@ class NodeRequirementsTest {
         task(web).status().err());
 
     describe(d -> d.getEngineBuilder().setEngineVersion("28.5.1"));
-    describe(
-        d ->
-            d.clearEngine()
-                .getEngineBuilder()
-                .addPluginsBuilder()
-                .setType("Runtime")
-                .setName(Node.ENGINE_AWAY));
+    describe(d ->
+        d.clearEngine()
+            .getEngineBuilder()
+            .addPluginsBuilder()
+            .setType("Runtime")
+            .setName(Node.ENGINE_AWAY));
 
     assertEquals(TaskState.RUNNING, task(web).state());
   }
@@ -114,13 +112,12 @@ class NodeRequirementsTest {
   void taskWithAnEngineLabelConstraintStaysWhenTheDaemonStartsBeforeItsEngine() {
     describe(d -> d.getEngineBuilder().setEngineVersion("28.5.1").putLabels("disk", "ssd"));
     ServiceId web = cluster.running(constraint(WEB, "engine.labels.disk==ssd"));
-    describe(
-        d ->
-            d.clearEngine()
-                .getEngineBuilder()
-                .addPluginsBuilder()
-                .setType("Runtime")
-                .setName(Node.ENGINE_AWAY));
+    describe(d ->
+        d.clearEngine()
+            .getEngineBuilder()
+            .addPluginsBuilder()
+            .setType("Runtime")
+            .setName(Node.ENGINE_AWAY));
     assertEquals(TaskState.RUNNING, task(web).state());
 
     describe(d -> d.clearEngine().getEngineBuilder().setEngineVersion("28.5.1"));

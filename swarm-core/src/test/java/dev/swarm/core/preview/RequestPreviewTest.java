@@ -147,12 +147,11 @@ class RequestPreviewTest {
             "cannot promote", PreviewedOperation.newBuilder().setPromoteService(request),
             "cannot pause", PreviewedOperation.newBuilder().setPauseUpdate(request),
             "cannot resume", PreviewedOperation.newBuilder().setResumeUpdate(request))
-        .forEach(
-            (text, operation) -> {
-              var refusal =
-                  assertThrows(RejectedException.class, () -> preview(Permissions.ALL, operation));
-              assertTrue(refusal.toString().contains(text), refusal::toString);
-            });
+        .forEach((text, operation) -> {
+          var refusal =
+              assertThrows(RejectedException.class, () -> preview(Permissions.ALL, operation));
+          assertTrue(refusal.toString().contains(text), refusal::toString);
+        });
   }
 
   @Test

@@ -106,16 +106,15 @@ class ProtectedPageProperties {
     Map<String, Arrival> arrivals = new TreeMap<>();
     SortedMap<String, List<Backend>> backends = Backend.byDomain(state);
     List<ProtectedRoutes.Closed> closed = ProtectedRoutes.closed(state);
-    backends.forEach(
-        (domain, routes) -> {
-          for (String path : REQUESTS) {
-            routes.stream()
-                .filter(backend -> backend.route().coversPath(path))
-                .findFirst()
-                .filter(backend -> closed.stream().noneMatch(one -> hides(one, backend, path)))
-                .ifPresent(backend -> arrivals.put(domain + path, arrival(backend, path)));
-          }
-        });
+    backends.forEach((domain, routes) -> {
+      for (String path : REQUESTS) {
+        routes.stream()
+            .filter(backend -> backend.route().coversPath(path))
+            .findFirst()
+            .filter(backend -> closed.stream().noneMatch(one -> hides(one, backend, path)))
+            .ifPresent(backend -> arrivals.put(domain + path, arrival(backend, path)));
+      }
+    });
     return arrivals;
   }
 
@@ -135,15 +134,14 @@ class ProtectedPageProperties {
   /** A route that the owner wrote for the address itself decides for that address. */
   private static void assertNoneOpened(RouteOptionFixture shop, Map<String, Arrival> before) {
     arrivals(shop.cluster.snapshot())
-        .forEach(
-            (address, now) -> {
-              Arrival earlier = before.get(address);
-              if (earlier != null && earlier.checked() && !now.checked()) {
-                assertTrue(
-                    opened(shop, now).contains(earlier.route()),
-                    address + ": " + earlier + " became " + now);
-              }
-            });
+        .forEach((address, now) -> {
+          Arrival earlier = before.get(address);
+          if (earlier != null && earlier.checked() && !now.checked()) {
+            assertTrue(
+                opened(shop, now).contains(earlier.route()),
+                address + ": " + earlier + " became " + now);
+          }
+        });
   }
 
   private static void assertNoSecondWay(RouteOptionFixture shop) {

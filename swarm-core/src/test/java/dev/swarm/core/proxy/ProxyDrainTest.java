@@ -160,9 +160,8 @@ class ProxyDrainTest {
     List<Task> tasks = cluster.liveTasks(service(name).id());
     return !tasks.isEmpty()
         && tasks.stream()
-            .allMatch(
-                task ->
-                    task.state() == TaskState.RUNNING && service(name).template().isCurrent(task));
+            .allMatch(task ->
+                task.state() == TaskState.RUNNING && service(name).template().isCurrent(task));
   }
 
   @Test
@@ -238,12 +237,11 @@ class ProxyDrainTest {
 
   @Test
   void drainingTaskReservesNoResources() {
-    editProxy(
-        spec ->
-            spec.getTaskBuilder()
-                .getResourcesBuilder()
-                .getReservationsBuilder()
-                .setNanoCpus(2_000_000_000L));
+    editProxy(spec ->
+        spec.getTaskBuilder()
+            .getResourcesBuilder()
+            .getReservationsBuilder()
+            .setNanoCpus(2_000_000_000L));
     renew("shop");
     renew("shop");
     assertTrue(isRolledOut("swarm-proxy"));
@@ -252,13 +250,12 @@ class ProxyDrainTest {
 
   @Test
   void taskWithHostPortsDoesNotDrain() {
-    editProxy(
-        spec -> {
-          spec.getUpdateBuilder().clearOrder();
-          spec.getEndpointBuilder()
-              .getPortsBuilderList()
-              .forEach(port -> port.setPublishMode(PortConfig.PublishMode.HOST));
-        });
+    editProxy(spec -> {
+      spec.getUpdateBuilder().clearOrder();
+      spec.getEndpointBuilder()
+          .getPortsBuilderList()
+          .forEach(port -> port.setPublishMode(PortConfig.PublishMode.HOST));
+    });
     assertTrue(isRolledOut("swarm-proxy"));
     renew("shop");
     assertTrue(isRolledOut("swarm-proxy"));
@@ -315,13 +312,12 @@ class ProxyDrainTest {
     cluster.accept(ProxyControl.disable());
     cluster.cluster(FeatureLevel.PROXY, 1);
     enable();
-    editProxy(
-        spec ->
-            spec.getTaskBuilder()
-                .getContainerBuilder()
-                .addEnv("GOGC=50")
-                .getStopGracePeriodBuilder()
-                .setSeconds(7));
+    editProxy(spec ->
+        spec.getTaskBuilder()
+            .getContainerBuilder()
+            .addEnv("GOGC=50")
+            .getStopGracePeriodBuilder()
+            .setSeconds(7));
     var stored = service("swarm-proxy").spec().getTask().getContainer();
     assertEquals(
         "caddy run --config /etc/caddy/swarm.json", String.join(" ", stored.getCommandList()));

@@ -110,13 +110,12 @@ class ProxyPlacementTest {
   @Test
   void proxyWithHostModePortsStaysOnEveryNode() {
     shop.serve("web", "a.test");
-    updateProxy(
-        spec -> {
-          spec.getUpdateBuilder().setOrder(UpdateConfig.UpdateOrder.STOP_FIRST);
-          spec.getEndpointBuilder()
-              .getPortsBuilderList()
-              .forEach(port -> port.setPublishMode(PortConfig.PublishMode.HOST));
-        });
+    updateProxy(spec -> {
+      spec.getUpdateBuilder().setOrder(UpdateConfig.UpdateOrder.STOP_FIRST);
+      spec.getEndpointBuilder()
+          .getPortsBuilderList()
+          .forEach(port -> port.setPublishMode(PortConfig.PublishMode.HOST));
+    });
     shop.settle();
     shop.serve("web", "a.test", "sticky=true");
 

@@ -190,13 +190,12 @@ class ProxyTest {
         refusal(() -> cluster.submit(site("blog", "web", SHOP + "/blog")))
             .contains("belongs to service shop_"));
     assertTrue(
-        refusal(
-                () ->
-                    cluster.submit(
-                        ServiceSpecFixtures.label(
-                            ServiceSpecFixtures.replicated("alone", 1),
-                            DomainRoute.LABEL,
-                            "a.example.com")))
+        refusal(() ->
+                cluster.submit(
+                    ServiceSpecFixtures.label(
+                        ServiceSpecFixtures.replicated("alone", 1),
+                        DomainRoute.LABEL,
+                        "a.example.com")))
             .contains("overlay network"));
     issue(SHOP);
     settle();
@@ -270,11 +269,10 @@ class ProxyTest {
     }
     assertTrue(attempts.size() > 8);
     IntStream.range(4, attempts.size())
-        .forEach(
-            i ->
-                assertTrue(
-                    Duration.between(attempts.get(i - 4), attempts.get(i)).toHours() >= 1,
-                    attempts::toString));
+        .forEach(i ->
+            assertTrue(
+                Duration.between(attempts.get(i - 4), attempts.get(i)).toHours() >= 1,
+                attempts::toString));
     assertEquals(Progresses.failed("no such host"), progress("blog.example.com"));
     assertEquals(Progresses.done(), progress(SHOP));
     assertFalse(config().contains("blog"));

@@ -76,14 +76,13 @@ final class RealCaddy {
   void discardLog() {
     Thread.ofPlatform()
         .daemon()
-        .start(
-            () -> {
-              try {
-                log().transferTo(Writer.nullWriter());
-              } catch (IOException expected) {
-                // Caddy has ended.
-              }
-            });
+        .start(() -> {
+          try {
+            log().transferTo(Writer.nullWriter());
+          } catch (IOException expected) {
+            // Caddy has ended.
+          }
+        });
   }
 
   /** Returns curl's output for a URL, whose default scheme is HTTPS. */

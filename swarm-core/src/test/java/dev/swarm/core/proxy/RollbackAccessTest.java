@@ -41,15 +41,14 @@ class RollbackAccessTest {
     SiteRoutes routes = SiteRoutes.of(shop.cluster.snapshot(), shop.service("web").spec());
     return routes
         .all()
-        .map(
-            route ->
-                Stream.concat(
-                        Stream.of(
-                            route.address() + ":" + route.port(),
-                            routes.options(route).strippedPrefix()),
-                        routes.options(route).checks().stream())
-                    .filter(word -> !word.isEmpty() && !word.startsWith("cors"))
-                    .collect(Collectors.joining(" ")))
+        .map(route ->
+            Stream.concat(
+                    Stream.of(
+                        route.address() + ":" + route.port(),
+                        routes.options(route).strippedPrefix()),
+                    routes.options(route).checks().stream())
+                .filter(word -> !word.isEmpty() && !word.startsWith("cors"))
+                .collect(Collectors.joining(" ")))
         .collect(Collectors.joining("; "))
         .replace("basic-auth=shop_users", "password");
   }

@@ -82,9 +82,8 @@ class CandidateFinderProperties {
             .snapshot()
             .tasksOnInOrder(node)
             .filter(task -> task.isRunnable() && task.occupiesNode())
-            .filter(
-                task ->
-                    !task.serviceId().equals(service.id()) || service.template().isCurrent(task))
+            .filter(task ->
+                !task.serviceId().equals(service.id()) || service.template().isCurrent(task))
             .toList();
     long own = staying.stream().filter(task -> task.serviceId().equals(service.id())).count();
     NodeTasks tasks = cluster.snapshot().tasksOn(node);

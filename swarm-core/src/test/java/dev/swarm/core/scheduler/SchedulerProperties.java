@@ -140,13 +140,12 @@ class SchedulerProperties {
         on(clusterFixture, node).stream()
             .filter(Task::isRunnable)
             .collect(Collectors.groupingBy(Task::serviceId, Collectors.counting()));
-    perService.forEach(
-        (id, count) -> {
-          // An update may have lowered the limit below the existing task count.
-          boolean updated = clusterFixture.service(id).previous().isPresent();
-          long max = clusterFixture.service(id).spec().getTask().getPlacement().getMaxReplicas();
-          assertTrue(max == 0 || updated || count <= max);
-        });
+    perService.forEach((id, count) -> {
+      // An update may have lowered the limit below the existing task count.
+      boolean updated = clusterFixture.service(id).previous().isPresent();
+      long max = clusterFixture.service(id).spec().getTask().getPlacement().getMaxReplicas();
+      assertTrue(max == 0 || updated || count <= max);
+    });
   }
 
   private static List<Task> on(ClusterFixture clusterFixture, Node node) {
@@ -181,11 +180,10 @@ class SchedulerProperties {
                     .count()
                 < max)
         && task.template().endpoint().getPortsList().stream()
-            .noneMatch(
-                port ->
-                    here.stream()
-                        .flatMap(t -> t.template().endpoint().getPortsList().stream())
-                        .anyMatch(p -> p.getPublishedPort() == port.getPublishedPort()));
+            .noneMatch(port ->
+                here.stream()
+                    .flatMap(t -> t.template().endpoint().getPortsList().stream())
+                    .anyMatch(p -> p.getPublishedPort() == port.getPublishedPort()));
   }
 
   private static void checkReasons(ClusterFixture clusterFixture, Task task) {
@@ -304,28 +302,26 @@ class SchedulerProperties {
     clusterFixture.settle();
     long a =
         clusterFixture.liveTasks(id).stream()
-            .filter(
-                task ->
-                    "a"
-                        .equals(
-                            clusterFixture
-                                .node(task.node())
-                                .spec()
-                                .getAnnotations()
-                                .getLabelsOrThrow("zone")))
+            .filter(task ->
+                "a"
+                    .equals(
+                        clusterFixture
+                            .node(task.node())
+                            .spec()
+                            .getAnnotations()
+                            .getLabelsOrThrow("zone")))
             .count();
     assertTrue(Math.abs(2 * a - replicas) <= 1, a + " of " + replicas);
     for (String zone : List.of("a", "b")) {
       Map<NodeId, Long> counts =
           clusterFixture.liveTasks(id).stream()
-              .filter(
-                  task ->
-                      zone.equals(
-                          clusterFixture
-                              .node(task.node())
-                              .spec()
-                              .getAnnotations()
-                              .getLabelsOrThrow("zone")))
+              .filter(task ->
+                  zone.equals(
+                      clusterFixture
+                          .node(task.node())
+                          .spec()
+                          .getAnnotations()
+                          .getLabelsOrThrow("zone")))
               .collect(Collectors.groupingBy(Task::node, Collectors.counting()));
       long max = counts.values().stream().mapToLong(n -> n).max().orElse(0);
       long members = zone.equals("a") ? inA : inB;

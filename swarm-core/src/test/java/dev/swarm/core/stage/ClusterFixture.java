@@ -385,11 +385,10 @@ public final class ClusterFixture {
       settle();
       boolean restless =
           tasks().stream()
-              .anyMatch(
-                  task ->
-                      task.isDispatched()
-                          && !task.state().isTerminal()
-                          && task.state().isBefore(reachable(task.desired())));
+              .anyMatch(task ->
+                  task.isDispatched()
+                      && !task.state().isTerminal()
+                      && task.state().isBefore(reachable(task.desired())));
       if (restless) {
         simulateAgents();
       } else if (snapshot.index() == before) {

@@ -36,14 +36,12 @@ public final class SnapshotToMapConverter {
   public static String difference(Object a, Object b) {
     if (a instanceof Map<?, ?> left && b instanceof Map<?, ?> right) {
       List<String> found = new ArrayList<>();
-      left.forEach(
-          (key, value) -> {
-            Object other = right.get(key);
-            if (!Objects.equals(value, other)) {
-              found.add(
-                  key + ": " + (other == null ? value + " / none" : difference(value, other)));
-            }
-          });
+      left.forEach((key, value) -> {
+        Object other = right.get(key);
+        if (!Objects.equals(value, other)) {
+          found.add(key + ": " + (other == null ? value + " / none" : difference(value, other)));
+        }
+      });
       right.keySet().stream()
           .filter(key -> !left.containsKey(key))
           .forEach(key -> found.add(key + ": none / " + right.get(key)));

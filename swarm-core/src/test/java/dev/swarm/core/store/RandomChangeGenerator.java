@@ -257,12 +257,11 @@ final class RandomChangeGenerator {
     return new IssuedCertificates(
         START.plusMillis(dice.nextInt(100_000)),
         IntStream.range(0, dice.nextInt(3))
-            .mapToObj(
-                number ->
-                    new IssuedCertificates.ManagerCertificate(
-                        Integer.toHexString(number),
-                        START.plusMillis(dice.nextInt(100_000)),
-                        dice.nextBoolean()))
+            .mapToObj(number ->
+                new IssuedCertificates.ManagerCertificate(
+                    Integer.toHexString(number),
+                    START.plusMillis(dice.nextInt(100_000)),
+                    dice.nextBoolean()))
             .toList());
   }
 

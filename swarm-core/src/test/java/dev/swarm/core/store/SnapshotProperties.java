@@ -153,9 +153,8 @@ class SnapshotProperties {
                 .filter(task -> !task.state().isTerminal())
                 .filter(task -> task.isRunnable() || !task.state().isBefore(TaskState.ASSIGNED))
                 .flatMap(task -> task.networks().stream()))
-        .forEach(
-            attachment ->
-                attachment.addresses().forEach(ip -> count(held, attachment.network(), ip)));
+        .forEach(attachment ->
+            attachment.addresses().forEach(ip -> count(held, attachment.network(), ip)));
     snapshot.services().stream()
         .flatMap(service -> service.endpoint().getVirtualIpsList().stream())
         .forEach(ip -> count(held, ip.getNetworkId(), ip.getAddr()));
@@ -163,44 +162,38 @@ class SnapshotProperties {
     snapshot
         .addresses()
         .entries()
-        .forEach(
-            entry ->
-                indexed.put(entry.getKey(), SnapshotToMapConverter.of(entry.getValue().taken())));
+        .forEach(entry ->
+            indexed.put(entry.getKey(), SnapshotToMapConverter.of(entry.getValue().taken())));
     assertEquals(held, indexed);
     snapshot
         .addresses()
         .entries()
-        .forEach(
-            entry ->
-                assertTrue(
-                    !entry.getValue().taken().isEmpty()
-                        || snapshot.networks().contains(entry.getKey()),
-                    "an index of nothing"));
+        .forEach(entry ->
+            assertTrue(
+                !entry.getValue().taken().isEmpty() || snapshot.networks().contains(entry.getKey()),
+                "an index of nothing"));
     Map<List<Object>, Long> present =
         snapshot.tasks().stream()
             .filter(Task::holdsAddresses)
-            .flatMap(
-                task ->
-                    task.networks().stream()
-                        .filter(attachment -> !attachment.addresses().isEmpty())
-                        .map(attachment -> List.<Object>of(attachment.network(), task.node())))
+            .flatMap(task ->
+                task.networks().stream()
+                    .filter(attachment -> !attachment.addresses().isEmpty())
+                    .map(attachment -> List.<Object>of(attachment.network(), task.node())))
             .collect(Collectors.groupingBy(on -> on, Collectors.counting()));
     Map<List<Object>, Long> counted = new HashMap<>();
     snapshot
         .addresses()
         .entries()
-        .forEach(
-            entry -> {
-              boolean gone = !snapshot.networks().contains(entry.getKey());
-              entry.getValue().removed().ifPresent(network -> assertTrue(gone, "it is there"));
-              entry
-                  .getValue()
-                  .present()
-                  .entries()
-                  .forEach(
-                      on ->
-                          counted.put(List.of(entry.getKey(), on.getKey()), (long) on.getValue()));
-            });
+        .forEach(entry -> {
+          boolean gone = !snapshot.networks().contains(entry.getKey());
+          entry.getValue().removed().ifPresent(network -> assertTrue(gone, "it is there"));
+          entry
+              .getValue()
+              .present()
+              .entries()
+              .forEach(
+                  on -> counted.put(List.of(entry.getKey(), on.getKey()), (long) on.getValue()));
+        });
     assertEquals(present, counted);
   }
 

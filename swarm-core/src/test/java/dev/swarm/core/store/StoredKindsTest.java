@@ -48,10 +48,9 @@ class StoredKindsTest {
       generator.play(entry);
       entry
           .changes()
-          .forEach(
-              change ->
-                  changes.add(
-                      change instanceof Change.Shorthand shorthand ? shorthand.expand() : change));
+          .forEach(change ->
+              changes.add(
+                  change instanceof Change.Shorthand shorthand ? shorthand.expand() : change));
     }
     return changes;
   }
@@ -152,10 +151,9 @@ class StoredKindsTest {
   private static List<Change> changesOf(StoredKind<?> kind) {
     List<Change> changes =
         GENERATED.stream()
-            .filter(
-                change ->
-                    (change instanceof Change.Put<?> put && put.kind() == kind)
-                        || (change instanceof Change.Remove remove && remove.kind() == kind))
+            .filter(change ->
+                (change instanceof Change.Put<?> put && put.kind() == kind)
+                    || (change instanceof Change.Remove remove && remove.kind() == kind))
             .toList();
     assertFalse(changes.isEmpty(), "generate changes to " + kind + " in RandomObjectChanges");
     return changes;

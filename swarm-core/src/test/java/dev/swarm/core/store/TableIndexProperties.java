@@ -55,11 +55,10 @@ class TableIndexProperties {
   void laterVersionReadsOnlyTheEditedValue() {
     AtomicInteger reads = new AtomicInteger();
     TableIndex<Integer, Integer> index =
-        TableIndex.by(
-            value -> {
-              reads.incrementAndGet();
-              return value;
-            });
+        TableIndex.by(value -> {
+          reads.incrementAndGet();
+          return value;
+        });
     Table.Builder<Integer, Integer> edit = Table.<Integer, Integer>empty().edit();
     for (int key = 0; key < 1000; key++) {
       edit.put(key, key);

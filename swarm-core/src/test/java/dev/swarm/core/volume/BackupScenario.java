@@ -145,14 +145,13 @@ abstract class BackupScenario extends VolumeScenario {
             .volumesSaved(
                 BackupCoverage.groups(cluster.snapshot()).stream()
                     .flatMap(List::stream)
-                    .map(
-                        volume ->
-                            volume.getError().isEmpty()
-                                ? volume.toBuilder()
-                                    .setSnapshot(snapshotOf(volume.getName()))
-                                    .setTakenAt(Durations.toWire(clock))
-                                    .build()
-                                : volume)
+                    .map(volume ->
+                        volume.getError().isEmpty()
+                            ? volume.toBuilder()
+                                .setSnapshot(snapshotOf(volume.getName()))
+                                .setTakenAt(Durations.toWire(clock))
+                                .build()
+                            : volume)
                     .toList()));
     if (operation().getPhase() == Phase.SAVING_STATE) {
       savedState = steps().stateToSave(cluster.snapshot(), clock);

@@ -96,10 +96,9 @@ abstract class DataSafetyScenario extends VolumeScenario {
   /** Returns the nodes that run a task with this service name, as far as the managers know. */
   List<NodeId> writersOf(String service) {
     return cluster.tasks().stream()
-        .filter(
-            task ->
-                task.template().service().getName().equals(service)
-                    && task.state() == TaskState.RUNNING)
+        .filter(task ->
+            task.template().service().getName().equals(service)
+                && task.state() == TaskState.RUNNING)
         .map(Task::node)
         .toList();
   }

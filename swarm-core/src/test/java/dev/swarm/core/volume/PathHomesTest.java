@@ -47,9 +47,8 @@ class PathHomesTest extends DataSafetyScenario {
 
   private void survey(ServiceSpec spec, Map<NodeId, HostPathContent> contents) {
     Map<NodeId, HostPathsResponse> answers = new HashMap<>();
-    contents.forEach(
-        (node, content) ->
-            answers.put(node, HostPathsResponse.newBuilder().addContents(content).build()));
+    contents.forEach((node, content) ->
+        answers.put(node, HostPathsResponse.newBuilder().addContents(content).build()));
     PathCopySurvey survey = PathCopySurvey.of(cluster.snapshot(), spec).orElseThrow();
     cluster.apply(survey.changes(cluster.snapshot(), answers).toArray(Change[]::new));
   }

@@ -141,16 +141,15 @@ class ProjectServiceTest extends VolumeScenario {
     Function<NetworkStates, List<Boolean>> serving =
         states ->
             tasks.stream()
-                .map(
-                    task ->
-                        states
-                            .networks()
-                            .find(network)
-                            .orElseThrow()
-                            .endpoints()
-                            .find(task.id())
-                            .orElseThrow()
-                            .serves())
+                .map(task ->
+                    states
+                        .networks()
+                        .find(network)
+                        .orElseThrow()
+                        .endpoints()
+                        .find(task.id())
+                        .orElseThrow()
+                        .serves())
                 .toList();
     tasks.forEach(task -> cluster.report(task.id(), TaskState.STARTING));
     Snapshot old = cluster.snapshot();

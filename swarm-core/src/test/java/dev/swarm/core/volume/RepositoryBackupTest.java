@@ -177,12 +177,8 @@ class RepositoryBackupTest extends BackupScenario {
     assertEquals(
         List.of("[data PAUSE]", "[one PAUSE, two LIVE]"),
         BackupCoverage.groups(cluster.snapshot()).stream()
-            .map(
-                group ->
-                    group.stream()
-                        .map(one -> one.getName() + " " + one.getMode())
-                        .toList()
-                        .toString())
+            .map(group ->
+                group.stream().map(one -> one.getName() + " " + one.getMode()).toList().toString())
             .toList());
     enable();
     assertContains("volume three on node", status().getNotCovered(0));

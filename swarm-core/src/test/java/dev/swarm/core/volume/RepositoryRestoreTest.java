@@ -259,10 +259,9 @@ class RepositoryRestoreTest extends BackupScenario {
   }
 
   private void remove(NodeId node) {
-    accept(
-        (draft, context) ->
-            Verdict.accept(
-                NodeControl.removal(cluster.node(node), draft, context.now()), after -> after));
+    accept((draft, context) ->
+        Verdict.accept(
+            NodeControl.removal(cluster.node(node), draft, context.now()), after -> after));
   }
 
   private VolumeInventory.Builder diskOf(NodeId node) {

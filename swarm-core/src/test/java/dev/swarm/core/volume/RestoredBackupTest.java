@@ -307,10 +307,8 @@ class RestoredBackupTest extends BackupScenario {
     backUpAReplacement();
     cluster.apply(new Change.RemoveService(service("db").id()));
     Volumes.named(cluster.snapshot(), "data")
-        .forEach(
-            copy ->
-                VolumeChanges.removed(cluster.snapshot(), "data", copy.node())
-                    .forEach(cluster::apply));
+        .forEach(copy ->
+            VolumeChanges.removed(cluster.snapshot(), "data", copy.node()).forEach(cluster::apply));
     assertRestores(named("data"), good, "data");
   }
 }

@@ -118,11 +118,9 @@ class TwoHistoriesTest extends BackupScenario {
     private Map<String, Boolean> listing() {
       BackupJob job = BackupSteps.job(state, running());
       Map<String, Boolean> listed = new TreeMap<>();
-      store.forEach(
-          (id, saved) ->
-              listed.put(
-                  id,
-                  saved.tag.equals(job.getTag()) || job.getEarlierTagsList().contains(saved.tag)));
+      store.forEach((id, saved) ->
+          listed.put(
+              id, saved.tag.equals(job.getTag()) || job.getEarlierTagsList().contains(saved.tag)));
       return listed;
     }
 
@@ -130,12 +128,11 @@ class TwoHistoriesTest extends BackupScenario {
       List<StoredBackup> states =
           store.values().stream()
               .filter(saved -> OtherHistories.mayExist(state, listing()))
-              .map(
-                  saved ->
-                      StoredBackup.newBuilder()
-                          .setState(saved.listed.snapshot())
-                          .setTakenAt(Durations.toWire(saved.listed.date()))
-                          .build())
+              .map(saved ->
+                  StoredBackup.newBuilder()
+                      .setState(saved.listed.snapshot())
+                      .setTakenAt(Durations.toWire(saved.listed.date()))
+                      .build())
               .toList();
       OtherHistories others = new OtherHistories(state, listing(), states, clock);
       for (Optional<Listed> next = others.next(); next.isPresent(); next = others.next()) {

@@ -85,11 +85,10 @@ class WhatIfProperties {
             .collect(Collectors.toCollection(TreeSet::new)),
         request::toString);
     Statistics.collect(prediction.getFits());
-    Statistics.coverage(
-        coverage -> {
-          coverage.check(true).percentage(share -> share > 15);
-          coverage.check(false).percentage(share -> share > 15);
-        });
+    Statistics.coverage(coverage -> {
+      coverage.check(true).percentage(share -> share > 15);
+      coverage.check(false).percentage(share -> share > 15);
+    });
   }
 
   private static ClusterFixture randomCluster(Random random) {

@@ -64,22 +64,20 @@ class RacingExportTest {
   @Test
   void slowerSaveIsInterrupted() throws IOException {
     slow.complete(null);
-    export(
-        () -> {
-          pushed.complete(null);
-          return IoFutures.await(new CompletableFuture<ExportedImage>());
-        });
+    export(() -> {
+      pushed.complete(null);
+      return IoFutures.await(new CompletableFuture<ExportedImage>());
+    });
     assertEquals(List.of("sent pushed", "closed pushed"), events);
   }
 
   @Test
   void failedSaveDoesNotFailTheExport() throws IOException {
     slow.complete(null);
-    export(
-        () -> {
-          pushed.complete(null);
-          throw new IOException("no space left on device");
-        });
+    export(() -> {
+      pushed.complete(null);
+      throw new IOException("no space left on device");
+    });
     assertEquals(List.of("sent pushed", "closed pushed"), events);
   }
 

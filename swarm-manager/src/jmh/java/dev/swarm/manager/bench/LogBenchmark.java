@@ -110,14 +110,12 @@ public class LogBenchmark {
 
   private long change(String id) {
     return control
-        .submit(
-            (draft, context) ->
-                Verdict.accept(
-                    List.of(
-                        new Change.PutConfig(
-                            new Config(
-                                id, Meta.NONE, docker.swarmkit.v1.Config.getDefaultInstance()))),
-                    snapshot -> snapshot.index()))
+        .submit((draft, context) ->
+            Verdict.accept(
+                List.of(
+                    new Change.PutConfig(
+                        new Config(id, Meta.NONE, docker.swarmkit.v1.Config.getDefaultInstance()))),
+                snapshot -> snapshot.index()))
         .toCompletableFuture()
         .join();
   }

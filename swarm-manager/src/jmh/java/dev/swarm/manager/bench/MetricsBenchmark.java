@@ -84,14 +84,12 @@ public class MetricsBenchmark {
   public long change() {
     String id = Thread.currentThread().getName();
     return requests
-        .submit(
-            (draft, context) ->
-                Verdict.accept(
-                    List.of(
-                        new Change.PutConfig(
-                            new Config(
-                                id, Meta.NONE, docker.swarmkit.v1.Config.getDefaultInstance()))),
-                    snapshot -> snapshot.index()))
+        .submit((draft, context) ->
+            Verdict.accept(
+                List.of(
+                    new Change.PutConfig(
+                        new Config(id, Meta.NONE, docker.swarmkit.v1.Config.getDefaultInstance()))),
+                snapshot -> snapshot.index()))
         .toCompletableFuture()
         .join();
   }

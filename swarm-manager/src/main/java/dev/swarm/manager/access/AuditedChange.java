@@ -35,11 +35,10 @@ final class AuditedChange {
                     "", deploy.getDefaultInstanceForType(), deploy.toBuilder().clearSpec().build()),
                 deploy.getSpec().getServicesList().stream()
                     .map(StackService::getSpec)
-                    .map(
-                        spec ->
-                            spec.getAnnotations().getName()
-                                + "="
-                                + spec.getTask().getContainer().getImage()))
+                    .map(spec ->
+                        spec.getAnnotations().getName()
+                            + "="
+                            + spec.getTask().getContainer().getImage()))
             : differences(
                 "", unchanged(request, state).orElse(request.getDefaultInstanceForType()), request);
     return changes.collect(Collectors.joining(" "));
@@ -69,21 +68,17 @@ final class AuditedChange {
 
   private static Stream<String> differences(String path, Message before, Message after) {
     return after.getDescriptorForType().getFields().stream()
-        .filter(
-            field ->
-                !Objects.equals(value(before, field), value(after, field))
-                    && !(path.isEmpty() && IDENTIFIER.matcher(field.getName()).matches()))
-        .flatMap(
-            field ->
-                after.getField(field) instanceof Message inner
-                    ? differences(
-                        field.getName().equals("spec") ? path : path + field.getName() + ".",
-                        (Message) before.getField(field),
-                        inner)
-                    : Stream.of(
-                        path
-                            + field.getName()
-                            + (isPublic(field) ? "=" + after.getField(field) : "")));
+        .filter(field ->
+            !Objects.equals(value(before, field), value(after, field))
+                && !(path.isEmpty() && IDENTIFIER.matcher(field.getName()).matches()))
+        .flatMap(field ->
+            after.getField(field) instanceof Message inner
+                ? differences(
+                    field.getName().equals("spec") ? path : path + field.getName() + ".",
+                    (Message) before.getField(field),
+                    inner)
+                : Stream.of(
+                    path + field.getName() + (isPublic(field) ? "=" + after.getField(field) : "")));
   }
 
   /** The entries of a map have no order. */

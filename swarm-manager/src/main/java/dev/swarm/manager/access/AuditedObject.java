@@ -58,17 +58,16 @@ final class AuditedObject {
 
   private static Stream<String> names(Message message, Snapshot state) {
     return message.getAllFields().entrySet().stream()
-        .flatMap(
-            set -> {
-              String field = set.getKey().getName();
-              return switch (set.getValue()) {
-                case Message inner when PARENTS.contains(field) -> names(inner, state);
-                case String id when NAMES.contains(field) -> Stream.of(name(id, state));
-                case List<?> ids when NAMES.contains(field) ->
-                    ids.stream().map(id -> name(id.toString(), state));
-                default -> Stream.empty();
-              };
-            });
+        .flatMap(set -> {
+          String field = set.getKey().getName();
+          return switch (set.getValue()) {
+            case Message inner when PARENTS.contains(field) -> names(inner, state);
+            case String id when NAMES.contains(field) -> Stream.of(name(id, state));
+            case List<?> ids when NAMES.contains(field) ->
+                ids.stream().map(id -> name(id.toString(), state));
+            default -> Stream.empty();
+          };
+        });
   }
 
   private static String name(String id, Snapshot state) {

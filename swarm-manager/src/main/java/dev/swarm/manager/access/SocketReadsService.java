@@ -125,15 +125,11 @@ public final class SocketReadsService implements BindableService, CommitListener
       return;
     }
     Set<NodeId> changed = new HashSet<>();
-    deltas.forEach(
-        delta ->
-            delta.tasks().forEach(task -> task.before().map(Task::node).ifPresent(changed::add)));
+    deltas.forEach(delta ->
+        delta.tasks().forEach(task -> task.before().map(Task::node).ifPresent(changed::add)));
     if (!changed.isEmpty()) {
-      executor.execute(
-          () ->
-              streams.stream()
-                  .filter(one -> changed.contains(one.node))
-                  .forEach(GrantedStream::check));
+      executor.execute(() ->
+          streams.stream().filter(one -> changed.contains(one.node)).forEach(GrantedStream::check));
     }
   }
 

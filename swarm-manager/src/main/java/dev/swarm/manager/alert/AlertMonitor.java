@@ -104,14 +104,13 @@ public final class AlertMonitor implements CommitListener {
     } else if (leadership.self() || leadership.leaderId().isEmpty()) {
       checkup
           .get()
-          .whenComplete(
-              (found, error) -> {
-                if (error == null) {
-                  events.execute(() -> observe(found.problems(), leadership.self()));
-                } else {
-                  LOG.warn("cannot check the swarm's health for alerts: {}", Reason.of(error));
-                }
-              });
+          .whenComplete((found, error) -> {
+            if (error == null) {
+              events.execute(() -> observe(found.problems(), leadership.self()));
+            } else {
+              LOG.warn("cannot check the swarm's health for alerts: {}", Reason.of(error));
+            }
+          });
     } else {
       observe(List.of(), false);
     }

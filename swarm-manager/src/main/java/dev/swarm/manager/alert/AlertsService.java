@@ -52,12 +52,11 @@ public final class AlertsService extends AlertsGrpc.AlertsImplBase {
     Replies.answer(
         checkup
             .get()
-            .thenApply(
-                found ->
-                    ListProblemsResponse.newBuilder()
-                        .addAllProblems(found.problems())
-                        .addAllAdvice(Advice.of(requests.snapshot()))
-                        .build()),
+            .thenApply(found ->
+                ListProblemsResponse.newBuilder()
+                    .addAllProblems(found.problems())
+                    .addAllAdvice(Advice.of(requests.snapshot()))
+                    .build()),
         observer);
   }
 
@@ -102,14 +101,13 @@ public final class AlertsService extends AlertsGrpc.AlertsImplBase {
         .setRemedy("no action is needed");
     return sender
         .send(receiver.info().getSpec(), List.of(alert.build()), AlertOutbox.getDefaultInstance())
-        .thenCompose(
-            response ->
-                response.failure().isEmpty()
-                    ? CompletableFuture.completedStage(AlertControl.shown(receiver, clock.now()))
-                    : rejected(
-                        Refuse.precondition(
-                            "the test of %s failed (%s): check its URL and format, and that the leader can reach it"
-                                .formatted(receiver, response.failure()))));
+        .thenCompose(response ->
+            response.failure().isEmpty()
+                ? CompletableFuture.completedStage(AlertControl.shown(receiver, clock.now()))
+                : rejected(
+                    Refuse.precondition(
+                        "the test of %s failed (%s): check its URL and format, and that the leader can reach it"
+                            .formatted(receiver, response.failure()))));
   }
 
   private static CompletionStage<ReceiverInfo> rejected(Rejection why) {

@@ -133,19 +133,17 @@ public final class DeploysService extends DeploysGrpc.DeploysImplBase {
       DeployRequest request, Permissions caller, RetriedRequest retried) {
     return findPaths(request, caller)
         .thenCompose(findings -> upload(request, caller, findings).thenApply(unused -> findings))
-        .thenCompose(
-            findings ->
-                requests.submit(
-                    retried.whileExists(
-                        state -> state.table(StoredKinds.DEPLOYS).contains(request.getStack()),
-                        findings.before(DeployControl.start(request, caller)))))
+        .thenCompose(findings ->
+            requests.submit(
+                retried.whileExists(
+                    state -> state.table(StoredKinds.DEPLOYS).contains(request.getStack()),
+                    findings.before(DeployControl.start(request, caller)))))
         .thenComposeAsync(
             started ->
                 images
                     .warnings(requests.snapshot(), started.kept())
-                    .thenApply(
-                        warnings ->
-                            started.response().toBuilder().addAllWarnings(warnings).build()),
+                    .thenApply(warnings ->
+                        started.response().toBuilder().addAllWarnings(warnings).build()),
             executor);
   }
 
@@ -164,19 +162,15 @@ public final class DeploysService extends DeploysGrpc.DeploysImplBase {
       return none;
     }
     return reader
-        .read(
-            snapshot ->
-                HostPathPreparation.of(copies.applyTo(snapshot), request, now(snapshot), caller))
-        .thenCompose(
-            valid ->
-                valid
-                    .map(
-                        deploy ->
-                            paths
-                                .ask(deploy.survey())
-                                .thenApplyAsync(
-                                    answers -> copies.and(deploy.findings(answers)), executor))
-                    .orElse(none));
+        .read(snapshot ->
+            HostPathPreparation.of(copies.applyTo(snapshot), request, now(snapshot), caller))
+        .thenCompose(valid ->
+            valid
+                .map(deploy ->
+                    paths
+                        .ask(deploy.survey())
+                        .thenApplyAsync(answers -> copies.and(deploy.findings(answers)), executor))
+                .orElse(none));
   }
 
   private CompletionStage<Boolean> upload(
@@ -186,14 +180,12 @@ public final class DeploysService extends DeploysGrpc.DeploysImplBase {
       return nothing;
     }
     return reader
-        .read(
-            snapshot ->
-                DeployControl.uploads(findings.applyTo(snapshot), request, now(snapshot), caller))
-        .thenCompose(
-            uploads ->
-                uploads.stream()
-                    .map(requests::submit)
-                    .reduce(nothing, (all, next) -> all.thenCompose(unused -> next)));
+        .read(snapshot ->
+            DeployControl.uploads(findings.applyTo(snapshot), request, now(snapshot), caller))
+        .thenCompose(uploads ->
+            uploads.stream()
+                .map(requests::submit)
+                .reduce(nothing, (all, next) -> all.thenCompose(unused -> next)));
   }
 
   @Override
@@ -208,18 +200,17 @@ public final class DeploysService extends DeploysGrpc.DeploysImplBase {
   private CompletionStage<StackPlan> plan(
       DeployRequest request, Permissions caller, Findings findings) {
     return whatIf
-        .simulate(
-            (stored, timedOut) -> {
-              Snapshot snapshot = findings.applyTo(stored);
-              DeployControl.Preview preview =
-                  DeployControl.preview(snapshot, request, now(snapshot), caller);
-              CompletionStage<List<String>> outdated =
-                  images.warnings(snapshot, preview.run().keptServices());
-              StackPlan plan = WhatIf.deploy(snapshot, preview, now(snapshot), timedOut);
-              return outdated.thenCombine(
-                  inspection.addTo(plan, snapshot, request),
-                  (warnings, inspected) -> inspected.toBuilder().addAllWarnings(warnings).build());
-            })
+        .simulate((stored, timedOut) -> {
+          Snapshot snapshot = findings.applyTo(stored);
+          DeployControl.Preview preview =
+              DeployControl.preview(snapshot, request, now(snapshot), caller);
+          CompletionStage<List<String>> outdated =
+              images.warnings(snapshot, preview.run().keptServices());
+          StackPlan plan = WhatIf.deploy(snapshot, preview, now(snapshot), timedOut);
+          return outdated.thenCombine(
+              inspection.addTo(plan, snapshot, request),
+              (warnings, inspected) -> inspected.toBuilder().addAllWarnings(warnings).build());
+        })
         .thenCompose(plan -> plan);
   }
 
@@ -244,13 +235,10 @@ public final class DeploysService extends DeploysGrpc.DeploysImplBase {
   public void getServiceProgress(
       ServiceProgressRequest request, StreamObserver<ServiceProgress> observer) {
     Replies.answer(
-        reader.read(
-            snapshot ->
-                ServiceConvergence.of(snapshot, request, now(snapshot))
-                    .orElseThrow(
-                        () ->
-                            new RejectedException(
-                                Refuse.notFound("service", request.getServiceId())))),
+        reader.read(snapshot ->
+            ServiceConvergence.of(snapshot, request, now(snapshot))
+                .orElseThrow(() ->
+                    new RejectedException(Refuse.notFound("service", request.getServiceId())))),
         observer);
   }
 

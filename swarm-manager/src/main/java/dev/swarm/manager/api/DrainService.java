@@ -73,23 +73,18 @@ public final class DrainService extends DrainsGrpc.DrainsImplBase {
     }
     var unused =
         whatIf
-            .simulate(
-                (state, timedOut) ->
-                    DrainControl.check(state, request)
-                        .or(
-                            () ->
-                                DrainRisks.refusal(
-                                    state,
-                                    request,
-                                    WhatIf.drain(state, request, clock.now(), timedOut))))
-            .whenComplete(
-                (refusal, failure) -> {
-                  if (failure == null) {
-                    startUnless(refusal, retried, request, observer);
-                  } else {
-                    observer.onError(Replies.status(failure).asRuntimeException());
-                  }
-                });
+            .simulate((state, timedOut) ->
+                DrainControl.check(state, request)
+                    .or(() ->
+                        DrainRisks.refusal(
+                            state, request, WhatIf.drain(state, request, clock.now(), timedOut))))
+            .whenComplete((refusal, failure) -> {
+              if (failure == null) {
+                startUnless(refusal, retried, request, observer);
+              } else {
+                observer.onError(Replies.status(failure).asRuntimeException());
+              }
+            });
   }
 
   private void startUnless(
@@ -106,9 +101,8 @@ public final class DrainService extends DrainsGrpc.DrainsImplBase {
               .thenComposeAsync(
                   started ->
                       report(started.state(), request.getNodeId())
-                          .thenApply(
-                              status ->
-                                  status.toBuilder().addAllWarnings(started.warnings()).build()),
+                          .thenApply(status ->
+                              status.toBuilder().addAllWarnings(started.warnings()).build()),
                   executor),
           observer);
     }
@@ -132,12 +126,10 @@ public final class DrainService extends DrainsGrpc.DrainsImplBase {
     return snapshot
         .nodes()
         .find(new NodeId(id))
-        .map(
-            node ->
-                CompletableFuture.completedStage(
-                    withProgress(DrainReport.of(snapshot, node, clock.now()))))
-        .orElseGet(
-            () ->
-                CompletableFuture.failedStage(new RejectedException(Refuse.notFound("node", id))));
+        .map(node ->
+            CompletableFuture.completedStage(
+                withProgress(DrainReport.of(snapshot, node, clock.now()))))
+        .orElseGet(() ->
+            CompletableFuture.failedStage(new RejectedException(Refuse.notFound("node", id))));
   }
 }

@@ -41,14 +41,13 @@ record LinearizableReader(Requests requests, Executor answers) {
 
   <R> CompletionStage<R> read(Query<R> query) {
     return read()
-        .thenApply(
-            now -> {
-              try {
-                return query.apply(now);
-              } catch (Rejection.RejectedException e) {
-                throw new CompletionException(e);
-              }
-            });
+        .thenApply(now -> {
+          try {
+            return query.apply(now);
+          } catch (Rejection.RejectedException e) {
+            throw new CompletionException(e);
+          }
+        });
   }
 
   /**

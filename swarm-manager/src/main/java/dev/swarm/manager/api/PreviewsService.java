@@ -25,9 +25,8 @@ public final class PreviewsService extends PreviewsGrpc.PreviewsImplBase {
   public void getPreview(PreviewRequest request, StreamObserver<Preview> observer) {
     Permissions caller = Replies.caller();
     Replies.answer(
-        whatIf.simulate(
-            (state, timedOut) ->
-                new RequestPreview(state, caller, voters, clock.now(), timedOut).of(request)),
+        whatIf.simulate((state, timedOut) ->
+            new RequestPreview(state, caller, voters, clock.now(), timedOut).of(request)),
         observer);
   }
 }

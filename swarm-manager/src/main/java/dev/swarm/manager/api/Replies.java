@@ -99,14 +99,13 @@ public final class Replies {
   }
 
   public static <R> void answer(CompletionStage<R> stage, StreamObserver<R> observer) {
-    stage.whenComplete(
-        (response, failure) -> {
-          if (failure == null) {
-            reply(response, observer);
-          } else {
-            observer.onError(status(failure).asRuntimeException());
-          }
-        });
+    stage.whenComplete((response, failure) -> {
+      if (failure == null) {
+        reply(response, observer);
+      } else {
+        observer.onError(status(failure).asRuntimeException());
+      }
+    });
   }
 
   static <R> void unimplemented(String what, StreamObserver<R> observer) {

@@ -38,10 +38,9 @@ interface WatchSelector {
       case SERVICE_ID -> task(task -> task.getServiceId().equals(by.getServiceId()));
       case NODE_ID -> task(task -> task.getNodeId().equals(by.getNodeId()));
       case SLOT ->
-          task(
-              task ->
-                  task.getServiceId().equals(by.getSlot().getServiceId())
-                      && task.getSlot() == by.getSlot().getSlot());
+          task(task ->
+              task.getServiceId().equals(by.getSlot().getServiceId())
+                  && task.getSlot() == by.getSlot().getSlot());
       case DESIRED_STATE -> task(task -> task.getDesiredStateValue() == by.getDesiredStateValue());
       case ROLE -> object -> object.getNode().getRoleValue() == by.getRoleValue();
       case MEMBERSHIP ->

@@ -102,8 +102,7 @@ public final class WatchService extends WatchGrpc.WatchImplBase
   @Override
   public void close() {
     closed = true;
-    watchers.forEach(
-        watchStream ->
-            watchStream.end(Status.UNAVAILABLE.withDescription("this manager is stopping")));
+    watchers.forEach(watchStream ->
+        watchStream.end(Status.UNAVAILABLE.withDescription("this manager is stopping")));
   }
 }

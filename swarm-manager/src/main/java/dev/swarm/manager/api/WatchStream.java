@@ -171,10 +171,8 @@ final class WatchStream {
     WatchMessage.Builder message = WatchMessage.newBuilder();
     commit
         .deltas()
-        .forEach(
-            delta ->
-                filter.select(
-                    delta, commit.snapshot().networks()::find, withOld, message::addEvents));
+        .forEach(delta ->
+            filter.select(delta, commit.snapshot().networks()::find, withOld, message::addEvents));
     if (message.getEventsCount() > 0) {
       message.setVersion(ToWire.version(commit.snapshot().index()));
     }

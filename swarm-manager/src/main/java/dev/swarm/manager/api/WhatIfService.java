@@ -70,9 +70,8 @@ public final class WhatIfService extends WhatIfGrpc.WhatIfImplBase {
   @Override
   public void predict(WhatIfRequest request, StreamObserver<Prediction> observer) {
     Replies.answer(
-        simulate(
-            (snapshot, timedOut) ->
-                WhatIf.predict(snapshot, request, voters(snapshot), clock.now(), timedOut)),
+        simulate((snapshot, timedOut) ->
+            WhatIf.predict(snapshot, request, voters(snapshot), clock.now(), timedOut)),
         observer);
   }
 

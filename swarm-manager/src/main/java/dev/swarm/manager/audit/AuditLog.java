@@ -35,9 +35,8 @@ public final class AuditLog {
     this.lines = lines;
     address = "";
     denials =
-        budget.apply(
-            (caller, more) ->
-                lines.accept(line(caller, "", "", "denied", "") + ",\"count\":" + more + "}"));
+        budget.apply((caller, more) ->
+            lines.accept(line(caller, "", "", "denied", "") + ",\"count\":" + more + "}"));
   }
 
   private AuditLog(AuditLog log, String address) {

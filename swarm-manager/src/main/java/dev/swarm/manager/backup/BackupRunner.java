@@ -65,11 +65,10 @@ public final class BackupRunner implements CommitListener {
   public void leading(boolean begins) {
     leads = begins;
     if (!requests.snapshot().table(StoredKinds.BACKUPS).isEmpty()) {
-      events.execute(
-          () -> {
-            stop();
-            check();
-          });
+      events.execute(() -> {
+        stop();
+        check();
+      });
     }
   }
 
@@ -123,14 +122,11 @@ public final class BackupRunner implements CommitListener {
     PhaseRun run = new PhaseRun(operation, state, requests, host, events, clock);
     current = run;
     run.start()
-        .handle(
-            (done, failure) ->
-                failure == null ? CompletableFuture.completedStage(state) : fail(run, failure))
+        .handle((done, failure) ->
+            failure == null ? CompletableFuture.completedStage(state) : fail(run, failure))
         .thenCompose(recorded -> recorded)
-        .whenComplete(
-            (done, unrecorded) ->
-                events.schedule(
-                    unrecorded == null ? Duration.ZERO : RETRY_DELAY, () -> ended(run)));
+        .whenComplete((done, unrecorded) ->
+            events.schedule(unrecorded == null ? Duration.ZERO : RETRY_DELAY, () -> ended(run)));
   }
 
   private void ended(PhaseRun run) {

@@ -137,9 +137,8 @@ final class GroupBackup {
       return PhaseRun.failed("its tasks did not stop");
     }
     return save("save-" + freeze.meta().version())
-        .thenApply(
-            results ->
-                holdsTasks(requests.snapshot()) ? results : BackupCoverage.failed(group, RELEASED));
+        .thenApply(results ->
+            holdsTasks(requests.snapshot()) ? results : BackupCoverage.failed(group, RELEASED));
   }
 
   private boolean isQuiet(VolumeOperation freeze) {

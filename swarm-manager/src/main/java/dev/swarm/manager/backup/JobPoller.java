@@ -99,14 +99,13 @@ final class JobPoller {
         return;
       }
       host.ask(node, job)
-          .whenComplete(
-              (status, failure) -> {
-                if (failure == null) {
-                  later(Duration.ZERO, () -> answered(status));
-                } else {
-                  later(Duration.ZERO, () -> unanswered(failure));
-                }
-              });
+          .whenComplete((status, failure) -> {
+            if (failure == null) {
+              later(Duration.ZERO, () -> answered(status));
+            } else {
+              later(Duration.ZERO, () -> unanswered(failure));
+            }
+          });
     }
 
     private void answered(BackupJobStatus status) {

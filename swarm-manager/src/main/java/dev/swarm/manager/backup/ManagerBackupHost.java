@@ -83,18 +83,17 @@ public final class ManagerBackupHost implements BackupHost {
 
   @Override
   public CompletionStage<StateFiles> write(Snapshot state, String key) {
-    return async(
-        () -> {
-          Path directory = create();
-          try (OutputStream out =
-              new BufferedOutputStream(
-                  Files.newOutputStream(directory.resolve(SavedStateChooser.STATE_FILE)))) {
-            BackupFile.write(
-                state, BackupKey.parse(key), clock.now(), SwarmVersion.CURRENT, random, out);
-          }
-          return new StateFiles(
-              directory.toString(), images.linkInto(directory.resolve(IMAGES), state));
-        });
+    return async(() -> {
+      Path directory = create();
+      try (OutputStream out =
+          new BufferedOutputStream(
+              Files.newOutputStream(directory.resolve(SavedStateChooser.STATE_FILE)))) {
+        BackupFile.write(
+            state, BackupKey.parse(key), clock.now(), SwarmVersion.CURRENT, random, out);
+      }
+      return new StateFiles(
+          directory.toString(), images.linkInto(directory.resolve(IMAGES), state));
+    });
   }
 
   @Override
@@ -116,16 +115,15 @@ public final class ManagerBackupHost implements BackupHost {
 
   @Override
   public CompletionStage<Snapshot> read(String directory, String key) {
-    return async(
-        () -> {
-          try (InputStream in =
-              Files.newInputStream(
-                  Path.of(directory, SavedStateChooser.STATE_FILE), LinkOption.NOFOLLOW_LINKS)) {
-            Snapshot state = BackupFile.read(in, BackupKey.parse(key), random);
-            images.takeFrom(Path.of(directory, IMAGES));
-            return state;
-          }
-        });
+    return async(() -> {
+      try (InputStream in =
+          Files.newInputStream(
+              Path.of(directory, SavedStateChooser.STATE_FILE), LinkOption.NOFOLLOW_LINKS)) {
+        Snapshot state = BackupFile.read(in, BackupKey.parse(key), random);
+        images.takeFrom(Path.of(directory, IMAGES));
+        return state;
+      }
+    });
   }
 
   @Override

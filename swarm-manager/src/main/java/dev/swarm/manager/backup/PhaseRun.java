@@ -189,20 +189,18 @@ final class PhaseRun {
   private CompletionStage<String> identify() {
     return here(job(Kind.IDENTIFY))
         .thenApply(BackupJobStatus::getRepositoryId)
-        .thenCompose(
-            id ->
-                RepositoryIdentity.mismatch(start, operation, id)
-                    .map(PhaseRun::<String>failed)
-                    .orElse(CompletableFuture.completedStage(id)));
+        .thenCompose(id ->
+            RepositoryIdentity.mismatch(start, operation, id)
+                .map(PhaseRun::<String>failed)
+                .orElse(CompletableFuture.completedStage(id)));
   }
 
   private CompletionStage<Snapshot> move(String id) {
     return tryCredentials()
         .thenCompose(done -> checkStructure())
-        .thenCompose(
-            check ->
-                here(job(Kind.LIST))
-                    .thenApply(list -> new RepositoryMove(id, list.getListedMap(), check)))
+        .thenCompose(check ->
+            here(job(Kind.LIST))
+                .thenApply(list -> new RepositoryMove(id, list.getListedMap(), check)))
         .thenCompose(move -> record(move.finish(steps)));
   }
 
@@ -222,9 +220,8 @@ final class PhaseRun {
             List.copyOf(PathChecks.requests(start).entrySet()),
             request -> request.getKey().value(),
             request -> checkPathsOn(request.getKey(), request.getValue()))
-        .thenApply(
-            answers ->
-                answers.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)))
+        .thenApply(answers ->
+            answers.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)))
         .thenCompose(answers -> record(PathChecks.record(steps, answers)));
   }
 
@@ -296,17 +293,16 @@ final class PhaseRun {
 
   private CompletionStage<ResticSnapshot> confirm(ResticSnapshot saved) {
     return listAfter(saved)
-        .thenCompose(
-            listed -> {
-              Optional<String> missing = BackupSteps.unlisted(operation, saved, listed);
-              if (missing.isPresent()) {
-                return failed(missing.get());
-              }
-              if (isFirst()) {
-                return restoreState(saved).thenApply(done -> saved);
-              }
-              return CompletableFuture.completedStage(saved);
-            });
+        .thenCompose(listed -> {
+          Optional<String> missing = BackupSteps.unlisted(operation, saved, listed);
+          if (missing.isPresent()) {
+            return failed(missing.get());
+          }
+          if (isFirst()) {
+            return restoreState(saved).thenApply(done -> saved);
+          }
+          return CompletableFuture.completedStage(saved);
+        });
   }
 
   /**
@@ -322,10 +318,9 @@ final class PhaseRun {
 
   private CompletionStage<?> restoreState(ResticSnapshot saved) {
     return host.directory()
-        .thenCompose(
-            directory ->
-                here(job(Kind.RESTORE_DIRECTORY).addSnapshots(saved).setDirectory(directory))
-                    .thenCompose(done -> host.read(directory, stateKey())));
+        .thenCompose(directory ->
+            here(job(Kind.RESTORE_DIRECTORY).addSnapshots(saved).setDirectory(directory))
+                .thenCompose(done -> host.read(directory, stateKey())));
   }
 
   private CompletionStage<?> restoreImages() {
@@ -359,11 +354,10 @@ final class PhaseRun {
     return readState(next.get().snapshot())
         .thenApply(Optional::of)
         .exceptionally(failure -> Optional.empty())
-        .thenCompose(
-            state -> {
-              others.add(next.get(), state);
-              return readStates(others);
-            });
+        .thenCompose(state -> {
+          others.add(next.get(), state);
+          return readStates(others);
+        });
   }
 
   private CompletionStage<Snapshot> readState(ResticSnapshot saved) {
@@ -372,10 +366,9 @@ final class PhaseRun {
             .addSnapshots(saved)
             .setName("state/%s/%d".formatted(saved.getId(), start.index()));
     return host.directory()
-        .thenCompose(
-            directory ->
-                jobs.run(host.self(), restore.setDirectory(directory).build())
-                    .thenCompose(done -> host.read(directory, stateKey())));
+        .thenCompose(directory ->
+            jobs.run(host.self(), restore.setDirectory(directory).build())
+                .thenCompose(done -> host.read(directory, stateKey())));
   }
 
   private CompletionStage<Snapshot> forgetExpired(Snapshot state) {

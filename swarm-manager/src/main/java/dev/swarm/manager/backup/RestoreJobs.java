@@ -37,14 +37,13 @@ final class RestoreJobs {
   private CompletionStage<Void> download(BooleanSupplier quiet) {
     for (BackupJob job : jobs) {
       hold(job, quiet)
-          .whenComplete(
-              (done, failure) -> {
-                if (failure == null) {
-                  ready.complete(null);
-                } else {
-                  ready.completeExceptionally(failure);
-                }
-              });
+          .whenComplete((done, failure) -> {
+            if (failure == null) {
+              ready.complete(null);
+            } else {
+              ready.completeExceptionally(failure);
+            }
+          });
     }
     return ready;
   }
@@ -53,18 +52,15 @@ final class RestoreJobs {
   private CompletionStage<?> hold(BackupJob job, BooleanSupplier quiet) {
     return poller
         .run(node(job), job)
-        .thenCompose(
-            status -> {
-              downloaded.add(job);
-              long renewal = clock.nanoTime() + LEASE_RENEWAL.toNanos();
-              return poller.until(
-                  () -> awaited(quiet).filter(text -> clock.nanoTime() - renewal < 0));
-            })
-        .thenCompose(
-            done ->
-                awaited(quiet).isEmpty()
-                    ? CompletableFuture.completedStage(job)
-                    : hold(job, quiet).thenApply(held -> job));
+        .thenCompose(status -> {
+          downloaded.add(job);
+          long renewal = clock.nanoTime() + LEASE_RENEWAL.toNanos();
+          return poller.until(() -> awaited(quiet).filter(text -> clock.nanoTime() - renewal < 0));
+        })
+        .thenCompose(done ->
+            awaited(quiet).isEmpty()
+                ? CompletableFuture.completedStage(job)
+                : hold(job, quiet).thenApply(held -> job));
   }
 
   private Optional<String> awaited(BooleanSupplier quiet) {
@@ -88,9 +84,8 @@ final class RestoreJobs {
   private CompletionStage<List<String>> install(BackupJob job) {
     return poller
         .run(node(job), job.toBuilder().setInstall(true).build())
-        .thenApply(
-            status ->
-                status.getKeptList().stream().map(name -> NodeVolume.id(name, node(job))).toList());
+        .thenApply(status ->
+            status.getKeptList().stream().map(name -> NodeVolume.id(name, node(job))).toList());
   }
 
   private static NodeId node(BackupJob job) {

@@ -127,11 +127,10 @@ public final class CertificateIssuer {
     return requests
         .snapshot()
         .cluster()
-        .orElseThrow(
-            () ->
-                new RejectedException(
-                    new Rejection(
-                        Rejection.Kind.UNAVAILABLE, "the cluster is not ready yet; try again")));
+        .orElseThrow(() ->
+            new RejectedException(
+                new Rejection(
+                    Rejection.Kind.UNAVAILABLE, "the cluster is not ready yet; try again")));
   }
 
   /**
@@ -212,15 +211,13 @@ public final class CertificateIssuer {
     }
     NodeId id = new NodeId(ids.next());
     return sign(cluster, csr, id, role.get())
-        .thenCompose(
-            certificate ->
-                requests.submit(
-                    invitation
-                        .map(known -> InvitationControl.join(known.id(), id, certificate))
-                        .orElseGet(
-                            () ->
-                                NodeAdmission.join(
-                                    id, role.get(), request.getAvailability(), certificate))))
+        .thenCompose(certificate ->
+            requests.submit(
+                invitation
+                    .map(known -> InvitationControl.join(known.id(), id, certificate))
+                    .orElseGet(() ->
+                        NodeAdmission.join(
+                            id, role.get(), request.getAvailability(), certificate))))
         .thenApply(CertificateIssuer::response);
   }
 
@@ -239,9 +236,8 @@ public final class CertificateIssuer {
     }
     NodeRole role = known.role();
     return sign(cluster, csr, id, role)
-        .thenCompose(
-            certificate ->
-                requests.submit(Readmission.admit(id, token, role, certificate, clock.now())))
+        .thenCompose(certificate ->
+            requests.submit(Readmission.admit(id, token, role, certificate, clock.now())))
         .thenApply(CertificateIssuer::response);
   }
 

@@ -28,9 +28,8 @@ public record RestoredCluster(Snapshot state, NodeIdentity identity) {
       throws CredentialException {
     Cluster cluster =
         kept.cluster()
-            .orElseThrow(
-                () ->
-                    new CredentialException("cannot restore: this backup contains no swarm state"));
+            .orElseThrow(() ->
+                new CredentialException("cannot restore: this backup contains no swarm state"));
     RootCA root = cluster.object().getRootCa();
     if (root.getCaKey().isEmpty()) {
       throw new CredentialException(

@@ -77,11 +77,10 @@ public final class RootKeeper implements CommitListener {
     }
     requests
         .submit(RootRotations.step(secrets))
-        .whenComplete(
-            (done, failure) -> {
-              if (failure != null) {
-                events.execute(() -> advanceIn(RETRY));
-              }
-            });
+        .whenComplete((done, failure) -> {
+          if (failure != null) {
+            events.execute(() -> advanceIn(RETRY));
+          }
+        });
   }
 }

@@ -60,15 +60,13 @@ final class AgentChangeBuffer {
           }
         }
         AnonymousVolumeRule.affectedTasks(snapshot, delta)
-            .forEach(
-                task ->
-                    tasks.computeIfAbsent(task.node(), key -> new ArrayList<>()).add(task.id()));
+            .forEach(task ->
+                tasks.computeIfAbsent(task.node(), key -> new ArrayList<>()).add(task.id()));
         TaskVolumes.changedUses(delta)
-            .forEach(
-                use ->
-                    tasks
-                        .computeIfAbsent(new NodeId(use.getNodeId()), key -> new ArrayList<>())
-                        .add(new TaskId(use.getTaskId())));
+            .forEach(use ->
+                tasks
+                    .computeIfAbsent(new NodeId(use.getNodeId()), key -> new ArrayList<>())
+                    .add(new TaskId(use.getTaskId())));
       }
       return tasks;
     }

@@ -96,12 +96,11 @@ public final class AgentRequests {
         .nodes()
         .find(session.relay)
         .filter(AgentRequests::isOlder)
-        .map(
-            relay ->
-                new AgentRequestException(
-                    Kind.OLDER_VERSION,
-                    "the node is connected through manager %s, which runs %s"
-                        .formatted(relay.name(), OLDER)));
+        .map(relay ->
+            new AgentRequestException(
+                Kind.OLDER_VERSION,
+                "the node is connected through manager %s, which runs %s"
+                    .formatted(relay.name(), OLDER)));
   }
 
   private static boolean isOlder(Node manager) {
@@ -112,21 +111,19 @@ public final class AgentRequests {
   /** Completes the request that {@code node} answers. */
   public CompletionStage<AgentAnswerResponse> answer(NodeId node, AgentAnswer answer) {
     CompletableFuture<AgentAnswerResponse> response = promises.open();
-    events.execute(
-        () -> {
-          Optional<CompletableFuture<AgentAnswer>> pending =
-              Optional.ofNullable(sessions.get(node, answer.getSessionId()))
-                  .flatMap(session -> session.removeRequest(answer.getRequestId()));
-          if (pending.isPresent()) {
-            pending.get().complete(answer);
-            response.complete(AgentAnswerResponse.getDefaultInstance());
-          } else {
-            response.completeExceptionally(
-                new RejectedException(
-                    Rejection.notFound(
-                        "the leader is not waiting for this answer from this node")));
-          }
-        });
+    events.execute(() -> {
+      Optional<CompletableFuture<AgentAnswer>> pending =
+          Optional.ofNullable(sessions.get(node, answer.getSessionId()))
+              .flatMap(session -> session.removeRequest(answer.getRequestId()));
+      if (pending.isPresent()) {
+        pending.get().complete(answer);
+        response.complete(AgentAnswerResponse.getDefaultInstance());
+      } else {
+        response.completeExceptionally(
+            new RejectedException(
+                Rejection.notFound("the leader is not waiting for this answer from this node")));
+      }
+    });
     return response;
   }
 

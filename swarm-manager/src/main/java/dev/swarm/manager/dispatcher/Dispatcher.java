@@ -236,12 +236,11 @@ public final class Dispatcher implements CommitListener {
 
   /** Sends the current manager addresses to every agent. Thread-safe. */
   public void managersChanged() {
-    events.execute(
-        () -> {
-          if (leading) {
-            notifier.sendSessions();
-          }
-        });
+    events.execute(() -> {
+      if (leading) {
+        notifier.sendSessions();
+      }
+    });
   }
 
   /**
@@ -279,15 +278,14 @@ public final class Dispatcher implements CommitListener {
       StreamReceiver<SessionMessage> receiver) {
     events.execute(() -> register(node, addr, relay, request, receiver));
     return () ->
-        events.execute(
-            () -> {
-              // A closed stream does not mean a failed node: only missed heartbeats do.
-              AgentSession session = sessions.get(node);
-              if (session != null && session.messages == receiver) {
-                session.streamClosed = true;
-                LOG.debug("node {} closed its session with this manager", node);
-              }
-            });
+        events.execute(() -> {
+          // A closed stream does not mean a failed node: only missed heartbeats do.
+          AgentSession session = sessions.get(node);
+          if (session != null && session.messages == receiver) {
+            session.streamClosed = true;
+            LOG.debug("node {} closed its session with this manager", node);
+          }
+        });
   }
 
   private void register(
@@ -331,17 +329,15 @@ public final class Dispatcher implements CommitListener {
     }
     control
         .submit(NodeReturn.awaitingReports(node, NodeDecisions.register(node, description, addr)))
-        .whenComplete(
-            (registered, failure) ->
-                events.execute(
-                    () -> {
-                      if (failure != null) {
-                        receiver.closed(String.valueOf(failure.getMessage()));
-                      } else {
-                        open(node, addr, relay, request, receiver);
-                      }
-                      failureDetector.registered(node);
-                    }));
+        .whenComplete((registered, failure) ->
+            events.execute(() -> {
+              if (failure != null) {
+                receiver.closed(String.valueOf(failure.getMessage()));
+              } else {
+                open(node, addr, relay, request, receiver);
+              }
+              failureDetector.registered(node);
+            }));
   }
 
   private boolean isLive(AgentSession session) {
@@ -414,27 +410,25 @@ public final class Dispatcher implements CommitListener {
   /** Opens the node's stream of task assignments. Thread-safe. */
   public Cancellable assignments(
       NodeId node, AssignmentsRequest request, StreamReceiver<AssignmentsMessage> receiver) {
-    afterNextRound(
-        () -> {
-          AgentSession session = sessions.get(node, request.getSessionId());
-          if (session == null) {
-            receiver.closed(SESSION_INVALID);
-            return;
-          }
-          if (seen.holdsStill()) {
-            session.deferAssignments(receiver); // without assignments, the node keeps its tasks
-          } else {
-            startAssignments(session, receiver);
+    afterNextRound(() -> {
+      AgentSession session = sessions.get(node, request.getSessionId());
+      if (session == null) {
+        receiver.closed(SESSION_INVALID);
+        return;
+      }
+      if (seen.holdsStill()) {
+        session.deferAssignments(receiver); // without assignments, the node keeps its tasks
+      } else {
+        startAssignments(session, receiver);
+      }
+    });
+    return () ->
+        afterNextRound(() -> {
+          AgentSession session = sessions.get(node);
+          if (session != null) {
+            session.stopAssignments(receiver);
           }
         });
-    return () ->
-        afterNextRound(
-            () -> {
-              AgentSession session = sessions.get(node);
-              if (session != null) {
-                session.stopAssignments(receiver);
-              }
-            });
   }
 
   private void startAssignments(AgentSession session, StreamReceiver<AssignmentsMessage> receiver) {
@@ -459,22 +453,21 @@ public final class Dispatcher implements CommitListener {
    */
   public Following follow(NodeId node, FollowRequest request, StreamReceiver<NodeUpdate> receiver) {
     CompletableFuture<NodeUpdateStream> feed = new CompletableFuture<>();
-    afterNextRound(
-        () -> {
-          AgentSession session = sessions.get(node, request.getSessionId());
-          if (session == null) {
-            receiver.closed(SESSION_INVALID);
-            return;
-          }
-          if (seen.holdsStill()) {
-            session.awaitsUpdates = true;
-            return;
-          }
-          SentAssignmentsTracker set = newTracker(node);
-          notifier.sendOrDrop(
-              session,
-              () -> feed.complete(nativeUpdates.follow(session, request, set, seen, receiver)));
-        });
+    afterNextRound(() -> {
+      AgentSession session = sessions.get(node, request.getSessionId());
+      if (session == null) {
+        receiver.closed(SESSION_INVALID);
+        return;
+      }
+      if (seen.holdsStill()) {
+        session.awaitsUpdates = true;
+        return;
+      }
+      SentAssignmentsTracker set = newTracker(node);
+      notifier.sendOrDrop(
+          session,
+          () -> feed.complete(nativeUpdates.follow(session, request, set, seen, receiver)));
+    });
     return new Following() {
       @Override
       public void resume() {
@@ -502,21 +495,20 @@ public final class Dispatcher implements CommitListener {
    */
   public CompletionStage<AppliedResponse> applied(NodeId node, AppliedRequest request) {
     CompletableFuture<AppliedResponse> answer = new CompletableFuture<>();
-    events.execute(
-        () -> {
-          if (sessions.get(node, request.getSessionId()) == null) {
-            answer.completeExceptionally(new RejectedException(Rejection.invalid(SESSION_INVALID)));
-          } else if (!nativeUpdates.applied(node, request.getIndex())) {
-            answer.completeExceptionally(
-                new RejectedException(
-                    Rejection.invalid(
-                        "this node acknowledged a network update that the manager did not send:"
-                            + " update index "
-                            + Long.toUnsignedString(request.getIndex()))));
-          } else {
-            answer.complete(AppliedResponse.getDefaultInstance());
-          }
-        });
+    events.execute(() -> {
+      if (sessions.get(node, request.getSessionId()) == null) {
+        answer.completeExceptionally(new RejectedException(Rejection.invalid(SESSION_INVALID)));
+      } else if (!nativeUpdates.applied(node, request.getIndex())) {
+        answer.completeExceptionally(
+            new RejectedException(
+                Rejection.invalid(
+                    "this node acknowledged a network update that the manager did not send:"
+                        + " update index "
+                        + Long.toUnsignedString(request.getIndex()))));
+      } else {
+        answer.complete(AppliedResponse.getDefaultInstance());
+      }
+    });
     return answer;
   }
 

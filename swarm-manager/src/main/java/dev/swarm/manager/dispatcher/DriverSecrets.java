@@ -124,13 +124,8 @@ final class DriverSecrets implements SentAssignmentsTracker.DriverValues {
     if (!byTask.isEmpty()) {
       changed.stream()
           .flatMap(List::stream)
-          .filter(
-              id ->
-                  snapshot
-                      .tasks()
-                      .find(id)
-                      .filter(SentAssignmentsTracker::needsDependencies)
-                      .isEmpty())
+          .filter(id ->
+              snapshot.tasks().find(id).filter(SentAssignmentsTracker::needsDependencies).isEmpty())
           .forEach(byTask::remove);
     }
   }
@@ -168,14 +163,12 @@ final class DriverSecrets implements SentAssignmentsTracker.DriverValues {
     calls.running++;
     provider
         .fetch(secret, ToWire.task(fetch.task, now.networks()::find))
-        .whenComplete(
-            (value, failure) ->
-                events.execute(
-                    () -> {
-                      calls.running--;
-                      callWaiting(secret.id(), calls);
-                      answered(fetch, value, failure);
-                    }));
+        .whenComplete((value, failure) ->
+            events.execute(() -> {
+              calls.running--;
+              callWaiting(secret.id(), calls);
+              answered(fetch, value, failure);
+            }));
   }
 
   private void answered(Fetch fetch, @Nullable ByteString value, @Nullable Throwable failure) {

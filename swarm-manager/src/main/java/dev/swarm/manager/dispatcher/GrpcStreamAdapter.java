@@ -42,13 +42,12 @@ final class GrpcStreamAdapter<T, W> implements StreamReceiver<T> {
     GrpcStreamAdapter<T, W> receiver = new GrpcStreamAdapter<>(call, encode);
     AtomicReference<@Nullable S> opened = new AtomicReference<>();
     call.setOnCancelHandler(receiver::cancelled);
-    call.setOnReadyHandler(
-        () -> {
-          S stream = opened.get();
-          if (stream != null) {
-            resume.accept(stream);
-          }
-        });
+    call.setOnReadyHandler(() -> {
+      S stream = opened.get();
+      if (stream != null) {
+        resume.accept(stream);
+      }
+    });
     S stream = open.apply(receiver);
     opened.set(stream);
     receiver.opened(stream);

@@ -82,11 +82,9 @@ public final class HeardBeats implements CommitListener {
   public Map<NodeId, Beat> all() {
     Map<NodeId, Beat> all = new TreeMap<>();
     Map<NodeId, List<String>> copies = clones.copies();
-    statsByNode.forEach(
-        (node, last) ->
-            all.put(
-                node,
-                new Beat(ago(last), last.clockAhead(), copies.getOrDefault(node, List.of()))));
+    statsByNode.forEach((node, last) ->
+        all.put(
+            node, new Beat(ago(last), last.clockAhead(), copies.getOrDefault(node, List.of()))));
     return all;
   }
 

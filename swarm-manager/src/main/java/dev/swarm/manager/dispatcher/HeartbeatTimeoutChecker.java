@@ -87,9 +87,8 @@ final class HeartbeatTimeoutChecker {
   /** Returns the wait for the next check: short in the last second before a timeout. */
   static Duration interval(Collection<AgentSession> sessions) {
     return sessions.stream()
-            .anyMatch(
-                session ->
-                    session.heartbeatAge().plus(IDLE_INTERVAL).compareTo(session.timeout()) > 0)
+            .anyMatch(session ->
+                session.heartbeatAge().plus(IDLE_INTERVAL).compareTo(session.timeout()) > 0)
         ? CHECK_INTERVAL
         : IDLE_INTERVAL;
   }
@@ -97,9 +96,8 @@ final class HeartbeatTimeoutChecker {
   /** The agents that have missed two heartbeats, each with the time left until it is Down. */
   static Map<NodeId, Duration> suspects(Collection<AgentSession> sessions) {
     return sessions.stream()
-        .filter(
-            session ->
-                session.heartbeatAge().compareTo(session.plan().period().multipliedBy(2)) > 0)
+        .filter(session ->
+            session.heartbeatAge().compareTo(session.plan().period().multipliedBy(2)) > 0)
         .collect(
             Collectors.toMap(
                 session -> session.node, session -> less(limit(session), session.heartbeatAge())));

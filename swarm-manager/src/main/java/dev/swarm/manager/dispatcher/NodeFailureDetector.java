@@ -346,16 +346,15 @@ final class NodeFailureDetector {
 
   private void markDownIfNoHeartbeat(Map<AgentSession, Long> heartbeats) {
     List<AgentSession> silent = new ArrayList<>();
-    heartbeats.forEach(
-        (session, heartbeatCount) -> {
-          confirming.remove(session.node);
-          // A node whose registration waits for a commit is alive.
-          if (sessions.get(session.node) == session
-              && session.heartbeats() == heartbeatCount
-              && !registeringSinceNanos.containsKey(session.node)) {
-            silent.add(session);
-          }
-        });
+    heartbeats.forEach((session, heartbeatCount) -> {
+      confirming.remove(session.node);
+      // A node whose registration waits for a commit is alive.
+      if (sessions.get(session.node) == session
+          && session.heartbeats() == heartbeatCount
+          && !registeringSinceNanos.containsKey(session.node)) {
+        silent.add(session);
+      }
+    });
     List<NodeId> unresponsive = new ArrayList<>();
     for (AgentSession session : silent) {
       if (mayBeAbandoned(session)) {
@@ -398,15 +397,9 @@ final class NodeFailureDetector {
     Map<NodeId, Duration> suspects = pending.left();
     suspects
         .keySet()
-        .removeIf(
-            id ->
-                sessions.contains(id)
-                    || control
-                        .snapshot()
-                        .nodes()
-                        .find(id)
-                        .filter(node -> !node.isOnBreak())
-                        .isEmpty());
+        .removeIf(id ->
+            sessions.contains(id)
+                || control.snapshot().nodes().find(id).filter(node -> !node.isOnBreak()).isEmpty());
     suspects.putAll(HeartbeatTimeoutChecker.suspects(sessions.all()));
     return suspects;
   }
@@ -418,16 +411,14 @@ final class NodeFailureDetector {
   private void recordDown(List<NodeId> nodes, String why, Map<NodeId, Duration> suspects) {
     control
         .submit(NodeDecisions.down(nodes, why, suspects))
-        .whenComplete(
-            (count, failure) ->
-                events.execute(
-                    () -> {
-                      if (failure == null) {
-                        logReschedulingHold();
-                      } else {
-                        events.schedule(DOWN_RETRY, () -> declareDownAgain(nodes, why));
-                      }
-                    }));
+        .whenComplete((count, failure) ->
+            events.execute(() -> {
+              if (failure == null) {
+                logReschedulingHold();
+              } else {
+                events.schedule(DOWN_RETRY, () -> declareDownAgain(nodes, why));
+              }
+            }));
   }
 
   // Their sessions are closed, so no later check would mark these nodes Down.

@@ -262,10 +262,9 @@ final class SentAssignmentsTracker {
         snapshot
             .configs()
             .find(id)
-            .ifPresent(
-                config ->
-                    dependencies.put(
-                        id, update(Assignment.newBuilder().setConfig(ToWire.config(config)))));
+            .ifPresent(config ->
+                dependencies.put(
+                    id, update(Assignment.newBuilder().setConfig(ToWire.config(config)))));
       }
     }
     if (before != null) {

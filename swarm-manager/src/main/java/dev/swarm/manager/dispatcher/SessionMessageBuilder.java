@@ -38,12 +38,11 @@ final class SessionMessageBuilder {
             .setAsksForTasks(snapshot.holdsStill());
     snapshot
         .cluster()
-        .ifPresent(
-            cluster -> {
-              message.addAllNetworkBootstrapKeys(cluster.object().getNetworkBootstrapKeysList());
-              message.setRootCA(cluster.object().getRootCa().getCaCert());
-              message.getNodeBuilder().setVXLANUDPPort(cluster.object().getVXLANUDPPort());
-            });
+        .ifPresent(cluster -> {
+          message.addAllNetworkBootstrapKeys(cluster.object().getNetworkBootstrapKeysList());
+          message.setRootCA(cluster.object().getRootCa().getCaCert());
+          message.getNodeBuilder().setVXLANUDPPort(cluster.object().getVXLANUDPPort());
+        });
     return message.build();
   }
 

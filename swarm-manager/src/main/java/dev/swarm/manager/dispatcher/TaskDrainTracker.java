@@ -140,13 +140,10 @@ final class TaskDrainTracker {
     Map<String, Long> indexes = new HashMap<>();
     notifyDrained(
         leaving.values().stream()
-            .filter(
-                one ->
-                    one.networks().stream()
-                        .allMatch(
-                            network ->
-                                indexes.computeIfAbsent(network, this::minAppliedIndex)
-                                    >= one.index()))
+            .filter(one ->
+                one.networks().stream()
+                    .allMatch(network ->
+                        indexes.computeIfAbsent(network, this::minAppliedIndex) >= one.index()))
             .toList());
   }
 
@@ -178,13 +175,12 @@ final class TaskDrainTracker {
           .computeIfAbsent(one.node(), key -> Withdrawn.newBuilder())
           .addTaskIds(one.task().value());
     }
-    withdrawals.forEach(
-        (node, withdrawn) -> {
-          NodeUpdateStream feed = feeds.get(node);
-          if (feed != null) {
-            feed.send(NodeUpdate.newBuilder().setWithdrawn(withdrawn).build());
-          }
-        });
+    withdrawals.forEach((node, withdrawn) -> {
+      NodeUpdateStream feed = feeds.get(node);
+      if (feed != null) {
+        feed.send(NodeUpdate.newBuilder().setWithdrawn(withdrawn).build());
+      }
+    });
   }
 
   void clear() {

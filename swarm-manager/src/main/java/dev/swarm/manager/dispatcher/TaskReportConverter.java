@@ -29,9 +29,8 @@ final class TaskReportConverter {
         task.getSlot(),
         task.getRuns(),
         task.getNetworksList().stream()
-            .map(
-                attachment ->
-                    new Attachment(attachment.getNetworkId(), attachment.getAddressesList()))
+            .map(attachment ->
+                new Attachment(attachment.getNetworkId(), attachment.getAddressesList()))
             .toList());
   }
 }

@@ -76,12 +76,11 @@ final class ConnectionAdmissionHandler extends ChannelDuplexHandler {
   private void begin(ChannelHandlerContext ctx, long waitNanos) {
     SslHandler tls = ctx.pipeline().get(SslHandler.class);
     tls.handshakeFuture()
-        .addListener(
-            done -> {
-              if (done.isSuccess()) {
-                onHandshakeDone(ctx, tls);
-              }
-            });
+        .addListener(done -> {
+          if (done.isSuccess()) {
+            onHandshakeDone(ctx, tls);
+          }
+        });
     var unused =
         ctx.executor()
             .schedule(

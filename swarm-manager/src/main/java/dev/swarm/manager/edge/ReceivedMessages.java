@@ -31,12 +31,11 @@ public final class ReceivedMessages {
   private final RemoteLog log;
   private final InboundMemoryLimiter budgets;
   private final LineBudget internalErrorLog =
-      LineBudget.real(
-          (method, more) ->
-              LOG.error(
-                  "suppressed {} more internal errors in gRPC method {} within a minute",
-                  more,
-                  method));
+      LineBudget.real((method, more) ->
+          LOG.error(
+              "suppressed {} more internal errors in gRPC method {} within a minute",
+              more,
+              method));
 
   ReceivedMessages(RemoteLog log, InboundMemoryLimiter budgets) {
     this.log = log;

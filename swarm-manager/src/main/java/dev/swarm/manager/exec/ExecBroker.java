@@ -133,12 +133,11 @@ public final class ExecBroker implements CommitListener {
             .build();
     agents
         .ask(session.task.node(), ExecProtocol.INVITE, invitation, INVITATION_TIMEOUT)
-        .whenComplete(
-            (answer, failure) -> {
-              if (failure != null) {
-                events.execute(() -> declined(session, failure));
-              }
-            });
+        .whenComplete((answer, failure) -> {
+          if (failure != null) {
+            events.execute(() -> declined(session, failure));
+          }
+        });
     // The timer holds only the ID, so that it does not keep an ended session in memory.
     String id = session.id;
     events.schedule(START_TIMEOUT, () -> failUnlessStarted(id));
@@ -215,9 +214,8 @@ public final class ExecBroker implements CommitListener {
         requested = true;
         state
             .read()
-            .whenComplete(
-                (snapshot, failure) ->
-                    events.execute(() -> open(message.getStart(), snapshot, failure)));
+            .whenComplete((snapshot, failure) ->
+                events.execute(() -> open(message.getStart(), snapshot, failure)));
       }
     }
 

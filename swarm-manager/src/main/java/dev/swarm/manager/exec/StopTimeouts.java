@@ -38,12 +38,11 @@ public record StopTimeouts(Requests state, AgentRequests agents) {
   private CompletableFuture<?> ask(NodeId node, StopTimeout request, Set<String> warnings) {
     return agents
         .ask(node, ExecProtocol.STOP_TIMEOUT, request, TIME_LIMIT)
-        .handle(
-            (answer, failure) ->
-                failure != null
-                    && warnings.add(
-                        "node %s keeps the service's stop grace period: %s"
-                            .formatted(state.snapshot().nodeName(node), Reason.of(failure))))
+        .handle((answer, failure) ->
+            failure != null
+                && warnings.add(
+                    "node %s keeps the service's stop grace period: %s"
+                        .formatted(state.snapshot().nodeName(node), Reason.of(failure))))
         .toCompletableFuture();
   }
 }

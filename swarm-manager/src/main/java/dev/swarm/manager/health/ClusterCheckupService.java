@@ -77,16 +77,15 @@ public final class ClusterCheckupService extends ClusterCheckupGrpc.ClusterCheck
 
   private static <R> void answer(
       CompletionStage<Void> stage, R response, StreamObserver<R> observer) {
-    stage.whenComplete(
-        (done, failure) -> {
-          if (failure == null) {
-            observer.onNext(response);
-            observer.onCompleted();
-          } else {
-            observer.onError(
-                Status.UNAVAILABLE.withDescription(Reason.of(failure)).asRuntimeException());
-          }
-        });
+    stage.whenComplete((done, failure) -> {
+      if (failure == null) {
+        observer.onNext(response);
+        observer.onCompleted();
+      } else {
+        observer.onError(
+            Status.UNAVAILABLE.withDescription(Reason.of(failure)).asRuntimeException());
+      }
+    });
   }
 
   @Override
@@ -96,15 +95,14 @@ public final class ClusterCheckupService extends ClusterCheckupGrpc.ClusterCheck
     Map<NodeId, HostReport> reports = hosts.get();
     heartbeats
         .get()
-        .forEach(
-            (node, heartbeat) -> {
-              NodeBeat.Builder beat = wire(node, heartbeat);
-              HostReport report = reports.get(node);
-              if (report != null) {
-                beat.setHost(HostReports.shortened(report, reports.size()));
-              }
-              all.addBeats(beat);
-            });
+        .forEach((node, heartbeat) -> {
+          NodeBeat.Builder beat = wire(node, heartbeat);
+          HostReport report = reports.get(node);
+          if (report != null) {
+            beat.setHost(HostReports.shortened(report, reports.size()));
+          }
+          all.addBeats(beat);
+        });
     observer.onNext(all.build());
     observer.onCompleted();
   }
@@ -117,9 +115,8 @@ public final class ClusterCheckupService extends ClusterCheckupGrpc.ClusterCheck
 
   private static ListSilencesResponse wire(Map<NodeId, Duration> heartbeatAges) {
     ListSilencesResponse.Builder all = ListSilencesResponse.newBuilder();
-    heartbeatAges.forEach(
-        (node, age) ->
-            all.addNodesBuilder().setNodeId(node.value()).setMillis((int) age.toMillis()));
+    heartbeatAges.forEach((node, age) ->
+        all.addNodesBuilder().setNodeId(node.value()).setMillis((int) age.toMillis()));
     return all.build();
   }
 

@@ -84,12 +84,11 @@ public final class OwnCheckup {
    */
   public CompletionStage<CheckManagerResponse> check() {
     return cachedCheck()
-        .thenApply(
-            answer ->
-                answer.toBuilder()
-                    .addAllForeignHosts(foreignNodes.hosts())
-                    .addAllRivalLeaders(rivalLeaders.nodeIds())
-                    .build());
+        .thenApply(answer ->
+            answer.toBuilder()
+                .addAllForeignHosts(foreignNodes.hosts())
+                .addAllRivalLeaders(rivalLeaders.nodeIds())
+                .build());
   }
 
   private synchronized CompletionStage<CheckManagerResponse> cachedCheck() {

@@ -304,11 +304,10 @@ final class BlobStore {
       if (size - flushed >= FLUSH_BYTES) {
         awaitFlush();
         FutureTask<Boolean> next =
-            new FutureTask<>(
-                () -> {
-                  out.force(false);
-                  return true;
-                });
+            new FutureTask<>(() -> {
+              out.force(false);
+              return true;
+            });
         NodeThreads.start(next);
         flush = next;
         flushed = size;

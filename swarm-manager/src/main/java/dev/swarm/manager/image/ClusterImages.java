@@ -112,16 +112,15 @@ public final class ClusterImages {
     Semaphore permits = new Semaphore(CONCURRENT_NODES_MAX);
     for (NodeVisit visit : visits) {
       permits.acquireUninterruptibly();
-      blocking.execute(
-          () -> {
-            try {
-              work.accept(visit);
-            } catch (RuntimeException e) {
-              visit.warn("cannot " + verb + " the images", explain(e));
-            } finally {
-              permits.release();
-            }
-          });
+      blocking.execute(() -> {
+        try {
+          work.accept(visit);
+        } catch (RuntimeException e) {
+          visit.warn("cannot " + verb + " the images", explain(e));
+        } finally {
+          permits.release();
+        }
+      });
     }
     permits.acquireUninterruptibly(CONCURRENT_NODES_MAX);
     ImageReport.Builder report = ImageReport.newBuilder();

@@ -81,11 +81,9 @@ record ImageQuorum(
   /** A manager that does not answer counts as one without images. */
   ImageCopies copies(List<Peer> asked) throws IOException {
     Map<NodeId, CompletableFuture<StoredImages>> answers = new HashMap<>();
-    asked.forEach(
-        peer ->
-            answers.put(
-                new NodeId(peer.id()),
-                CompletableFuture.supplyAsync(() -> storedOn(peer), blocking)));
+    asked.forEach(peer ->
+        answers.put(
+            new NodeId(peer.id()), CompletableFuture.supplyAsync(() -> storedOn(peer), blocking)));
     Map<NodeId, StoredImages> all =
         new TreeMap<>(Map.of(new NodeId(peers.self()), replica.stored()));
     answers.forEach((manager, answer) -> all.put(manager, answer.join()));

@@ -173,15 +173,13 @@ final class ImageReplica {
             .flatMap(image -> digests(image.content()))
             .collect(Collectors.toCollection(HashSet::new));
     leftOver.removeAll(kept);
-    leases.removeIf(
-        lease ->
-            lease.blobs().isEmpty()
-                || clock.nanoTime() - lease.startNanos() > LEASE.toNanos()
-                || Stream.concat(images.stream(), removed.stream())
-                    .anyMatch(
-                        image ->
-                            image.digest().equals(lease.image())
-                                && image.meta().version() > lease.index()));
+    leases.removeIf(lease ->
+        lease.blobs().isEmpty()
+            || clock.nanoTime() - lease.startNanos() > LEASE.toNanos()
+            || Stream.concat(images.stream(), removed.stream())
+                .anyMatch(image ->
+                    image.digest().equals(lease.image())
+                        && image.meta().version() > lease.index()));
     leases.forEach(lease -> kept.addAll(lease.blobs()));
     pins.values().forEach(kept::addAll);
     for (String digest : store.digests()) {

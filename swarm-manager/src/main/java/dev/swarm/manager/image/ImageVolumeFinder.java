@@ -44,11 +44,10 @@ public record ImageVolumeFinder(AgentRequests agents, ImageStorage pushed, Execu
     Map<List<Object>, CompletableFuture<ImageVolumes>> asked = new HashMap<>();
     List<CompletableFuture<StackPlan.Service>> services =
         plan.getServicesList().stream()
-            .map(
-                service ->
-                    service.getAfter().getTask().hasContainer()
-                        ? inspect(new ImageVolumeQuery(snapshot, plan, service), request, asked)
-                        : CompletableFuture.completedFuture(service))
+            .map(service ->
+                service.getAfter().getTask().hasContainer()
+                    ? inspect(new ImageVolumeQuery(snapshot, plan, service), request, asked)
+                    : CompletableFuture.completedFuture(service))
             .toList();
     return CompletableFuture.allOf(services.toArray(CompletableFuture[]::new))
         .thenApplyAsync(
@@ -65,18 +64,14 @@ public record ImageVolumeFinder(AgentRequests agents, ImageStorage pushed, Execu
       DeployRequest request,
       Map<List<Object>, CompletableFuture<ImageVolumes>> asked) {
     return find(query, request, asked)
-        .thenApply(
-            found ->
-                query
-                    .olderNode(found.getPathsList())
-                    .filter(node -> found.getState() == ImageVolumes.State.KNOWN)
-                    .map(
-                        node ->
-                            unknown(
-                                "node "
-                                    + node.name()
-                                    + " runs Docker Engine or an older version of Swarm"))
-                    .orElse(found))
+        .thenApply(found ->
+            query
+                .olderNode(found.getPathsList())
+                .filter(node -> found.getState() == ImageVolumes.State.KNOWN)
+                .map(node ->
+                    unknown(
+                        "node " + node.name() + " runs Docker Engine or an older version of Swarm"))
+                .orElse(found))
         .thenApply(found -> query.service().toBuilder().setImageVolumes(found).build());
   }
 
@@ -104,11 +99,10 @@ public record ImageVolumeFinder(AgentRequests agents, ImageStorage pushed, Execu
         key ->
             agents
                 .ask(node.id(), ImageRequests.VOLUMES, question, TIME_LIMIT)
-                .handle(
-                    (answer, failure) ->
-                        failure == null
-                            ? checked(answer, "node " + node.name() + ": ")
-                            : unknown("node " + node.name() + ": " + Reason.of(failure)))
+                .handle((answer, failure) ->
+                    failure == null
+                        ? checked(answer, "node " + node.name() + ": ")
+                        : unknown("node " + node.name() + ": " + Reason.of(failure)))
                 .toCompletableFuture());
   }
 
@@ -120,18 +114,12 @@ public record ImageVolumeFinder(AgentRequests agents, ImageStorage pushed, Execu
         .map(each -> each.getRegistryAuth())
         .filter(auth -> !auth.isEmpty())
         .findFirst()
-        .or(
-            () ->
-                query
-                    .snapshot()
-                    .serviceNamed(name)
-                    .map(
-                        each ->
-                            each.spec()
-                                .getTask()
-                                .getContainer()
-                                .getPullOptions()
-                                .getRegistryAuth()))
+        .or(() ->
+            query
+                .snapshot()
+                .serviceNamed(name)
+                .map(each ->
+                    each.spec().getTask().getContainer().getPullOptions().getRegistryAuth()))
         .orElse("");
   }
 

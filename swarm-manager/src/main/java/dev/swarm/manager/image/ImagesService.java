@@ -98,10 +98,8 @@ public final class ImagesService extends ImagesGrpc.ImagesImplBase {
 
   private static boolean runsContainers(Node node) {
     return node.description().getEngine().getPluginsList().stream()
-        .anyMatch(
-            plugin ->
-                plugin.getType().equals(Node.RUNTIME_PLUGIN)
-                    && plugin.getName().equals("container"));
+        .anyMatch(plugin ->
+            plugin.getType().equals(Node.RUNTIME_PLUGIN) && plugin.getName().equals("container"));
   }
 
   private static ImageLookup failed(String why) {

@@ -41,11 +41,10 @@ public final class OutdatedImages {
     CompletableFuture<List<String>> warnings =
         CompletableFuture.completedFuture(snapshot)
             .thenComposeAsync(state -> ask(new OutdatedImageQuery(state, services)), executor)
-            .exceptionally(
-                failure -> {
-                  LOG.warn("cannot check whether tasks run outdated images", failure);
-                  return List.of();
-                });
+            .exceptionally(failure -> {
+              LOG.warn("cannot check whether tasks run outdated images", failure);
+              return List.of();
+            });
     return Timeouts.completeAfter(
         warnings, List.of(), TIME_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
   }
@@ -54,16 +53,11 @@ public final class OutdatedImages {
     Map<NodeId, InspectImagesResponse> answers = new ConcurrentHashMap<>();
     CompletableFuture<?>[] asked =
         query.requests().entrySet().stream()
-            .map(
-                request ->
-                    agents
-                        .ask(
-                            request.getKey(),
-                            ImageRequests.INSPECT,
-                            request.getValue(),
-                            NODE_TIMEOUT)
-                        .thenAccept(answer -> answers.put(request.getKey(), answer))
-                        .toCompletableFuture())
+            .map(request ->
+                agents
+                    .ask(request.getKey(), ImageRequests.INSPECT, request.getValue(), NODE_TIMEOUT)
+                    .thenAccept(answer -> answers.put(request.getKey(), answer))
+                    .toCompletableFuture())
             .toArray(CompletableFuture[]::new);
     // A node that cannot answer is skipped.
     return CompletableFuture.allOf(asked)

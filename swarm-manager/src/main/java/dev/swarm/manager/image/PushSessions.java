@@ -117,12 +117,11 @@ final class PushSessions {
     Optional<PushedImage> same =
         PushControl.all(state)
             .filter(image -> image.isUsableIn(request.getStack()))
-            .filter(
-                image ->
-                    request.getConfig().isEmpty()
-                        ? !request.getSourceId().isEmpty()
-                            && image.content().getSourceId().equals(request.getSourceId())
-                        : image.content().getConfig().equals(config))
+            .filter(image ->
+                request.getConfig().isEmpty()
+                    ? !request.getSourceId().isEmpty()
+                        && image.content().getSourceId().equals(request.getSourceId())
+                    : image.content().getConfig().equals(config))
             .findAny();
     if (same.isEmpty()) {
       return Optional.empty();
@@ -217,21 +216,20 @@ final class PushSessions {
 
   private Future<ImageContent> replicate(ImageContent image, boolean unchanged) {
     FutureTask<ImageContent> copied =
-        new FutureTask<>(
-            () -> {
-              try {
-                quorum.replicate(image);
-              } catch (IOException e) {
-                // The managers keep trying to copy an image that an earlier push stored.
-                if (!unchanged
-                    || PushControl.all(requests.snapshot())
-                        .noneMatch(
-                            stored -> stored.content().getManifest().equals(image.getManifest()))) {
-                  throw e;
-                }
-              }
-              return image;
-            });
+        new FutureTask<>(() -> {
+          try {
+            quorum.replicate(image);
+          } catch (IOException e) {
+            // The managers keep trying to copy an image that an earlier push stored.
+            if (!unchanged
+                || PushControl.all(requests.snapshot())
+                    .noneMatch(
+                        stored -> stored.content().getManifest().equals(image.getManifest()))) {
+              throw e;
+            }
+          }
+          return image;
+        });
     quorum.blocking().execute(copied);
     return copied;
   }

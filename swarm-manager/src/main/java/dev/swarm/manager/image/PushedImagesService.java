@@ -65,17 +65,16 @@ public final class PushedImagesService extends PushedImagesGrpc.PushedImagesImpl
     Replies.answer(
         requests
             .read()
-            .thenCompose(
-                state ->
-                    storage.call(
-                        "list the pushed images",
-                        () ->
-                            PushControl.list(
-                                state,
-                                request.getStack(),
-                                storage.hasImages()
-                                    ? storage.open().quorum().copies().counts()
-                                    : Map.of()))),
+            .thenCompose(state ->
+                storage.call(
+                    "list the pushed images",
+                    () ->
+                        PushControl.list(
+                            state,
+                            request.getStack(),
+                            storage.hasImages()
+                                ? storage.open().quorum().copies().counts()
+                                : Map.of()))),
         observer);
   }
 

@@ -161,11 +161,10 @@ final class ClusterStateMachine implements StateMachine {
         .cluster()
         .map(cluster -> cluster.object().getSpec().getRaft())
         .filter(raft -> raft.getSnapshotInterval() > 0)
-        .map(
-            raft ->
-                new SnapshotRule(
-                    raft.getSnapshotInterval(),
-                    Math.clamp(raft.getKeepOldSnapshots(), 0, SNAPSHOTS_MAX)));
+        .map(raft ->
+            new SnapshotRule(
+                raft.getSnapshotInterval(),
+                Math.clamp(raft.getKeepOldSnapshots(), 0, SNAPSHOTS_MAX)));
   }
 
   @Override

@@ -170,14 +170,13 @@ public final class ControlLoop implements Requests {
   public CompletionStage<Snapshot> read() {
     CompletableFuture<Snapshot> answer = promises.open();
     confirmed()
-        .whenComplete(
-            (led, failure) -> {
-              if (failure == null) {
-                answer.complete(snapshot());
-              } else {
-                answer.completeExceptionally(unconfirmed());
-              }
-            });
+        .whenComplete((led, failure) -> {
+          if (failure == null) {
+            answer.complete(snapshot());
+          } else {
+            answer.completeExceptionally(unconfirmed());
+          }
+        });
     return answer;
   }
 
@@ -189,11 +188,10 @@ public final class ControlLoop implements Requests {
           unavailable("this manager has too many requests waiting; try again shortly"));
       return reply;
     }
-    events.execute(
-        () -> {
-          requests.add(decision, reply);
-          wakeUp();
-        });
+    events.execute(() -> {
+      requests.add(decision, reply);
+      wakeUp();
+    });
     return reply;
   }
 
@@ -206,15 +204,14 @@ public final class ControlLoop implements Requests {
    */
   public CompletionStage<Boolean> report(NodeId node, Map<TaskId, TaskStatus> statuses) {
     StatusReportQueue.ReportCall reportCall = new StatusReportQueue.ReportCall(promises.open());
-    events.execute(
-        () -> {
-          if (!statusReportQueue.add(node, statuses, reportCall)) {
-            reportCall.reply.completeExceptionally(
-                unavailable(
-                    "this manager has too many task status reports waiting; try again shortly"));
-          }
-          wakeUp();
-        });
+    events.execute(() -> {
+      if (!statusReportQueue.add(node, statuses, reportCall)) {
+        reportCall.reply.completeExceptionally(
+            unavailable(
+                "this manager has too many task status reports waiting; try again shortly"));
+      }
+      wakeUp();
+    });
     return reportCall.reply;
   }
 
@@ -289,11 +286,10 @@ public final class ControlLoop implements Requests {
   private void wakeUp() {
     if (!turnDue) {
       turnDue = true;
-      events.execute(
-          () -> {
-            turnDue = false;
-            turns.accept(this::turn);
-          });
+      events.execute(() -> {
+        turnDue = false;
+        turns.accept(this::turn);
+      });
     }
   }
 
@@ -352,16 +348,14 @@ public final class ControlLoop implements Requests {
       return;
     }
     confirmed()
-        .whenComplete(
-            (led, failure) ->
-                events.execute(
-                    () -> {
-                      if (failure == null) {
-                        controlLoopIteration.done();
-                      } else {
-                        controlLoopIteration.failed(unconfirmed());
-                      }
-                    }));
+        .whenComplete((led, failure) ->
+            events.execute(() -> {
+              if (failure == null) {
+                controlLoopIteration.done();
+              } else {
+                controlLoopIteration.failed(unconfirmed());
+              }
+            }));
   }
 
   private void propose(ControlLoopIteration controlLoopIteration) {
@@ -376,9 +370,8 @@ public final class ControlLoop implements Requests {
     replica.expect(proposal);
     inFlight = proposal;
     committed(entry, UnlockKeys.needsNewDataKey(snapshot(), draft.snapshot()))
-        .whenComplete(
-            (done, failure) ->
-                events.execute(() -> proposed(proposal, failure, controlLoopIteration)));
+        .whenComplete((done, failure) ->
+            events.execute(() -> proposed(proposal, failure, controlLoopIteration)));
   }
 
   private void rewind(Instant to) {
@@ -393,13 +386,11 @@ public final class ControlLoop implements Requests {
     LOG.warn("the last Raft entry is dated {}: moving the stored times back to {}", state.at(), to);
     rewinding = true;
     committed(TimeRewind.entry(state, to), false)
-        .whenComplete(
-            (unused, error) ->
-                events.execute(
-                    () -> {
-                      rewinding = false;
-                      wakeUp();
-                    }));
+        .whenComplete((unused, error) ->
+            events.execute(() -> {
+              rewinding = false;
+              wakeUp();
+            }));
   }
 
   private CompletionStage<Void> confirmed() {

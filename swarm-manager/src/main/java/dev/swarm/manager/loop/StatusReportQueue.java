@@ -82,9 +82,8 @@ final class StatusReportQueue {
     calls++;
     var unused = reportCall.reply.whenComplete((done, failure) -> calls--);
     reportCall.left = statuses.size();
-    statuses.forEach(
-        (task, status) ->
-            put(new Report(node, task, status, new ArrayList<>(List.of(reportCall)))));
+    statuses.forEach((task, status) ->
+        put(new Report(node, task, status, new ArrayList<>(List.of(reportCall)))));
     return true;
   }
 

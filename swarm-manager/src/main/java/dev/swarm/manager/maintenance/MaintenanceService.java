@@ -127,14 +127,13 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     }
     return requests
         .submit(MaintenanceRecord.commit(before, step))
-        .thenCompose(
-            committed -> {
-              if (!committed) {
-                return handle(request);
-              }
-              log(before, status.build());
-              return CompletableFuture.completedStage(status.build());
-            });
+        .thenCompose(committed -> {
+          if (!committed) {
+            return handle(request);
+          }
+          log(before, status.build());
+          return CompletableFuture.completedStage(status.build());
+        });
   }
 
   private static void log(MaintenanceRun before, MaintenanceStatus now) {

@@ -101,25 +101,23 @@ public final class ColdStartDetector implements CommitListener {
             .toList();
     var unused =
         CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
-            .thenCompose(
-                all -> {
-                  if (running.isDone() || !now.self() || !now.equals(leadership)) {
-                    return CompletableFuture.completedFuture(null);
-                  }
-                  return raise(answers.stream().flatMap(answer -> answer.join().stream()));
-                })
+            .thenCompose(all -> {
+              if (running.isDone() || !now.self() || !now.equals(leadership)) {
+                return CompletableFuture.completedFuture(null);
+              }
+              return raise(answers.stream().flatMap(answer -> answer.join().stream()));
+            })
             .whenComplete((done, failure) -> checked(now, pause, failure));
   }
 
   private CompletableFuture<Optional<GetContinuityResponse>> answerOf(Peer peer) {
     return ask.apply(peer)
-        .thenApply(
-            answer -> {
-              if (answer.getRunning()) {
-                running.complete(null);
-              }
-              return Optional.of(answer);
-            })
+        .thenApply(answer -> {
+          if (answer.getRunning()) {
+            running.complete(null);
+          }
+          return Optional.of(answer);
+        })
         .exceptionally(unreachable -> Optional.empty())
         .toCompletableFuture();
   }
@@ -133,9 +131,8 @@ public final class ColdStartDetector implements CommitListener {
     // The lower median, because tokens from a future date can never be lowered again.
     Instant now = Instant.ofEpochMilli(clocks.get((clocks.size() - 1) / 2));
     return requests
-        .submit(
-            (draft, context) ->
-                Verdict.accept(FencingTokens.raise(draft, context.index(), now), state -> state))
+        .submit((draft, context) ->
+            Verdict.accept(FencingTokens.raise(draft, context.index(), now), state -> state))
         .thenRun(() -> running.complete(null));
   }
 

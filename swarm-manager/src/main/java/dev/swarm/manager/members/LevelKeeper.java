@@ -56,11 +56,10 @@ public final class LevelKeeper implements CommitListener {
 
   @Override
   public void leading(boolean leads) {
-    events.execute(
-        () -> {
-          leading = leads;
-          checkLevels();
-        });
+    events.execute(() -> {
+      leading = leads;
+      checkLevels();
+    });
   }
 
   @Override
@@ -79,18 +78,16 @@ public final class LevelKeeper implements CommitListener {
     List<Peer> members = log.peers();
     List<CompletableFuture<Integer>> answers =
         members.stream()
-            .map(
-                peer ->
-                    peer.id().equals(self)
-                        ? CompletableFuture.completedFuture(known)
-                        : ask.apply(peer).toCompletableFuture())
+            .map(peer ->
+                peer.id().equals(self)
+                    ? CompletableFuture.completedFuture(known)
+                    : ask.apply(peer).toCompletableFuture())
             .toList();
     var unused =
         CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
             .thenApply(all -> answers.stream().map(CompletableFuture::join).toList())
-            .whenComplete(
-                (levels, failure) ->
-                    events.execute(() -> onLevelsReceived(members, levels, failure)));
+            .whenComplete((levels, failure) ->
+                events.execute(() -> onLevelsReceived(members, levels, failure)));
   }
 
   private void onLevelsReceived(List<Peer> asked, List<Integer> levels, Throwable failure) {
@@ -105,21 +102,20 @@ public final class LevelKeeper implements CommitListener {
     int before = requests.snapshot().featureLevel();
     requests
         .submit(FeatureLevels.raise(levels))
-        .whenComplete(
-            (level, refused) -> {
-              if (refused != null) {
-                LOG.warn(
-                    "the swarm's feature level (Raft log format version) cannot be raised yet: {}",
-                    Reason.of(refused));
-              } else if (level > before) {
-                LOG.info(
-                    "all managers support feature level {} (Raft log format version), which the"
-                        + " swarm now uses: nodes that run older versions can no longer be"
-                        + " managers",
-                    level);
-              }
-              scheduleRecheck();
-            });
+        .whenComplete((level, refused) -> {
+          if (refused != null) {
+            LOG.warn(
+                "the swarm's feature level (Raft log format version) cannot be raised yet: {}",
+                Reason.of(refused));
+          } else if (level > before) {
+            LOG.info(
+                "all managers support feature level {} (Raft log format version), which the"
+                    + " swarm now uses: nodes that run older versions can no longer be"
+                    + " managers",
+                level);
+          }
+          scheduleRecheck();
+        });
   }
 
   private void scheduleRecheck() {

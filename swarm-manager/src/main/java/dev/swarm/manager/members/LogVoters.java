@@ -79,30 +79,26 @@ public final class LogVoters implements Voters {
   public Optional<ManagerStatus> status(NodeId node) {
     String leader = log.leadership().leaderId();
     return peer(node)
-        .map(
-            peer ->
-                ManagerStatus.newBuilder()
-                    .setAddr(peer.address())
-                    .setLeader(peer.id().equals(leader))
-                    .setReachability(
-                        log.reachable(peer.id())
-                            ? Reachability.REACHABLE
-                            : Reachability.UNREACHABLE)
-                    .build());
+        .map(peer ->
+            ManagerStatus.newBuilder()
+                .setAddr(peer.address())
+                .setLeader(peer.id().equals(leader))
+                .setReachability(
+                    log.reachable(peer.id()) ? Reachability.REACHABLE : Reachability.UNREACHABLE)
+                .build());
   }
 
   /** Returns all voting managers with equal weights, for agents to choose one to connect to. */
   public List<WeightedPeer> weighted() {
     return log.peers().stream()
-        .map(
-            peer ->
-                WeightedPeer.newBuilder()
-                    .setPeer(
-                        docker.swarmkit.v1.Peer.newBuilder()
-                            .setNodeId(peer.id())
-                            .setAddr(peer.address()))
-                    .setWeight(WEIGHT)
-                    .build())
+        .map(peer ->
+            WeightedPeer.newBuilder()
+                .setPeer(
+                    docker.swarmkit.v1.Peer.newBuilder()
+                        .setNodeId(peer.id())
+                        .setAddr(peer.address()))
+                .setWeight(WEIGHT)
+                .build())
         .toList();
   }
 }

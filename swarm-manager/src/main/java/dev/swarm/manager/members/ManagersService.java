@@ -79,26 +79,25 @@ public final class ManagersService extends ManagersGrpc.ManagersImplBase {
     }
     removalCheck
         .confirm(id)
-        .whenComplete(
-            (outside, failure) -> {
-              if (failure != null) {
-                observer.onError(
-                    Status.UNAVAILABLE
-                        .withDescription(
-                            "this manager cannot currently determine whether node "
-                                + id
-                                + " is a Raft voter: "
-                                + reason(failure))
-                        .asRuntimeException());
-                return;
-              }
-              observer.onNext(
-                  PrepareManagerResponse.newBuilder()
-                      .setDataKeys(keys.get())
-                      .setOutside(outside)
-                      .build());
-              observer.onCompleted();
-            });
+        .whenComplete((outside, failure) -> {
+          if (failure != null) {
+            observer.onError(
+                Status.UNAVAILABLE
+                    .withDescription(
+                        "this manager cannot currently determine whether node "
+                            + id
+                            + " is a Raft voter: "
+                            + reason(failure))
+                    .asRuntimeException());
+            return;
+          }
+          observer.onNext(
+              PrepareManagerResponse.newBuilder()
+                  .setDataKeys(keys.get())
+                  .setOutside(outside)
+                  .build());
+          observer.onCompleted();
+        });
   }
 
   @Override
@@ -133,28 +132,25 @@ public final class ManagersService extends ManagersGrpc.ManagersImplBase {
     }
     enter
         .apply(peer)
-        .whenComplete(
-            (done, failure) -> {
-              if (failure instanceof RejectedException) {
-                observer.onError(Replies.status(failure).asRuntimeException());
-                return;
-              }
-              if (failure != null) {
-                LOG.warn(
-                    "cannot add manager {} to the Raft group yet: {}",
-                    peer.id(),
-                    Reason.of(failure));
-                observer.onError(
-                    Status.UNAVAILABLE
-                        .withDescription(
-                            "the joining manager cannot be added to the Raft group yet: "
-                                + reason(failure))
-                        .asRuntimeException());
-                return;
-              }
-              observer.onNext(EnterManagerResponse.getDefaultInstance());
-              observer.onCompleted();
-            });
+        .whenComplete((done, failure) -> {
+          if (failure instanceof RejectedException) {
+            observer.onError(Replies.status(failure).asRuntimeException());
+            return;
+          }
+          if (failure != null) {
+            LOG.warn(
+                "cannot add manager {} to the Raft group yet: {}", peer.id(), Reason.of(failure));
+            observer.onError(
+                Status.UNAVAILABLE
+                    .withDescription(
+                        "the joining manager cannot be added to the Raft group yet: "
+                            + reason(failure))
+                    .asRuntimeException());
+            return;
+          }
+          observer.onNext(EnterManagerResponse.getDefaultInstance());
+          observer.onCompleted();
+        });
   }
 
   /** Returns the error if the peer is unreachable. */

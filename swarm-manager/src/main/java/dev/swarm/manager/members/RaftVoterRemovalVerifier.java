@@ -39,14 +39,13 @@ final class RaftVoterRemovalVerifier {
       return CompletableFuture.completedFuture(false);
     }
     return log.propose(NO_OP_ENTRY)
-        .thenApply(
-            committed -> {
-              Leadership now = log.leadership();
-              if (!now.equals(before)) {
-                throw new CompletionException(new NotLeaderException(now.leaderId()));
-              }
-              return !votes(node);
-            });
+        .thenApply(committed -> {
+          Leadership now = log.leadership();
+          if (!now.equals(before)) {
+            throw new CompletionException(new NotLeaderException(now.leaderId()));
+          }
+          return !votes(node);
+        });
   }
 
   private boolean votes(NodeId node) {

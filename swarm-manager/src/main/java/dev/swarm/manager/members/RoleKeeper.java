@@ -98,19 +98,18 @@ public final class RoleKeeper implements CommitListener {
   public void leading(boolean leads) {
     leading = leads;
     if (leads) {
-      events.execute(
-          () -> {
-            requests.snapshot().nodes().stream()
-                .filter(RoleDecisions::differs)
-                .map(Node::id)
-                .forEach(toCheck::add);
-            requests.snapshot().nodes().stream()
-                .filter(RoleDecisions::isUnfinishedJoin)
-                .forEach(node -> awaitJoin(node.id()));
-            // The previous leader may have added a voter and not finished its role change.
-            log.peers().forEach(peer -> toCheck.add(new NodeId(peer.id())));
-            startNext();
-          });
+      events.execute(() -> {
+        requests.snapshot().nodes().stream()
+            .filter(RoleDecisions::differs)
+            .map(Node::id)
+            .forEach(toCheck::add);
+        requests.snapshot().nodes().stream()
+            .filter(RoleDecisions::isUnfinishedJoin)
+            .forEach(node -> awaitJoin(node.id()));
+        // The previous leader may have added a voter and not finished its role change.
+        log.peers().forEach(peer -> toCheck.add(new NodeId(peer.id())));
+        startNext();
+      });
     } else {
       events.execute(this::refuseEntering);
     }
@@ -125,20 +124,18 @@ public final class RoleKeeper implements CommitListener {
    */
   public CompletionStage<Void> enter(Peer peer) {
     CompletableFuture<Void> done = new CompletableFuture<>();
-    events.execute(
-        () -> {
-          entering.add(new PendingJoin(peer, done));
-          startNext();
-        });
+    events.execute(() -> {
+      entering.add(new PendingJoin(peer, done));
+      startNext();
+    });
     return done;
   }
 
   private void refuseEntering() {
-    entering.forEach(
-        one ->
-            one.done.completeExceptionally(
-                new RejectedException(
-                    new Rejection(Rejection.Kind.UNAVAILABLE, LeaderGate.NO_LEADER))));
+    entering.forEach(one ->
+        one.done.completeExceptionally(
+            new RejectedException(
+                new Rejection(Rejection.Kind.UNAVAILABLE, LeaderGate.NO_LEADER))));
     entering.clear();
   }
 
@@ -159,11 +156,10 @@ public final class RoleKeeper implements CommitListener {
             .map(Node::id)
             .toList();
     if (!changed.isEmpty()) {
-      events.execute(
-          () -> {
-            toCheck.addAll(changed);
-            startNext();
-          });
+      events.execute(() -> {
+        toCheck.addAll(changed);
+        startNext();
+      });
     }
   }
 
@@ -223,24 +219,22 @@ public final class RoleKeeper implements CommitListener {
     }
     busy = true;
     log.addPeer(one.peer)
-        .whenComplete(
-            (done, failure) ->
-                events.execute(
-                    () -> {
-                      busy = false;
-                      NodeId id = new NodeId(one.peer.id());
-                      awaitJoin(id);
-                      if (!requests.snapshot().nodes().contains(id)) {
-                        toCheck.add(id); // it was removed meanwhile, and must not stay a voter
-                      }
-                      if (failure == null) {
-                        one.done.complete(null);
-                        membersChanged.run();
-                      } else {
-                        one.done.completeExceptionally(failure);
-                      }
-                      startNext();
-                    }));
+        .whenComplete((done, failure) ->
+            events.execute(() -> {
+              busy = false;
+              NodeId id = new NodeId(one.peer.id());
+              awaitJoin(id);
+              if (!requests.snapshot().nodes().contains(id)) {
+                toCheck.add(id); // it was removed meanwhile, and must not stay a voter
+              }
+              if (failure == null) {
+                one.done.complete(null);
+                membersChanged.run();
+              } else {
+                one.done.completeExceptionally(failure);
+              }
+              startNext();
+            }));
   }
 
   /**

@@ -62,13 +62,11 @@ public final class UnlockKeySync implements CommitListener {
   public void restored(Snapshot snapshot) {
     snapshot
         .cluster()
-        .ifPresent(
-            cluster ->
-                events.execute(
-                    () -> {
-                      want(cluster);
-                      reencryptIfNeeded();
-                    }));
+        .ifPresent(cluster ->
+            events.execute(() -> {
+              want(cluster);
+              reencryptIfNeeded();
+            }));
   }
 
   private void want(Cluster cluster) {
@@ -86,28 +84,26 @@ public final class UnlockKeySync implements CommitListener {
    */
   public CompletionStage<Void> flush(Cluster cluster) {
     CompletableFuture<Void> written = new CompletableFuture<>();
-    events.execute(
-        () -> {
-          want(cluster);
-          current = true;
-          try {
-            reencrypt();
-            written.complete(null);
-          } catch (IOException | RuntimeException e) {
-            retryLater(e);
-            written.completeExceptionally(e);
-          }
-        });
+    events.execute(() -> {
+      want(cluster);
+      current = true;
+      try {
+        reencrypt();
+        written.complete(null);
+      } catch (IOException | RuntimeException e) {
+        retryLater(e);
+        written.completeExceptionally(e);
+      }
+    });
     return written;
   }
 
   @Override
   public void current() {
-    events.execute(
-        () -> {
-          current = true;
-          reencryptIfNeeded();
-        });
+    events.execute(() -> {
+      current = true;
+      reencryptIfNeeded();
+    });
   }
 
   private void reencryptIfNeeded() {

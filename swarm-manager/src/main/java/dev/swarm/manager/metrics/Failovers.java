@@ -64,11 +64,10 @@ public final class Failovers implements CommitListener {
     } else if (node.before().filter(Node::isDown).isEmpty()) {
       heartbeatAge
           .apply(id)
-          .ifPresent(
-              age -> {
-                measures.took(Work.DETECTION, age.toNanos());
-                lastHeartbeatNanos.put(id, clock.nanoTime() - age.toNanos());
-              });
+          .ifPresent(age -> {
+            measures.took(Work.DETECTION, age.toNanos());
+            lastHeartbeatNanos.put(id, clock.nanoTime() - age.toNanos());
+          });
     }
   }
 

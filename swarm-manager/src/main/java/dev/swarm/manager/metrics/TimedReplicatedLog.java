@@ -29,12 +29,11 @@ final class TimedReplicatedLog implements ReplicatedLog {
   public CompletionStage<Void> propose(byte[] entry) {
     long start = clock.nanoTime();
     return log.propose(entry)
-        .whenComplete(
-            (done, failure) -> {
-              if (failure == null) {
-                committed.accept(start);
-              }
-            });
+        .whenComplete((done, failure) -> {
+          if (failure == null) {
+            committed.accept(start);
+          }
+        });
   }
 
   @Override

@@ -243,9 +243,8 @@ public final class ClusterGauges implements MeterBinder {
               "swarm.health.problem",
               () ->
                   diagnosis()
-                      .map(
-                          found ->
-                              AdviceLabels.KINDS.contains(kind.id()) ? advice() : found.problems())
+                      .map(found ->
+                          AdviceLabels.KINDS.contains(kind.id()) ? advice() : found.problems())
                       .map(found -> (double) found.stream().filter(kind::matches).count())
                       .orElse(Double.NaN))
           .description("Problems of one kind that 'swarm health' reports")

@@ -42,9 +42,8 @@ public final class HttpEnvironment {
     return variable(url.getScheme() + "_proxy")
         .filter(unused -> !direct)
         .map(text -> URI.create(text.contains("://") ? text : "http://" + text))
-        .map(
-            proxy ->
-                new InetSocketAddress(proxy.getHost(), proxy.getPort() < 0 ? 80 : proxy.getPort()));
+        .map(proxy ->
+            new InetSocketAddress(proxy.getHost(), proxy.getPort() < 0 ? 80 : proxy.getPort()));
   }
 
   /** An entry of NO_PROXY is a domain, an address or a subnet, optionally with a port. */
@@ -56,9 +55,8 @@ public final class HttpEnvironment {
     return Subnet.parse(name)
         .or(() -> Subnet.single(name))
         .map(subnet -> subnet.find(host).isPresent())
-        .orElseGet(
-            () ->
-                name.equals("*") || ("." + host).endsWith("." + name.replaceFirst("^\\*?\\.", "")));
+        .orElseGet(() ->
+            name.equals("*") || ("." + host).endsWith("." + name.replaceFirst("^\\*?\\.", "")));
   }
 
   private Optional<String> variable(String name) {

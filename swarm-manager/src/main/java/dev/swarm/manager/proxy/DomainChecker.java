@@ -43,17 +43,16 @@ final class DomainChecker {
 
   /** Like {@link #update}, but keeps the checks of the other domains. */
   void updateSome(Map<String, DomainCheck> checks) {
-    checks.forEach(
-        (domain, check) -> {
-          Series old = series.get(domain);
-          if (old != null && old.check.revision().equals(check.revision())) {
-            old.check = check;
-          } else {
-            Series next = new Series(check);
-            series.put(domain, next);
-            next.schedule(check.delay());
-          }
-        });
+    checks.forEach((domain, check) -> {
+      Series old = series.get(domain);
+      if (old != null && old.check.revision().equals(check.revision())) {
+        old.check = check;
+      } else {
+        Series next = new Series(check);
+        series.put(domain, next);
+        next.schedule(check.delay());
+      }
+    });
   }
 
   /** The checks of one revision of a domain. */

@@ -59,9 +59,8 @@ public record NetworkProxyHost(
   @Override
   public CompletionStage<SiteCertificate> order(
       ProxyPlan plan, String domain, Optional<X509Certificate> replaced) {
-    return start(
-        () ->
-            withAcme4j(() -> AcmeClient.order(plan, domain, replaced, ENVIRONMENT, random, clock)));
+    return start(() ->
+        withAcme4j(() -> AcmeClient.order(plan, domain, replaced, ENVIRONMENT, random, clock)));
   }
 
   @Override
@@ -74,18 +73,16 @@ public record NetworkProxyHost(
   public CompletionStage<Boolean> probe(ProxyPlan plan, String domain) {
     // A CDN may have cached the response to an earlier token.
     String token = "swarm-" + Long.toHexString(random.nextLong());
-    return start(
-        () ->
-            new ChallengeProbe(ENVIRONMENT, blocking)
-                .isAnswered(domain, token, plan.getAccount().getThumbprint()));
+    return start(() ->
+        new ChallengeProbe(ENVIRONMENT, blocking)
+            .isAnswered(domain, token, plan.getAccount().getThumbprint()));
   }
 
   @Override
   public CompletionStage<?> check(DomainCheck check) {
-    return start(
-        () -> {
-          DomainCheckClient.run(check, ownAddress);
-          return check;
-        });
+    return start(() -> {
+      DomainCheckClient.run(check, ownAddress);
+      return check;
+    });
   }
 }

@@ -192,10 +192,9 @@ public final class ProxyRunner implements CommitListener {
       nextProbes = now.plus(PROBE_INTERVAL);
       for (String domain : domains) {
         if (probing.add(domain)) {
-          probeCalls.add(
-              () ->
-                  host.probe(plan, domain)
-                      .thenAccept(works -> events.execute(() -> probed(domain, works))));
+          probeCalls.add(() ->
+              host.probe(plan, domain)
+                  .thenAccept(works -> events.execute(() -> probed(domain, works))));
         }
       }
     }
@@ -236,12 +235,11 @@ public final class ProxyRunner implements CommitListener {
   private CompletionStage<Decision<Snapshot>> askCa(
       ProxyPlan plan, String domain, boolean probeWorks) {
     return host.order(plan, domain, CertificateOrders.ordered(requests.snapshot(), domain))
-        .handle(
-            (certificate, failure) ->
-                failure == null
-                    ? CertificateOrders.issued(
-                        domain, plan.getSettings().getAcmeDirectory(), certificate)
-                    : failed(domain, failure, probeWorks));
+        .handle((certificate, failure) ->
+            failure == null
+                ? CertificateOrders.issued(
+                    domain, plan.getSettings().getAcmeDirectory(), certificate)
+                : failed(domain, failure, probeWorks));
   }
 
   private static Decision<Snapshot> failed(String domain, Throwable failure, boolean probeWorks) {

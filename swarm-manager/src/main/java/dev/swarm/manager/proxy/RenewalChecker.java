@@ -62,17 +62,16 @@ final class RenewalChecker {
 
   private CompletionStage<?> ask(ProxyPlan plan, DomainRecord domain, X509Certificate certificate) {
     return host.renewalWindow(plan, certificate)
-        .whenComplete(
-            (window, failure) -> {
-              if (failure == null) {
-                window.ifPresent(found -> events.execute(() -> received(domain, found)));
-              } else {
-                LOG.info(
-                    "cannot ask the CA when to renew the certificate of {}: {}",
-                    domain.getName(),
-                    Printable.of(Reason.of(failure)));
-              }
-            });
+        .whenComplete((window, failure) -> {
+          if (failure == null) {
+            window.ifPresent(found -> events.execute(() -> received(domain, found)));
+          } else {
+            LOG.info(
+                "cannot ask the CA when to renew the certificate of {}: {}",
+                domain.getName(),
+                Printable.of(Reason.of(failure)));
+          }
+        });
   }
 
   private void received(DomainRecord domain, ProxyHost.RenewalWindow window) {
@@ -81,10 +80,9 @@ final class RenewalChecker {
     window
         .askAgain()
         .map(suggested -> Collections.max(List.of(suggested, soonest)))
-        .ifPresent(
-            suggested ->
-                due.computeIfPresent(
-                    domain.getFingerprint(),
-                    (key, planned) -> Collections.min(List.of(planned, suggested))));
+        .ifPresent(suggested ->
+            due.computeIfPresent(
+                domain.getFingerprint(),
+                (key, planned) -> Collections.min(List.of(planned, suggested))));
   }
 }

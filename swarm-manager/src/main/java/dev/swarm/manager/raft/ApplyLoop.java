@@ -42,28 +42,26 @@ final class ApplyLoop implements AutoCloseable {
     int kib = Math.min(WAITING_KIB_MAX, 1 + bytes / 1024);
     // An interrupt must not lose an entry, and the loop always frees space eventually.
     capacity.acquireUninterruptibly(kib);
-    queue.add(
-        () -> {
-          try {
-            task.run();
-          } finally {
-            capacity.release(kib);
-          }
-        });
+    queue.add(() -> {
+      try {
+        task.run();
+      } finally {
+        capacity.release(kib);
+      }
+    });
   }
 
   /** Queues {@code task} and waits for it to finish. */
   void call(Task task) throws IOException {
     var done = new CompletableFuture<Void>();
-    execute(
-        () -> {
-          try {
-            task.run();
-            done.complete(null);
-          } catch (IOException | RuntimeException | Error e) {
-            done.completeExceptionally(e);
-          }
-        });
+    execute(() -> {
+      try {
+        task.run();
+        done.complete(null);
+      } catch (IOException | RuntimeException | Error e) {
+        done.completeExceptionally(e);
+      }
+    });
     try {
       done.get();
     } catch (InterruptedException e) {

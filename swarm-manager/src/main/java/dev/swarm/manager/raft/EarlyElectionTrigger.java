@@ -126,14 +126,13 @@ final class EarlyElectionTrigger {
         var unused =
             transport
                 .vote(preVoteRequest(peer, last))
-                .thenAccept(
-                    reply -> {
-                      if (reply.getServerReply().getSuccess()
-                          && agreed.incrementAndGet() >= needed
-                          && begun.compareAndSet(false, true)) {
-                        startElection(lost, last, asked);
-                      }
-                    });
+                .thenAccept(reply -> {
+                  if (reply.getServerReply().getSuccess()
+                      && agreed.incrementAndGet() >= needed
+                      && begun.compareAndSet(false, true)) {
+                    startElection(lost, last, asked);
+                  }
+                });
       }
     }
   }

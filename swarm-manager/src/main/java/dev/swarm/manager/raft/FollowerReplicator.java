@@ -162,16 +162,15 @@ final class FollowerReplicator extends LogAppenderBase {
     onReply(
         transport
             .heartbeat(request, heartbeats)
-            .thenApply(
-                reply -> {
-                  if (reply.getResult() != AppendResult.NOT_LEADER
-                      && reply.getTerm() == request.getLeaderTerm()) {
-                    transport
-                        .confirmations()
-                        .answered(getFollowerId().toString(), reply.getTerm(), round);
-                  }
-                  return reply;
-                }),
+            .thenApply(reply -> {
+              if (reply.getResult() != AppendResult.NOT_LEADER
+                  && reply.getTerm() == request.getLeaderTerm()) {
+                transport
+                    .confirmations()
+                    .answered(getFollowerId().toString(), reply.getTerm(), round);
+              }
+              return reply;
+            }),
         reply ->
             heartbeatWanted.get()
                 || reply.getResult() != AppendResult.SUCCESS
@@ -223,11 +222,10 @@ final class FollowerReplicator extends LogAppenderBase {
     long[] stored =
         getServer().getRaftConf().getCurrentPeers().stream()
             .map(RaftPeer::getId)
-            .mapToLong(
-                id ->
-                    id.equals(getServer().getId())
-                        ? getRaftLog().getFlushIndex()
-                        : transport.confirmations().matchIndex(id))
+            .mapToLong(id ->
+                id.equals(getServer().getId())
+                    ? getRaftLog().getFlushIndex()
+                    : transport.confirmations().matchIndex(id))
             .sorted()
             .toArray();
     long byMajority = stored[(stored.length - 1) / 2];
@@ -409,24 +407,22 @@ final class FollowerReplicator extends LogAppenderBase {
       Consumer<R> handle,
       Consumer<Throwable> fail) {
     CompletableFuture<R> unused =
-        future.whenComplete(
-            (reply, failure) -> {
-              if (failure == null) {
-                getFollower().updateLastRpcResponseTime();
-              }
-              replies.add(
-                  () -> {
-                    first.run();
-                    if (failure == null) {
-                      handle.accept(reply);
-                    } else {
-                      fail.accept(failure);
-                    }
-                  });
-              if (failure != null || urgent.test(reply)) {
-                notifyLogAppender();
-              }
-            });
+        future.whenComplete((reply, failure) -> {
+          if (failure == null) {
+            getFollower().updateLastRpcResponseTime();
+          }
+          replies.add(() -> {
+            first.run();
+            if (failure == null) {
+              handle.accept(reply);
+            } else {
+              fail.accept(failure);
+            }
+          });
+          if (failure != null || urgent.test(reply)) {
+            notifyLogAppender();
+          }
+        });
   }
 
   /** Ratis would take the server's lock, under which a step-down waits 5 s for this thread. */

@@ -44,10 +44,9 @@ record GuardedRatisStorage(RaftStorage ratis, Consumer<Throwable> failed)
 
   @Override
   public void persist(RaftStorageMetadata metadata) throws IOException {
-    save(
-        () ->
-            RaftLogFileInspector.writeVote(
-                current(), metadata.getTerm(), metadata.getVotedFor().toString()));
+    save(() ->
+        RaftLogFileInspector.writeVote(
+            current(), metadata.getTerm(), metadata.getVotedFor().toString()));
   }
 
   /**

@@ -158,12 +158,11 @@ final class RaftMembershipAdmin {
     }
     return ratisRequestTracker
         .read(confirmations.confirm(() -> List.of(left)), transferTimeout)
-        .exceptionallyCompose(
-            failure ->
-                CompletableFuture.failedFuture(
-                    failure instanceof TimeoutException
-                        ? new IOException("too few of the other managers respond to keep a quorum")
-                        : failure))
+        .exceptionallyCompose(failure ->
+            CompletableFuture.failedFuture(
+                failure instanceof TimeoutException
+                    ? new IOException("too few of the other managers respond to keep a quorum")
+                    : failure))
         .thenCompose(unused -> set(left, SetConfigurationRequest.Mode.SET_UNCONDITIONALLY));
   }
 
@@ -219,11 +218,10 @@ final class RaftMembershipAdmin {
             () -> server.transferLeadershipAsync(request), transferTimeout.multipliedBy(2));
     return candidates.isEmpty()
         ? result
-        : result.exceptionallyCompose(
-            failure ->
-                division.getInfo().isLeader()
-                    ? transferToOneOf(candidates)
-                    : CompletableFuture.completedFuture(null));
+        : result.exceptionallyCompose(failure ->
+            division.getInfo().isLeader()
+                ? transferToOneOf(candidates)
+                : CompletableFuture.completedFuture(null));
   }
 
   private Deque<RaftPeerId> mostUpToDateFirst() {

@@ -86,9 +86,8 @@ final class RaftReplica {
     CompletableFuture<Void> unusedFuture =
         state
             .end()
-            .whenComplete(
-                (end, failure) ->
-                    ratisRequestTracker.stop(new IOException("the Raft log has shut down")));
+            .whenComplete((end, failure) ->
+                ratisRequestTracker.stop(new IOException("the Raft log has shut down")));
   }
 
   /**
@@ -153,11 +152,10 @@ final class RaftReplica {
               .setOption(StartupOption.RECOVER)
               .setProperties(settings)
               .setParameters(SwarmRpc.parameters(transport))
-              .setStateMachineRegistry(
-                  id -> {
-                    RatisConfigBuilder.forLog(settings, options);
-                    return adapter;
-                  })
+              .setStateMachineRegistry(id -> {
+                RatisConfigBuilder.forLog(settings, options);
+                return adapter;
+              })
               .build();
       opened.push(server);
       server.start();
@@ -227,12 +225,11 @@ final class RaftReplica {
         new ProposedEntryMessage(entry, UnsafeByteOperations.unsafeWrap(encrypted));
     CompletableFuture<Void> result =
         ratisRequestTracker.propose(proposedEntryMessage, options.proposeTimeout());
-    return result.whenComplete(
-        (done, late) -> {
-          if (late instanceof TimeoutException) {
-            yieldWhenDiskHangs();
-          }
-        });
+    return result.whenComplete((done, late) -> {
+      if (late instanceof TimeoutException) {
+        yieldWhenDiskHangs();
+      }
+    });
   }
 
   void retireKeys(Runnable commitEntry) throws IOException {
@@ -266,16 +263,15 @@ final class RaftReplica {
       CompletableFuture<Void> unused =
           members
               .transfer("")
-              .whenComplete(
-                  (done, failure) -> {
-                    yielding.set(false);
-                    if (failure != null) {
-                      LOG.warn(
-                          "cannot give up leadership after a slow disk write: no other manager took"
-                              + " over: {}",
-                          Reason.of(failure));
-                    }
-                  });
+              .whenComplete((done, failure) -> {
+                yielding.set(false);
+                if (failure != null) {
+                  LOG.warn(
+                      "cannot give up leadership after a slow disk write: no other manager took"
+                          + " over: {}",
+                      Reason.of(failure));
+                }
+              });
     }
   }
 

@@ -166,18 +166,17 @@ final class RaftService extends RaftGrpc.RaftImplBase {
     join.requireNotice();
     EntryKeys.store(request.getDataKeys(), append, keys);
     return appendKeepingVoters(raft, append)
-        .whenComplete(
-            (reply, failure) -> {
-              if (failure == null && reply.getResult() != AppendResult.NOT_LEADER) {
-                sightings.leaderCalled();
-              }
-              if (failure == null && reply.getResult() == AppendResult.SUCCESS) {
-                catchUpTracker.onLeaderMessage(append.getLeaderTerm(), committed(append));
-              }
-              if (failure == null && append.getEntriesCount() > 0) {
-                snapshotNotices.afterEntries(raft, append, reply.getResult());
-              }
-            });
+        .whenComplete((reply, failure) -> {
+          if (failure == null && reply.getResult() != AppendResult.NOT_LEADER) {
+            sightings.leaderCalled();
+          }
+          if (failure == null && reply.getResult() == AppendResult.SUCCESS) {
+            catchUpTracker.onLeaderMessage(append.getLeaderTerm(), committed(append));
+          }
+          if (failure == null && append.getEntriesCount() > 0) {
+            snapshotNotices.afterEntries(raft, append, reply.getResult());
+          }
+        });
   }
 
   /**
@@ -279,27 +278,25 @@ final class RaftService extends RaftGrpc.RaftImplBase {
           RaftServer raft = server.get().orElseThrow(RaftService::closed);
           CompletableFuture<?> unused =
               call.to(raft)
-                  .whenComplete(
-                      (result, failure) -> {
-                        if (failure != null) {
-                          observer.onError(status(failure));
-                        } else {
-                          observer.onNext(message(result));
-                          afterReply.run();
-                        }
-                      });
+                  .whenComplete((result, failure) -> {
+                    if (failure != null) {
+                      observer.onError(status(failure));
+                    } else {
+                      observer.onNext(message(result));
+                      afterReply.run();
+                    }
+                  });
         });
   }
 
   private static void run(Executor executor, StreamObserver<?> observer, Action action) {
-    executor.execute(
-        () -> {
-          try {
-            action.run();
-          } catch (IOException | RuntimeException e) {
-            observer.onError(status(e));
-          }
-        });
+    executor.execute(() -> {
+      try {
+        action.run();
+      } catch (IOException | RuntimeException e) {
+        observer.onError(status(e));
+      }
+    });
   }
 
   private static <T> CompletableFuture<T> done(T value) {

@@ -328,16 +328,15 @@ final class RaftTransport implements RaftServerRpc {
                 electionTimeouts.remove(peerId); // it may come back with an older release
               }
             })
-        .thenApply(
-            reply -> {
-              answeredAt.put(peerId, Timestamp.currentTime());
-              electionTimeouts.put(peerId, reply.getElectionTimeoutMillis());
-              try {
-                return parser.parse(reply.getPayload().toByteArray());
-              } catch (IOException e) {
-                throw new CompletionException(e);
-              }
-            });
+        .thenApply(reply -> {
+          answeredAt.put(peerId, Timestamp.currentTime());
+          electionTimeouts.put(peerId, reply.getElectionTimeoutMillis());
+          try {
+            return parser.parse(reply.getPayload().toByteArray());
+          } catch (IOException e) {
+            throw new CompletionException(e);
+          }
+        });
   }
 
   private <R> CompletableFuture<R> send(

@@ -246,13 +246,9 @@ public final class RatisLog implements ReplicatedLog {
         .map(RaftReplica::members)
         .filter(members -> !members.isCopying())
         .map(RaftMembershipAdmin::lastEntry)
-        .map(
-            last ->
-                new LogPosition(
-                    options.self().id(),
-                    options.self().address(),
-                    last.getTerm(),
-                    last.getIndex()));
+        .map(last ->
+            new LogPosition(
+                options.self().id(), options.self().address(), last.getTerm(), last.getIndex()));
   }
 
   /** Returns the managers that recently asked for this replica's vote, even unknown ones. */
@@ -343,11 +339,10 @@ public final class RatisLog implements ReplicatedLog {
     keys.close();
     state.ended(false);
     var unused =
-        ratisClosed.whenComplete(
-            (ignored, error) -> {
-              directory.ifPresent(RaftLogDirectory::close);
-              released.complete(null);
-            });
+        ratisClosed.whenComplete((ignored, error) -> {
+          directory.ifPresent(RaftLogDirectory::close);
+          released.complete(null);
+        });
   }
 
   /** Makes the next message to a manager use a new connection. */

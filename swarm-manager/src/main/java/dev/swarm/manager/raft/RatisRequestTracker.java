@@ -132,11 +132,10 @@ final class RatisRequestTracker {
               timeout.toMillis(),
               TimeUnit.MILLISECONDS);
       CompletableFuture<Void> unused =
-          result.whenComplete(
-              (done, failure) -> {
-                inFlight.remove(key);
-                late.cancel(false);
-              });
+          result.whenComplete((done, failure) -> {
+            inFlight.remove(key);
+            late.cancel(false);
+          });
       Throwable cause = stopped;
       if (cause != null) {
         throw new IOException("the Raft log has stopped", cause);
@@ -144,14 +143,13 @@ final class RatisRequestTracker {
       CompletableFuture<RaftClientReply> unusedFuture =
           submission
               .submit()
-              .whenComplete(
-                  (reply, failure) -> {
-                    if (proposedEntryMessage != null && reply != null && reply.isSuccess()) {
-                      result.complete(null);
-                    } else {
-                      outcomes.execute(() -> finish(result, proposedEntryMessage, reply, failure));
-                    }
-                  });
+              .whenComplete((reply, failure) -> {
+                if (proposedEntryMessage != null && reply != null && reply.isSuccess()) {
+                  result.complete(null);
+                } else {
+                  outcomes.execute(() -> finish(result, proposedEntryMessage, reply, failure));
+                }
+              });
     } catch (IOException | RuntimeException e) {
       inFlight.remove(key);
       result.completeExceptionally(e instanceof RejectedExecutionException ? closed() : e);

@@ -289,35 +289,32 @@ final class RatisStateMachineAdapter extends BaseStateMachine implements Snapsho
     storage.ifPresent(files -> files.saveVoters(term, index, voters));
     listener.votersSaved(index, voters);
     votersTerm = term;
-    loop.execute(
-        () -> {
-          if (!known.self()) {
-            announce(known); // the leader's address or this replica's voter status may have changed
-          }
-        });
+    loop.execute(() -> {
+      if (!known.self()) {
+        announce(known); // the leader's address or this replica's voter status may have changed
+      }
+    });
   }
 
   /** Called right after the first entry of this leader's term was queued to be applied. */
   @Override
   public void notifyLeaderReady() {
     long term = votersTerm;
-    loop.execute(
-        () -> {
-          if (term > lostTerm) {
-            announce(new Leadership(self, term, true));
-          }
-        });
+    loop.execute(() -> {
+      if (term > lostTerm) {
+        announce(new Leadership(self, term, true));
+      }
+    });
   }
 
   /** Called on loss of leadership, before the Raft term advances. */
   @Override
   public void notifyNotLeader(Collection<TransactionContext> pending) {
     long term = info().getCurrentTerm();
-    loop.execute(
-        () -> {
-          lostTerm = Math.max(lostTerm, term);
-          announce(new Leadership("", term, false));
-        });
+    loop.execute(() -> {
+      lostTerm = Math.max(lostTerm, term);
+      announce(new Leadership("", term, false));
+    });
   }
 
   @Override
@@ -330,12 +327,11 @@ final class RatisStateMachineAdapter extends BaseStateMachine implements Snapsho
 
   /** Announces that there is no leader, because this replica is requesting votes. Thread-safe. */
   void leaderless() {
-    loop.execute(
-        () -> {
-          if (!known.self() && !known.leaderId().isEmpty()) {
-            announce(new Leadership("", known.term(), false));
-          }
-        });
+    loop.execute(() -> {
+      if (!known.self() && !known.leaderId().isEmpty()) {
+        announce(new Leadership("", known.term(), false));
+      }
+    });
   }
 
   private void announce(Leadership leadership) {

@@ -102,11 +102,10 @@ public final class LogBroker implements CommitListener, AutoCloseable {
 
     @Override
     public void cancel() {
-      loop.execute(
-          () -> {
-            clientLogSubscription.abandon();
-            registry.close(clientLogSubscription);
-          });
+      loop.execute(() -> {
+        clientLogSubscription.abandon();
+        registry.close(clientLogSubscription);
+      });
     }
   }
 

@@ -33,18 +33,14 @@ final class LogSelectorValidator {
     }
     return unknown(
             "service", selector.getServiceIdsList(), id -> isKnown(new ServiceId(id), snapshot))
-        .or(
-            () ->
-                unknown(
-                    "task",
-                    selector.getTaskIdsList(),
-                    id -> snapshot.tasks().contains(new TaskId(id))))
-        .or(
-            () ->
-                unknown(
-                    "node",
-                    selector.getNodeIdsList(),
-                    id -> snapshot.nodes().contains(new NodeId(id))));
+        .or(() ->
+            unknown(
+                "task", selector.getTaskIdsList(), id -> snapshot.tasks().contains(new TaskId(id))))
+        .or(() ->
+            unknown(
+                "node",
+                selector.getNodeIdsList(),
+                id -> snapshot.nodes().contains(new NodeId(id))));
   }
 
   /** Whether the service exists, or was removed but still has tasks. */
@@ -57,11 +53,10 @@ final class LogSelectorValidator {
     return ids.stream()
         .filter(known.negate())
         .findFirst()
-        .map(
-            id ->
-                id.isBlank()
-                    ? Rejection.invalid("the id of the " + what + " is missing")
-                    : Rejection.notFound(what + " " + printable(id) + " not found"));
+        .map(id ->
+            id.isBlank()
+                ? Rejection.invalid("the id of the " + what + " is missing")
+                : Rejection.notFound(what + " " + printable(id) + " not found"));
   }
 
   private static String printable(String id) {

@@ -40,18 +40,16 @@ public final class LogsService extends LogsGrpc.LogsImplBase {
     SubscribeCall(ServerCallStreamObserver<SubscribeLogsMessage> observer) {
       this.observer = observer;
       // gRPC runs both handlers only after subscribeLogs has returned and set the subscription.
-      observer.setOnReadyHandler(
-          () -> {
-            if (subscription != null) {
-              subscription.resume();
-            }
-          });
-      observer.setOnCancelHandler(
-          () -> {
-            if (subscription != null) {
-              subscription.cancel();
-            }
-          });
+      observer.setOnReadyHandler(() -> {
+        if (subscription != null) {
+          subscription.resume();
+        }
+      });
+      observer.setOnCancelHandler(() -> {
+        if (subscription != null) {
+          subscription.cancel();
+        }
+      });
     }
 
     @Override

@@ -56,13 +56,12 @@ public final class Publication implements AgentLink.LogPublication {
       return;
     }
     if (inFlight.incrementAndGet() > IN_FLIGHT_MAX) {
-      loop.execute(
-          () ->
-              refuse(
-                  new Rejection(
-                      Kind.UNAVAILABLE,
-                      "the node sends service logs faster than the manager can forward them to the"
-                          + " client")));
+      loop.execute(() ->
+          refuse(
+              new Rejection(
+                  Kind.UNAVAILABLE,
+                  "the node sends service logs faster than the manager can forward them to the"
+                      + " client")));
       return;
     }
     loop.execute(() -> taken(!ended && take(message)));

@@ -207,8 +207,7 @@ final class SubscriptionRegistry {
 
   private Stream<NodeLogRequest> partsOf(NodeId node) {
     return List.copyOf(subscriptions).stream()
-        .flatMap(
-            clientLogSubscription ->
-                Optional.ofNullable(clientLogSubscription.parts.get(node)).stream());
+        .flatMap(clientLogSubscription ->
+            Optional.ofNullable(clientLogSubscription.parts.get(node)).stream());
   }
 }

@@ -52,12 +52,10 @@ record UsageFanOut(Agents agents, Clock clock, int concurrency, Duration timeLim
       var request = SampleUsageRequest.newBuilder().addAllTaskIds(node.getValue()).build();
       agents
           .ask(node.getKey(), request, left)
-          .whenComplete(
-              (answer, failure) -> {
-                samples.put(
-                    node.getKey(), failure == null ? NodeSample.of(answer) : missing(failure));
-                permits.release();
-              });
+          .whenComplete((answer, failure) -> {
+            samples.put(node.getKey(), failure == null ? NodeSample.of(answer) : missing(failure));
+            permits.release();
+          });
     }
     permits.acquire(concurrency);
     return samples;

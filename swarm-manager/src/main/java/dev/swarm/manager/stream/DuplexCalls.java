@@ -60,11 +60,10 @@ public final class DuplexCalls {
     return new StreamObserver<>() {
       @Override
       public void onNext(I message) {
-        events.execute(
-            () -> {
-              receiver.next(message);
-              peer.readNext();
-            });
+        events.execute(() -> {
+          receiver.next(message);
+          peer.readNext();
+        });
       }
 
       @Override

@@ -52,12 +52,11 @@ public final class ManagerPort {
         identity,
         users,
         jdkRequired,
-        TolerantSslContext.server(
-            () ->
-                users
-                    .get()
-                    .map(keys -> UserTlsContexts.sharedWithNodes(keys, identity))
-                    .orElseGet(identity::serverContext)));
+        TolerantSslContext.server(() ->
+            users
+                .get()
+                .map(keys -> UserTlsContexts.sharedWithNodes(keys, identity))
+                .orElseGet(identity::serverContext)));
   }
 
   /**

@@ -188,14 +188,13 @@ public final class OpenCalls implements ServerInterceptor, CommitListener {
   private void untrack(RevocableStream<?, ?> revocableStream) {
     revocableStream
         .nodes()
-        .forEach(
-            node ->
-                streams.computeIfPresent(
-                    node,
-                    (id, some) -> {
-                      some.remove(revocableStream);
-                      return some.isEmpty() ? null : some;
-                    }));
+        .forEach(node ->
+            streams.computeIfPresent(
+                node,
+                (id, some) -> {
+                  some.remove(revocableStream);
+                  return some.isEmpty() ? null : some;
+                }));
   }
 
   /** A streaming call that can be closed from outside the service that handles it. */

@@ -55,11 +55,10 @@ public final class PortLoops implements AutoCloseable {
    * @throws RejectedExecutionException if the loop has shut down
    */
   public static void afterNextPoll(EventExecutor loop, Runnable task) {
-    loop.execute(
-        () -> {
-          var unused =
-              loop.schedule(() -> {}, 0, TimeUnit.NANOSECONDS).addListener(future -> task.run());
-        });
+    loop.execute(() -> {
+      var unused =
+          loop.schedule(() -> {}, 0, TimeUnit.NANOSECONDS).addListener(future -> task.run());
+    });
   }
 
   private static CompletableFuture<Void> hop(EventExecutor loop) {

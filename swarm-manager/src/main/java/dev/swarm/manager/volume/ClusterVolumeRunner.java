@@ -88,11 +88,10 @@ public final class ClusterVolumeRunner extends LeaderListener {
   private void advanceSoon(List<String> changed) {
     if (hasWork || !changed.isEmpty()) {
       hasWork = true;
-      events.execute(
-          () -> {
-            changed.forEach(name -> unsettled.computeIfAbsent(name, unused -> new Work()));
-            advance();
-          });
+      events.execute(() -> {
+        changed.forEach(name -> unsettled.computeIfAbsent(name, unused -> new Work()));
+        advance();
+      });
     }
   }
 
@@ -153,9 +152,8 @@ public final class ClusterVolumeRunner extends LeaderListener {
       answer = CompletableFuture.failedStage(e);
     }
     return answer
-        .exceptionally(
-            failure ->
-                DriverCalls.failure(DriverResult.Failure.UNKNOWN_OUTCOME, Reason.of(failure)))
+        .exceptionally(failure ->
+            DriverCalls.failure(DriverResult.Failure.UNKNOWN_OUTCOME, Reason.of(failure)))
         .whenComplete((result, failure) -> log(now, call, result, failures));
   }
 

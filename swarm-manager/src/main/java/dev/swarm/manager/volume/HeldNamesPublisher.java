@@ -80,10 +80,9 @@ final class HeldNamesPublisher implements CommitListener {
     List<NodeId> changed =
         deltas.stream()
             .flatMap(delta -> delta.nodes().stream())
-            .filter(
-                node ->
-                    node.before().filter(HeldNamesPublisher::holdsNames).isPresent()
-                        != node.after().filter(HeldNamesPublisher::holdsNames).isPresent())
+            .filter(node ->
+                node.before().filter(HeldNamesPublisher::holdsNames).isPresent()
+                    != node.after().filter(HeldNamesPublisher::holdsNames).isPresent())
             .map(node -> node.latest().id())
             .toList();
     if (!changed.isEmpty()) {
@@ -124,9 +123,8 @@ final class HeldNamesPublisher implements CommitListener {
         var unused =
             agents
                 .apply(node.id(), names)
-                .whenComplete(
-                    (answer, failure) ->
-                        events.execute(() -> answered(node.id(), names, failure == null)));
+                .whenComplete((answer, failure) ->
+                    events.execute(() -> answered(node.id(), names, failure == null)));
       }
     }
   }

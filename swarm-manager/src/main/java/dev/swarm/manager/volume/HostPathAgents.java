@@ -30,18 +30,16 @@ public record HostPathAgents(
   public CompletionStage<Map<NodeId, HostPathsResponse>> ask(HostPathSurvey survey) {
     Map<NodeId, HostPathsResponse> answers = new ConcurrentHashMap<>();
     return all(survey.nodes().stream()
-            .map(
-                node ->
-                    agents
-                        .apply(node, survey.request())
-                        .whenComplete(
-                            (answer, failure) -> {
-                              if (failure == null) {
-                                answers.put(node, answer);
-                              } else if (cannotCheck(failure)) {
-                                answers.put(node, HostPathsResponse.getDefaultInstance());
-                              }
-                            })))
+            .map(node ->
+                agents
+                    .apply(node, survey.request())
+                    .whenComplete((answer, failure) -> {
+                      if (failure == null) {
+                        answers.put(node, answer);
+                      } else if (cannotCheck(failure)) {
+                        answers.put(node, HostPathsResponse.getDefaultInstance());
+                      }
+                    })))
         .handle((unused, failure) -> answers);
   }
 

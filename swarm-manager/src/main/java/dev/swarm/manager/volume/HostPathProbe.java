@@ -87,12 +87,11 @@ public final class HostPathProbe extends LeaderListener {
 
   private void surveySoon(Collection<String> someStacks, List<NodeId> someNodes) {
     if (!someStacks.isEmpty() || !someNodes.isEmpty()) {
-      events.execute(
-          () -> {
-            stacks.addAll(someStacks);
-            nodes.addAll(someNodes);
-            survey();
-          });
+      events.execute(() -> {
+        stacks.addAll(someStacks);
+        nodes.addAll(someNodes);
+        survey();
+      });
     }
   }
 

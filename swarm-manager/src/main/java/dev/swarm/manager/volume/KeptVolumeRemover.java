@@ -91,16 +91,14 @@ final class KeptVolumeRemover extends LeaderListener {
             .ask(copy.node(), VolumeProtocol.REMOVE, volume, TIME_LIMIT)
             .thenCompose(
                 answer -> state.submit(new VolumeControl(copy.name(), copy.node()).removed()))
-            .whenComplete(
-                (after, failure) -> {
-                  if (failure != null) {
-                    LOG.debug(
-                        "cannot delete volume {} of a removed service yet: {}",
-                        copy.name(),
-                        TransferBroker.explain(failure));
-                  }
-                  events.execute(
-                      () -> events.schedulePoll(RETRY_AFTER, () -> asked.remove(copy.id())));
-                });
+            .whenComplete((after, failure) -> {
+              if (failure != null) {
+                LOG.debug(
+                    "cannot delete volume {} of a removed service yet: {}",
+                    copy.name(),
+                    TransferBroker.explain(failure));
+              }
+              events.execute(() -> events.schedulePoll(RETRY_AFTER, () -> asked.remove(copy.id())));
+            });
   }
 }

@@ -75,13 +75,12 @@ public final class LastWriteProbe implements CommitListener {
         .flatMap(VolumeConflict::copies)
         .filter(copy -> copy.mark().getDataId() != 0 && copy.mark().getLastWrite() == 0)
         .filter(copy -> Volumes.writing(snapshot, copy).findAny().isEmpty())
-        .forEach(
-            copy ->
-                snapshot
-                    .nodes()
-                    .find(copy.node())
-                    .filter(Node::isReady)
-                    .ifPresent(node -> ask(copy, node)));
+        .forEach(copy ->
+            snapshot
+                .nodes()
+                .find(copy.node())
+                .filter(Node::isReady)
+                .ifPresent(node -> ask(copy, node)));
   }
 
   private void ask(NodeVolume copy, Node node) {

@@ -261,11 +261,10 @@ public final class MoveRunner implements CommitListener {
 
   private void abortWhenOver(MoveSteps steps, Transfer transfer) {
     when.apply(snapshot -> steps.current(snapshot).isEmpty())
-        .thenAccept(
-            snapshot -> {
-              Optional<VolumeOperation> ended = VolumeOperations.find(snapshot, steps.id());
-              transfer.abort(ended.map(VolumeOperation::message).orElse("it was cancelled"));
-            });
+        .thenAccept(snapshot -> {
+          Optional<VolumeOperation> ended = VolumeOperations.find(snapshot, steps.id());
+          transfer.abort(ended.map(VolumeOperation::message).orElse("it was cancelled"));
+        });
   }
 
   private void awaitQuiet(VolumeOperation operation, Transfer transfer) throws IOException {

@@ -31,11 +31,10 @@ final class PeerStream {
   /** Ends the call, after the frames that were sent. */
   void close(Status status) {
     frames.closed(Objects.requireNonNullElse(status.getDescription(), "the transfer has ended"));
-    events.execute(
-        () -> {
-          if (peer != null) {
-            peer.close(status);
-          }
-        });
+    events.execute(() -> {
+      if (peer != null) {
+        peer.close(status);
+      }
+    });
   }
 }

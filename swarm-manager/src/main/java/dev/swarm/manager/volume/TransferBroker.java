@@ -200,12 +200,11 @@ public final class TransferBroker implements CommitListener {
               });
       var unused = stream.frames.ended().thenAccept(this::abort);
       var unusedFuture =
-          ended.thenAccept(
-              why -> {
-                timer.cancel();
-                invitations.remove(invited);
-                stream.close(Status.ABORTED.withDescription(why));
-              });
+          ended.thenAccept(why -> {
+            timer.cancel();
+            invitations.remove(invited);
+            stream.close(Status.ABORTED.withDescription(why));
+          });
       ask(node, invitation.setTransferId(invited.transferId()).build(), prefix);
       return stream.frames;
     }
@@ -218,18 +217,17 @@ public final class TransferBroker implements CommitListener {
       }
       agents
           .ask(node, VolumeProtocol.INVITE, invitation, ATTACH_TIMEOUT)
-          .whenComplete(
-              (answer, failure) -> {
-                if (failure == null || !invitations.containsKey(invited)) {
-                  return; // an agent that has attached has accepted, even if its answer is lost
-                }
-                if (failure.getCause() instanceof AgentRequestException known
-                    && known.kind() == AgentRequestException.Kind.NOT_CONNECTED) {
-                  events.schedule(RECONNECT_POLL, () -> ask(node, invitation, prefix));
-                } else {
-                  abort(prefix + explain(failure));
-                }
-              });
+          .whenComplete((answer, failure) -> {
+            if (failure == null || !invitations.containsKey(invited)) {
+              return; // an agent that has attached has accepted, even if its answer is lost
+            }
+            if (failure.getCause() instanceof AgentRequestException known
+                && known.kind() == AgentRequestException.Kind.NOT_CONNECTED) {
+              events.schedule(RECONNECT_POLL, () -> ask(node, invitation, prefix));
+            } else {
+              abort(prefix + explain(failure));
+            }
+          });
     }
 
     private void abortIfLost(Snapshot snapshot) {

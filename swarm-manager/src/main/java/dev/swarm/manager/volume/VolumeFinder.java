@@ -69,27 +69,25 @@ record VolumeFinder(Requests state, AgentRequests agents, Clock clock) {
         Duration left = Duration.ofNanos(Math.max(0, deadline - clock.nanoTime()));
         agents
             .ask(node.id(), VolumeProtocol.LIST, request, left)
-            .whenComplete(
-                (answer, failure) -> {
-                  if (failure == null) {
-                    reports.put(node.id(), answer.getCopiesList());
-                    holdsNames.compareAndSet(false, answer.getHoldsNames());
-                    answer
-                        .getMachinesMap()
-                        .values()
-                        .forEach(machine -> machines.put(node.idText(), machine));
-                    answer
-                        .getComposeContainersList()
-                        .forEach(
-                            each ->
-                                containers.add(each.toBuilder().setNodeName(node.name()).build()));
-                  } else {
-                    warnings.add(
-                        "node %s did not report its volumes: %s"
-                            .formatted(node.name(), TransferBroker.explain(failure)));
-                  }
-                  permits.release();
-                });
+            .whenComplete((answer, failure) -> {
+              if (failure == null) {
+                reports.put(node.id(), answer.getCopiesList());
+                holdsNames.compareAndSet(false, answer.getHoldsNames());
+                answer
+                    .getMachinesMap()
+                    .values()
+                    .forEach(machine -> machines.put(node.idText(), machine));
+                answer
+                    .getComposeContainersList()
+                    .forEach(
+                        each -> containers.add(each.toBuilder().setNodeName(node.name()).build()));
+              } else {
+                warnings.add(
+                    "node %s did not report its volumes: %s"
+                        .formatted(node.name(), TransferBroker.explain(failure)));
+              }
+              permits.release();
+            });
       }
     }
     permits.acquireUninterruptibly(CONCURRENT_REQUESTS_MAX);
@@ -111,12 +109,11 @@ record VolumeFinder(Requests state, AgentRequests agents, Clock clock) {
       }
       ProjectControl.paths(snapshot, project)
           .all()
-          .forEach(
-              path ->
-                  response
-                      .addHostPathsBuilder()
-                      .setPath(path.getPath())
-                      .addAllUses(path.getUsesList()));
+          .forEach(path ->
+              response
+                  .addHostPathsBuilder()
+                  .setPath(path.getPath())
+                  .addAllUses(path.getUsesList()));
     }
     return response;
   }

@@ -208,10 +208,9 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
                     volume.getName(),
                     VolumeControl.resolveNode(snapshot, volume.getNode()))
                 .map(moves::withProgress)
-                .orElseThrow(
-                    () ->
-                        new RejectedException(
-                            Refuse.missing("volume " + volume.getName() + " has no recent move"))));
+                .orElseThrow(() ->
+                    new RejectedException(
+                        Refuse.missing("volume " + volume.getName() + " has no recent move"))));
   }
 
   @Override
@@ -263,14 +262,13 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
     TransferBroker.Transfer transfer = broker.open();
     transfer.passesThrough(Caller.currentNode());
     transfer.passesThrough(Caller.currentRelay());
-    threads.execute(
-        () -> {
-          try {
-            new ArchiveSession(state, finder, moves, ids, transfer, client).run(request);
-          } finally {
-            archives.release();
-          }
-        });
+    threads.execute(() -> {
+      try {
+        new ArchiveSession(state, finder, moves, ids, transfer, client).run(request);
+      } finally {
+        archives.release();
+      }
+    });
     return in;
   }
 

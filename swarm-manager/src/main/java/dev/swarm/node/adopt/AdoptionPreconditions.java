@@ -28,11 +28,10 @@ final class AdoptionPreconditions {
               .from()
               .filter(path -> !DockerSource.names(path, source))
               .filter(path -> new SetAsideDirectory(source.from()).exists())
-              .map(
-                  path ->
-                      ("the adoption of %s was interrupted: run 'swarm adopt' without --from to"
-                              + " continue it, or run 'swarm adopt --revert'")
-                          .formatted(source.from()));
+              .map(path ->
+                  ("the adoption of %s was interrupted: run 'swarm adopt' without --from to"
+                          + " continue it, or run 'swarm adopt --revert'")
+                      .formatted(source.from()));
       case IMPORTED, RESUMED ->
           Optional.of(
               ("%s was already adopted, so Docker's state in %s is outdated: run 'swarm adopt"

@@ -62,10 +62,8 @@ final class AdoptionProgress {
   private static List<AwaitedNode> awaited(JournalEntry entry, Snapshot state) {
     return entry.awaited().stream()
         .flatMap(id -> Stream.<Node>ofNullable(state.nodes().get(new NodeId(id))))
-        .map(
-            node ->
-                new AwaitedNode(
-                    node.id().value(), node.description().getHostname(), node.isReady()))
+        .map(node ->
+            new AwaitedNode(node.id().value(), node.description().getHostname(), node.isReady()))
         .toList();
   }
 

@@ -192,15 +192,14 @@ public final class AdoptionWorkflow implements Adoption, AutoCloseable {
   @Override
   public AdoptionStatus adopt(AdoptRequest request) {
     Arguments.notNull("request", request);
-    return lifecycle.exclusively(
-        () -> {
-          if (journal.read().filter(entry -> isRepeated(request, entry)).isPresent()) {
-            continueRunning(request);
-          } else {
-            takeOver(request);
-          }
-          return status();
-        });
+    return lifecycle.exclusively(() -> {
+      if (journal.read().filter(entry -> isRepeated(request, entry)).isPresent()) {
+        continueRunning(request);
+      } else {
+        takeOver(request);
+      }
+      return status();
+    });
   }
 
   private boolean isRepeated(AdoptRequest request, JournalEntry entry) {
@@ -306,11 +305,10 @@ public final class AdoptionWorkflow implements Adoption, AutoCloseable {
     AdoptionStatus.Source source = entry.source();
     boolean manager = source.role() == NodeRole.MANAGER;
     try {
-      prepared.start(
-          () -> {
-            journal.write(entry.at(manager ? Step.IMPORTED : Step.RESUMED));
-            context.checkpoint().accept("imported");
-          });
+      prepared.start(() -> {
+        journal.write(entry.at(manager ? Step.IMPORTED : Step.RESUMED));
+        context.checkpoint().accept("imported");
+      });
     } catch (RuntimeException e) {
       // A failed start deletes this node's files, unless the node was closed meanwhile.
       if (lifecycle.phase() == NodePhase.INACTIVE) {
@@ -359,12 +357,11 @@ public final class AdoptionWorkflow implements Adoption, AutoCloseable {
   @Override
   public AdoptionStatus revert(String unlockKey) {
     Arguments.notNull("unlockKey", unlockKey);
-    return lifecycle.exclusively(
-        () -> {
-          JournalEntry entry = requireEntry("revert");
-          revert.revert(entry, unlockKey);
-          return AdoptionProgress.none(Optional.of(entry.source()));
-        });
+    return lifecycle.exclusively(() -> {
+      JournalEntry entry = requireEntry("revert");
+      revert.revert(entry, unlockKey);
+      return AdoptionProgress.none(Optional.of(entry.source()));
+    });
   }
 
   /** Call before the node leaves its swarm. */
@@ -374,25 +371,23 @@ public final class AdoptionWorkflow implements Adoption, AutoCloseable {
 
   @Override
   public AdoptionStatus finish() {
-    return lifecycle.exclusively(
-        () -> {
-          JournalEntry entry = requireEntry("finish");
-          if (entry.step() != Step.FINISHED) {
-            requireFinishable(entry);
-            deleteSetAside(entry);
-          }
-          return status();
-        });
+    return lifecycle.exclusively(() -> {
+      JournalEntry entry = requireEntry("finish");
+      if (entry.step() != Step.FINISHED) {
+        requireFinishable(entry);
+        deleteSetAside(entry);
+      }
+      return status();
+    });
   }
 
   private JournalEntry requireEntry(String operation) {
     return journal
         .read()
-        .orElseThrow(
-            () ->
-                new ConflictException(
-                    "there is nothing to %s: no Docker swarm was adopted on this node"
-                        .formatted(operation)));
+        .orElseThrow(() ->
+            new ConflictException(
+                "there is nothing to %s: no Docker swarm was adopted on this node"
+                    .formatted(operation)));
   }
 
   /** Keeps the way back to Docker open until the adopted node is known to work. */

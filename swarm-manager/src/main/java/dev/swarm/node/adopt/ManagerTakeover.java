@@ -116,10 +116,9 @@ final class ManagerTakeover implements PreparedAdoption {
         .engine()
         .overlayLimitation(docker.nodes().size() > 1)
         .filter(unused -> docker.tasks().stream().anyMatch(this::isLocalOverlayTask))
-        .map(
-            limitation ->
-                "this node's tasks use overlay networks, but %s: change the daemon's options, or drain this node first"
-                    .formatted(limitation));
+        .map(limitation ->
+            "this node's tasks use overlay networks, but %s: change the daemon's options, or drain this node first"
+                .formatted(limitation));
   }
 
   private boolean isLocalOverlayTask(Task task) {

@@ -235,9 +235,8 @@ final class RevertCheck {
       }
       managers
           .state()
-          .flatMap(
-              state ->
-                  RevertRules.addressChange(normal(source.address()), normal(state.advertise())))
+          .flatMap(state ->
+              RevertRules.addressChange(normal(source.address()), normal(state.advertise())))
           .ifPresent(refusals::add);
     } catch (IOException | IllegalArgumentException e) {
       // Damaged files are a reason to revert, so they must not prevent it.
@@ -272,12 +271,11 @@ final class RevertCheck {
     }
     warnings.add("Docker's manager will ask for the unlock key that you have just provided");
     return read(docker, Optional.of(unlockKey).filter(key -> !key.isBlank()))
-        .orElseThrow(
-            () ->
-                new InvalidUnlockKeyException(
-                    "cannot revert the adoption: Docker's state is locked"
-                        + (unlockKey.isBlank() ? "" : " with a different key")
-                        + "; provide the unlock key that was valid at the time of the adoption"));
+        .orElseThrow(() ->
+            new InvalidUnlockKeyException(
+                "cannot revert the adoption: Docker's state is locked"
+                    + (unlockKey.isBlank() ? "" : " with a different key")
+                    + "; provide the unlock key that was valid at the time of the adoption"));
   }
 
   private static Optional<DockerState> read(DockerDirectory docker, Optional<String> key)

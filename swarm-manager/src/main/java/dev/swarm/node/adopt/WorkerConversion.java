@@ -58,11 +58,10 @@ final class WorkerConversion {
               + " daemon with --engine set to Docker's socket");
     }
     return context.engine().overlayLimitation(true).stream()
-        .map(
-            limitation ->
-                ("the worker's tasks may use overlay networks, but %s: change the daemon's options,"
-                        + " at least until the worker is converted")
-                    .formatted(limitation))
+        .map(limitation ->
+            ("the worker's tasks may use overlay networks, but %s: change the daemon's options,"
+                    + " at least until the worker is converted")
+                .formatted(limitation))
         .toList();
   }
 
@@ -83,10 +82,9 @@ final class WorkerConversion {
   private static List<LocalNodeStatus.Peer> managers(DockerDirectory docker) {
     return docker.knownManagers().stream()
         .filter(manager -> !manager.nodeId().equals(docker.identity().nodeId()))
-        .map(
-            manager ->
-                new LocalNodeStatus.Peer(
-                    manager.nodeId(), HostPort.manager(manager.address()).toString()))
+        .map(manager ->
+            new LocalNodeStatus.Peer(
+                manager.nodeId(), HostPort.manager(manager.address()).toString()))
         .toList();
   }
 

@@ -148,10 +148,9 @@ final class PeerFollower {
             leader -> node.readmit(leader.getManagerAddress(), leader.getReadmissionToken()));
     node.follow(
         members.stream()
-            .filter(
-                member ->
-                    !member.getManagerAddress().isEmpty()
-                        && !member.getNodeId().equals(self.getNodeId()))
+            .filter(member ->
+                !member.getManagerAddress().isEmpty()
+                    && !member.getNodeId().equals(self.getNodeId()))
             .toList());
     mayLackAddress = node.hasLostAddress();
     if (mayLackAddress && move.isDone()) {
@@ -234,12 +233,11 @@ final class PeerFollower {
   private static Map<String, BootstrapMember> ownMembers(
       BootstrapMember self, Map<HostPort, BootstrapAnswer> answers) {
     Map<String, BootstrapMember> byName = new LinkedHashMap<>();
-    answers.forEach(
-        (name, answer) -> {
-          if (answer.getMember().getClusterId().equals(self.getClusterId())) {
-            byName.put(name.toString(), answer.getMember());
-          }
-        });
+    answers.forEach((name, answer) -> {
+      if (answer.getMember().getClusterId().equals(self.getClusterId())) {
+        byName.put(name.toString(), answer.getMember());
+      }
+    });
     return byName;
   }
 

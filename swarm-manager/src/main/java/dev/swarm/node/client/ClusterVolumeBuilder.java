@@ -52,12 +52,11 @@ public final class ClusterVolumeBuilder {
    */
   public ClusterVolumeBuilder topology(Map<String, String> segments) {
     Arguments.notNull("segments", segments);
-    return spec(
-        volume ->
-            volume
-                .getAccessibilityRequirementsBuilder()
-                .addRequisiteBuilder()
-                .putAllSegments(segments));
+    return spec(volume ->
+        volume
+            .getAccessibilityRequirementsBuilder()
+            .addRequisiteBuilder()
+            .putAllSegments(segments));
   }
 
   /** Passes the current value of a secret to the driver under {@code key}. */

@@ -152,10 +152,9 @@ public final class ExecSession implements AutoCloseable {
   public void resize(int rows, int columns) throws IOException {
     TerminalSize size = TerminalSize.newBuilder().setRows(rows).setColumns(columns).build();
     ExecProtocol.problem(size)
-        .ifPresent(
-            problem -> {
-              throw new IllegalArgumentException(problem);
-            });
+        .ifPresent(problem -> {
+          throw new IllegalArgumentException(problem);
+        });
     sendData(ExecInput.newBuilder().setResize(size).build());
   }
 

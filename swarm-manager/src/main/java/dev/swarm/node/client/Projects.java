@@ -159,15 +159,14 @@ public final class Projects {
           .update(
               service.getId(),
               builder ->
-                  builder.spec(
-                      spec -> {
-                        if (!edit.test(spec)) {
-                          throw new ConflictException(
-                              "cannot start %s: another client has changed the service; try again"
-                                  .formatted(name(service)),
-                              null);
-                        }
-                      }));
+                  builder.spec(spec -> {
+                    if (!edit.test(spec)) {
+                      throw new ConflictException(
+                          "cannot start %s: another client has changed the service; try again"
+                              .formatted(name(service)),
+                          null);
+                    }
+                  }));
     }
 
     @Override
@@ -208,10 +207,9 @@ public final class Projects {
     String stack =
         project
             .projectName()
-            .orElseThrow(
-                () ->
-                    new IllegalArgumentException(
-                        "the files were read as a stack; read them with ComposeFile.project"));
+            .orElseThrow(() ->
+                new IllegalArgumentException(
+                    "the files were read as a stack; read them with ComposeFile.project"));
     return new ClientProjectCluster(client, connection, stack);
   }
 

@@ -127,11 +127,10 @@ public final class ReconcileLoop implements AutoCloseable {
     handler = (key, token) -> reconciler.reconcile(key, cache, token);
     this.confirmLeadership = confirmLeadership;
     timers =
-        clock.orElseGet(
-            () ->
-                new ThreadEventLoop(
-                    "swarm-reconcile-timer",
-                    failure -> LOG.error("cannot start a reconciler", failure)));
+        clock.orElseGet(() ->
+            new ThreadEventLoop(
+                "swarm-reconcile-timer",
+                failure -> LOG.error("cannot start a reconciler", failure)));
     closeTimers = clock.isEmpty() && timers instanceof ThreadEventLoop own ? own::close : () -> {};
   }
 

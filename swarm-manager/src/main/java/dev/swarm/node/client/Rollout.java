@@ -203,9 +203,8 @@ public final class Rollout {
           "service " + name() + " to " + verb,
           poll ->
               obstacle(
-                  last.updateAndGet(
-                      progress ->
-                          follow(poll, request).orElseGet(() -> compute(poll, polled, request)))));
+                  last.updateAndGet(progress ->
+                      follow(poll, request).orElseGet(() -> compute(poll, polled, request)))));
     } catch (WaitTimeoutException e) {
       throw last.get().getRollbackCause().isEmpty()
           ? e
@@ -232,15 +231,14 @@ public final class Rollout {
     DeployCalls calls = new DeployCalls(poll);
     return calls
         .progress(current.toBuilder().setRollout(rollout()).build())
-        .flatMap(
-            own -> {
-              ServiceRollout.Outcome outcome = own.getRollout().getOutcome();
-              boolean abandoned =
-                  outcome == ServiceRollout.Outcome.ABORTED
-                      || (outcome == ServiceRollout.Outcome.FAILED
-                          && (!own.getRollbackCause().isEmpty() || isUndone(poll)));
-              return own.getReplaced() && !abandoned ? calls.progress(current) : Optional.of(own);
-            });
+        .flatMap(own -> {
+          ServiceRollout.Outcome outcome = own.getRollout().getOutcome();
+          boolean abandoned =
+              outcome == ServiceRollout.Outcome.ABORTED
+                  || (outcome == ServiceRollout.Outcome.FAILED
+                      && (!own.getRollbackCause().isEmpty() || isUndone(poll)));
+          return own.getReplaced() && !abandoned ? calls.progress(current) : Optional.of(own);
+        });
   }
 
   /** Any later change, such as scaling, clears the status that shows a rollback. */

@@ -397,11 +397,10 @@ public final class ServiceBuilder {
     Arguments.notNull("name", name, "value", value);
     Any payload = spec.getTask().getGeneric().getPayload();
     if (!payload.is(ProcessSpec.class)) {
-      return container(
-          container -> {
-            List<String> env = withVariable(container.getEnvList(), name, value);
-            container.clearEnv().addAllEnv(env);
-          });
+      return container(container -> {
+        List<String> env = withVariable(container.getEnvList(), name, value);
+        container.clearEnv().addAllEnv(env);
+      });
     }
     try {
       ProcessSpec process = payload.unpack(ProcessSpec.class);
@@ -430,12 +429,11 @@ public final class ServiceBuilder {
 
   private ServiceBuilder mount(Mount.Type type, String source, String target) {
     Mount mount = Mount.newBuilder().setType(type).setSource(source).setTarget(target).build();
-    return container(
-        container -> {
-          List<Mount> mounts =
-              put(container.getMountsList(), mount, other -> other.getTarget().equals(target));
-          container.clearMounts().addAllMounts(mounts);
-        });
+    return container(container -> {
+      List<Mount> mounts =
+          put(container.getMountsList(), mount, other -> other.getTarget().equals(target));
+      container.clearMounts().addAllMounts(mounts);
+    });
   }
 
   /** Gives the tasks a secret under its own name; see {@link #secret(String, String)}. */

@@ -299,13 +299,12 @@ public final class Services extends SwarmObjects<Service> {
    */
   public Rollout update(String nameOrId, Consumer<ServiceBuilder> edit) {
     Arguments.notNull("nameOrId", nameOrId, "edit", edit);
-    return connection.keepingMounts(
-        keep ->
-            write(
-                new ServiceWrite(connection, keep),
-                nameOrId,
-                current -> edited(current, edit),
-                UnaryOperator.identity()));
+    return connection.keepingMounts(keep ->
+        write(
+            new ServiceWrite(connection, keep),
+            nameOrId,
+            current -> edited(current, edit),
+            UnaryOperator.identity()));
   }
 
   /**

@@ -80,9 +80,8 @@ public final class StackBuilder implements StackSource {
     spec.getServicesBuilderList().stream()
         .filter(each -> each.getSpec().getAnnotations().getName().equals(service))
         .findAny()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException("add service " + service + " before its dependencies"))
+        .orElseThrow(() ->
+            new IllegalArgumentException("add service " + service + " before its dependencies"))
         .addAfterBuilder()
         .setService(dependency)
         .setGoal(goal);

@@ -371,14 +371,13 @@ public final class SwarmClient implements AutoCloseable {
    */
   public Cluster setRescheduleAfter(String delay) {
     Arguments.notNull("delay", delay);
-    return updateCluster(
-        spec -> {
-          if (delay.equals("default")) {
-            spec.getAnnotationsBuilder().removeLabels(RescheduleDelay.LABEL);
-          } else {
-            spec.getAnnotationsBuilder().putLabels(RescheduleDelay.LABEL, delay);
-          }
-        });
+    return updateCluster(spec -> {
+      if (delay.equals("default")) {
+        spec.getAnnotationsBuilder().removeLabels(RescheduleDelay.LABEL);
+      } else {
+        spec.getAnnotationsBuilder().putLabels(RescheduleDelay.LABEL, delay);
+      }
+    });
   }
 
   /** Returns the value of {@link #setRescheduleAfter}; empty if the built-in default applies. */

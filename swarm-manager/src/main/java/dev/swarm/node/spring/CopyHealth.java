@@ -72,12 +72,11 @@ final class CopyHealth {
     node.manager()
         .flatMap(Manager::monitoredHealth)
         .map(Diagnosis::report)
-        .ifPresent(
-            report -> {
-              details.put("cluster", report.status());
-              details.put("managers", report.quorum().managers());
-              details.put("problems", report.problems());
-            });
+        .ifPresent(report -> {
+          details.put("cluster", report.status());
+          details.put("managers", report.quorum().managers());
+          details.put("problems", report.problems());
+        });
     return details;
   }
 }

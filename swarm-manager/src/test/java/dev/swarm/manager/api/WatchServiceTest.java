@@ -202,9 +202,8 @@ class WatchServiceTest {
             of("node", 0),
             of("node", ALL, slot),
             of("node", ALL, SelectBy.getDefaultInstance()))
-        .forEach(
-            request ->
-                assertEquals(Status.Code.INVALID_ARGUMENT, refusal(request), request.toString()));
+        .forEach(request ->
+            assertEquals(Status.Code.INVALID_ARGUMENT, refusal(request), request.toString()));
     assertEquals(
         Status.Code.FAILED_PRECONDITION,
         refusal(of("node", ALL).setResumeFrom(Version.newBuilder().setIndex(1))));

@@ -130,11 +130,10 @@ class AuditLogTest {
         List.of(
             "unknown  denied", "viewer  denied", "deployer shop_key denied", "admin shop_key ok"),
         lines.stream()
-            .map(
-                line ->
-                    line.replaceFirst(
-                        ".*caller\":\"(.*)\",\"operation\":\"Revisions/ApplyData\",\"object\":\"(.*)\",\"result\":\"(\\w+).*",
-                        "$1 $2 $3"))
+            .map(line ->
+                line.replaceFirst(
+                    ".*caller\":\"(.*)\",\"operation\":\"Revisions/ApplyData\",\"object\":\"(.*)\",\"result\":\"(\\w+).*",
+                    "$1 $2 $3"))
             .toList());
     assertFalse(lines.toString().contains("hunter2"));
   }

@@ -56,24 +56,17 @@ class GroupAttemptsTest {
   private static String outcome(Predicate<List<String>> fails, String... names) {
     List<VolumeBackup> group =
         Stream.of(names)
-            .map(
-                name ->
-                    VolumeBackup.newBuilder()
-                        .setName(name)
-                        .setByDefault(name.startsWith("/"))
-                        .build())
+            .map(name ->
+                VolumeBackup.newBuilder().setName(name).setByDefault(name.startsWith("/")).build())
             .toList();
     List<List<VolumeBackup>> parts =
         group.stream().filter(one -> !one.getByDefault()).map(List::of).toList();
     return new GroupAttempts(
             group, () -> parts, part -> CompletableFuture.completedStage(save(part, fails)))
         .run().toCompletableFuture().join().stream()
-            .map(
-                one ->
-                    one.getName()
-                        + (one.getError().isEmpty()
-                            ? " with " + one.getSnapshot().getId()
-                            : " failed"))
+            .map(one ->
+                one.getName()
+                    + (one.getError().isEmpty() ? " with " + one.getSnapshot().getId() : " failed"))
             .sorted()
             .collect(Collectors.joining(", "));
   }

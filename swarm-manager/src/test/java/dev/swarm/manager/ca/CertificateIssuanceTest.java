@@ -347,21 +347,20 @@ class CertificateIssuanceTest {
     var before = requests.snapshot();
     var request = asking(csr, tokens(OURS).getWorker());
     CallerAddress.at(Context.current(), "203.0.113.2")
-        .run(
-            () -> {
-              String why =
-                  join(request.clone().setDataPathAddr("2001:db8::2"))
-                      .refusal(Status.Code.INVALID_ARGUMENT);
-              assertTrue(why.contains("private --data-path-addr"), why);
-              assertTrue(why.contains("swarm update --data-path-encryption on"), why);
-              String dockerEngine =
-                  join(request.clone().clearFeatureLevel()).refusal(Status.Code.INVALID_ARGUMENT);
-              assertTrue(dockerEngine.contains("203.0.113.2"), dockerEngine);
-              assertSame(before, requests.snapshot());
+        .run(() -> {
+          String why =
+              join(request.clone().setDataPathAddr("2001:db8::2"))
+                  .refusal(Status.Code.INVALID_ARGUMENT);
+          assertTrue(why.contains("private --data-path-addr"), why);
+          assertTrue(why.contains("swarm update --data-path-encryption on"), why);
+          String dockerEngine =
+              join(request.clone().clearFeatureLevel()).refusal(Status.Code.INVALID_ARGUMENT);
+          assertTrue(dockerEngine.contains("203.0.113.2"), dockerEngine);
+          assertSame(before, requests.snapshot());
 
-              join(request.clone().setDataPathAddr("10.0.0.2")).value();
-              join(request).value(); // a node without overlay networks
-            });
+          join(request.clone().setDataPathAddr("10.0.0.2")).value();
+          join(request).value(); // a node without overlay networks
+        });
   }
 
   @Test

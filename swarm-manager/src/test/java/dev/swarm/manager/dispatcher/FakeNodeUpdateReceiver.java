@@ -164,12 +164,11 @@ final class FakeNodeUpdateReceiver implements StreamReceiver<NodeUpdate> {
       if (change.getAssignment().hasTask()
           && task.getDesiredState().getNumber() <= TaskState.RUNNING.number()) {
         task.getNetworksList()
-            .forEach(
-                attachment ->
-                    assertTrue(
-                        endpoints(attachment.getNetwork().getId()).stream()
-                            .anyMatch(at -> at.task().value().equals(task.getId())),
-                        () -> task.getId() + " is not on " + view));
+            .forEach(attachment ->
+                assertTrue(
+                    endpoints(attachment.getNetwork().getId()).stream()
+                        .anyMatch(at -> at.task().value().equals(task.getId())),
+                    () -> task.getId() + " is not on " + view));
       }
     }
   }

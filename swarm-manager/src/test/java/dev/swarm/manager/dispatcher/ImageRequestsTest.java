@@ -174,10 +174,9 @@ final class ImageRequestsTest {
     Context.current()
         .withValue(
             Caller.KEY, new Caller.Node(new PeerCertificate(identity, "1"), NodeRole.MANAGER))
-        .run(
-            () ->
-                service.resolveImage(
-                    ResolveImageRequest.newBuilder().setImage(image).build(), observer));
+        .run(() ->
+            service.resolveImage(
+                ResolveImageRequest.newBuilder().setImage(image).build(), observer));
     manager.time.pass(SOON);
     return lookup;
   }

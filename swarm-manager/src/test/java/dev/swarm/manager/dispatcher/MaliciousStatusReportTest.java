@@ -80,9 +80,8 @@ class MaliciousStatusReportTest {
             Certificate.getDefaultInstance(),
             NodeRole.WORKER);
     result(
-        control.submit(
-            (draft, context) ->
-                Verdict.accept(List.of(new Change.PutNode(node)), snapshot -> true)));
+        control.submit((draft, context) ->
+            Verdict.accept(List.of(new Change.PutNode(node)), snapshot -> true)));
     register();
     create("web", 3);
     assertEquals(3, tasks().size());
@@ -245,11 +244,9 @@ class MaliciousStatusReportTest {
       List<Change> running =
           tasks().stream()
               .filter(task -> task.isRunnable() && task.state().isBefore(TaskState.RUNNING))
-              .<Change>map(
-                  task ->
-                      Change.AdvanceTask.report(
-                          task.id(),
-                          dev.swarm.core.model.TaskStatus.of(TaskState.RUNNING, never, "")))
+              .<Change>map(task ->
+                  Change.AdvanceTask.report(
+                      task.id(), dev.swarm.core.model.TaskStatus.of(TaskState.RUNNING, never, "")))
               .toList();
       result(control.submit((draft, context) -> Verdict.accept(running, snapshot -> true)));
       result(

@@ -136,13 +136,8 @@ class SessionMessageTest {
     GossipPeerSelector selector = new GossipPeerSelector();
     selector.reset(snapshot());
     return selector.select(snapshot().nodes().find(new NodeId(id)).orElseThrow(), MANAGERS).stream()
-        .map(
-            peer ->
-                peer.getPeer().getNodeId()
-                    + " "
-                    + peer.getPeer().getAddr()
-                    + " "
-                    + peer.getWeight())
+        .map(peer ->
+            peer.getPeer().getNodeId() + " " + peer.getPeer().getAddr() + " " + peer.getWeight())
         .toList();
   }
 

@@ -77,10 +77,9 @@ class HandshakeQueueTest {
   @Test
   void exceptionsInTlsHandshakeTasksDoNotExhaustTheThreads() {
     for (int i = 0; i < 2 * BACKLOG; i++) {
-      handshakes.execute(
-          () -> {
-            throw new IllegalStateException("injected");
-          });
+      handshakes.execute(() -> {
+        throw new IllegalStateException("injected");
+      });
       assertThrows(IllegalStateException.class, () -> run(threads));
     }
     connect(1, () -> started.add(2));

@@ -67,12 +67,11 @@ class ReceivedMessagesTest {
     @Override
     public StreamObserver<PublishLogsMessage> publishLogs(StreamObserver<PublishLogsResponse> out) {
       var call = (ServerCallStreamObserver<PublishLogsResponse>) out;
-      call.setOnCancelHandler(
-          () -> {
-            out.onNext(PublishLogsResponse.getDefaultInstance());
-            out.onCompleted();
-            cancelled.complete(true);
-          });
+      call.setOnCancelHandler(() -> {
+        out.onNext(PublishLogsResponse.getDefaultInstance());
+        out.onCompleted();
+        cancelled.complete(true);
+      });
       return new StreamObserver<>() {
         @Override
         public void onNext(PublishLogsMessage message) {

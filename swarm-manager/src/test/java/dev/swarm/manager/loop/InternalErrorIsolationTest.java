@@ -116,10 +116,9 @@ class InternalErrorIsolationTest {
     start();
     CompletionStage<Boolean> before = submit(config("before", 1));
     CompletionStage<Boolean> broken =
-        control.submit(
-            (draft, context) -> {
-              throw new IllegalStateException("planted");
-            });
+        control.submit((draft, context) -> {
+          throw new IllegalStateException("planted");
+        });
     CompletionStage<Boolean> deep = control.submit((draft, context) -> endless(1));
     CompletionStage<Boolean> after = submit(config("after", 1));
     succeeds(before);
@@ -138,13 +137,12 @@ class InternalErrorIsolationTest {
   void throwingReplyFailsItsRequestButKeepsTheChange() {
     start();
     CompletionStage<Boolean> broken =
-        control.submit(
-            (draft, context) ->
-                Verdict.accept(
-                    List.of(config("made", 1)),
-                    snapshot -> {
-                      throw new IllegalStateException("planted");
-                    }));
+        control.submit((draft, context) ->
+            Verdict.accept(
+                List.of(config("made", 1)),
+                snapshot -> {
+                  throw new IllegalStateException("planted");
+                }));
     assertInstanceOf(IllegalStateException.class, failure(broken));
     assertTrue(exists("made"));
     succeeds(submit(config("after", 1)));
@@ -333,10 +331,9 @@ class InternalErrorIsolationTest {
   void onlyFatalJvmErrorsStopTheManager() {
     start();
     var unused =
-        control.submit(
-            (draft, context) -> {
-              throw new OutOfMemoryError("planted");
-            });
+        control.submit((draft, context) -> {
+          throw new OutOfMemoryError("planted");
+        });
     assertThrows(OutOfMemoryError.class, () -> time.pass(SOON));
     assertFalse(Faults.endsTheManager(new AssertionError()));
     assertFalse(Faults.endsTheManager(new StackOverflowError()));

@@ -63,11 +63,10 @@ final class FakeClockEventLoop implements Clock, EventLoop {
         tasks.stream()
             .filter(one -> one.atNanos() - until <= 0)
             .min(Comparator.comparingLong(one -> one.atNanos() - until));
-    due.ifPresent(
-        one -> {
-          tasks.remove(one);
-          nanos = one.atNanos() - nanos > 0 ? one.atNanos() : nanos;
-        });
+    due.ifPresent(one -> {
+      tasks.remove(one);
+      nanos = one.atNanos() - nanos > 0 ? one.atNanos() : nanos;
+    });
     return due;
   }
 

@@ -206,15 +206,14 @@ class GrpcCallProxyProperties {
   }
 
   private static ServerServiceDefinition leading(Consumer<Leader> began, int toSend, long seed) {
-    return talk(
-        (call, headers) -> {
-          Leader leader = new Leader(call, toSend, seed);
-          began.accept(leader);
-          call.sendHeaders(new Metadata());
-          leader.allowSome();
-          leader.sendWhileReady();
-          return leader.listener();
-        });
+    return talk((call, headers) -> {
+      Leader leader = new Leader(call, toSend, seed);
+      began.accept(leader);
+      call.sendHeaders(new Metadata());
+      leader.allowSome();
+      leader.sendWhileReady();
+      return leader.listener();
+    });
   }
 
   private static List<String> words(int count) {
@@ -299,16 +298,15 @@ class GrpcCallProxyProperties {
         InProcessServerBuilder.forName(leaderName)
             .directExecutor()
             .addService(
-                talk(
-                    (call, headers) -> {
-                      there.add(call);
-                      return new ServerCall.Listener<>() {
-                        @Override
-                        public void onMessage(String word) {
-                          arrived.add(arrived.size());
-                        }
-                      };
-                    }))
+                talk((call, headers) -> {
+                  there.add(call);
+                  return new ServerCall.Listener<>() {
+                    @Override
+                    public void onMessage(String word) {
+                      arrived.add(arrived.size());
+                    }
+                  };
+                }))
             .build()
             .start();
     ManagedChannel toLeader = InProcessChannelBuilder.forName(leaderName).directExecutor().build();
@@ -345,16 +343,14 @@ class GrpcCallProxyProperties {
       @ForAll @IntRange(max = 500) int said, @ForAll long seed) {
     ExecutorService elsewhere = Executors.newSingleThreadExecutor();
     var refusing =
-        talk(
-            (call, headers) -> {
-              elsewhere.execute(
-                  () -> {
-                    call.sendHeaders(new Metadata());
-                    words(said).forEach(call::sendMessage);
-                    call.close(Status.ABORTED.withDescription("enough"), new Metadata());
-                  });
-              return new ServerCall.Listener<>() {};
-            });
+        talk((call, headers) -> {
+          elsewhere.execute(() -> {
+            call.sendHeaders(new Metadata());
+            words(said).forEach(call::sendMessage);
+            call.close(Status.ABORTED.withDescription("enough"), new Metadata());
+          });
+          return new ServerCall.Listener<>() {};
+        });
     var uncalled = talk((call, headers) -> new ServerCall.Listener<>() {});
     try (var managers = new ForwardingFixture(uncalled, refusing)) {
       managers.otherLeads();

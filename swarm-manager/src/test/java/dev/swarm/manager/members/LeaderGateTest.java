@@ -292,11 +292,10 @@ class LeaderGateTest {
         ServerServiceDefinition.builder(DispatcherGrpc.SERVICE_NAME)
             .addMethod(
                 register,
-                ServerCalls.asyncUnaryCall(
-                    (word, out) -> {
-                      out.onNext(word);
-                      out.onCompleted();
-                    }))
+                ServerCalls.asyncUnaryCall((word, out) -> {
+                  out.onNext(word);
+                  out.onCompleted();
+                }))
             .build();
     try (var cluster = new ForwardingFixture(dispatcher, dispatcher)) {
       List<ResponseRecorder> held = new ArrayList<>();

@@ -147,13 +147,10 @@ class ManagersServiceTest {
     RecordingObserver<PrepareManagerResponse> recordingObserver = new RecordingObserver<>();
     Context.current()
         .withValue(Caller.KEY, caller)
-        .run(
-            () ->
-                service.prepare(
-                    PrepareManagerRequest.newBuilder()
-                        .setFeatureLevel(FeatureLevel.known())
-                        .build(),
-                    recordingObserver));
+        .run(() ->
+            service.prepare(
+                PrepareManagerRequest.newBuilder().setFeatureLevel(FeatureLevel.known()).build(),
+                recordingObserver));
     return recordingObserver;
   }
 

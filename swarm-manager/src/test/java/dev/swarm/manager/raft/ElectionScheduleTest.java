@@ -18,11 +18,8 @@ class ElectionScheduleTest {
 
   private List<Long> turnsOfFourFollowers(int followedSeconds, int withdrawals) {
     return IntStream.range(0, 4)
-        .mapToObj(
-            turn ->
-                schedule
-                    .dueAfter(Duration.ofSeconds(followedSeconds), turn, withdrawals)
-                    .toMillis())
+        .mapToObj(turn ->
+            schedule.dueAfter(Duration.ofSeconds(followedSeconds), turn, withdrawals).toMillis())
         .toList();
   }
 

@@ -45,13 +45,12 @@ class GuardedRatisStorageTest {
   @Test
   void interruptsDuringTheWriteOfAVoteDoNotStopTheLog() throws Exception {
     FutureTask<Void> votes =
-        new FutureTask<>(
-            () -> {
-              for (int term = 1; term <= 50; term++) {
-                storage.persist(RaftStorageMetadata.valueOf(term, RaftPeerId.valueOf("one")));
-              }
-              return null;
-            });
+        new FutureTask<>(() -> {
+          for (int term = 1; term <= 50; term++) {
+            storage.persist(RaftStorageMetadata.valueOf(term, RaftPeerId.valueOf("one")));
+          }
+          return null;
+        });
     Thread voter = new Thread(votes);
     voter.start();
     for (int i = 0; i < 200 && !votes.isDone(); i++) {

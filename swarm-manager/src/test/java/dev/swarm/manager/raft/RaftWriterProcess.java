@@ -35,12 +35,11 @@ final class RaftWriterProcess {
       room.acquire();
       String entry = "entry " + next++;
       log.propose(RaftTestCluster.bytes(entry))
-          .whenComplete(
-              (done, failure) -> {
-                room.release();
-                System.out.println(failure == null ? entry : "failed " + failure);
-                System.out.flush();
-              });
+          .whenComplete((done, failure) -> {
+            room.release();
+            System.out.println(failure == null ? entry : "failed " + failure);
+            System.out.flush();
+          });
     }
   }
 

@@ -55,61 +55,56 @@ class TornWriteTest {
 
   @Test
   void lastEntryWithAnUnwrittenMiddleSectorIsTruncated() throws IOException {
-    change(
-        content -> {
-          int sector = (content.length - 2000) / SECTOR_BYTES * SECTOR_BYTES;
-          Arrays.fill(content, sector, sector + SECTOR_BYTES, (byte) 0);
-          return Arrays.copyOf(content, content.length + 4096);
-        });
+    change(content -> {
+      int sector = (content.length - 2000) / SECTOR_BYTES * SECTOR_BYTES;
+      Arrays.fill(content, sector, sector + SECTOR_BYTES, (byte) 0);
+      return Arrays.copyOf(content, content.length + 4096);
+    });
     assertNineAreLeft();
   }
 
   @Test
   void lastEntryWithAnUnwrittenEndIsTruncated() throws IOException {
-    change(
-        content -> {
-          int end = (content.length - 1000) / SECTOR_BYTES * SECTOR_BYTES;
-          return Arrays.copyOf(Arrays.copyOf(content, end), content.length + 4096);
-        });
+    change(content -> {
+      int end = (content.length - 1000) / SECTOR_BYTES * SECTOR_BYTES;
+      return Arrays.copyOf(Arrays.copyOf(content, end), content.length + 4096);
+    });
     assertNineAreLeft();
   }
 
   @Test
   void lastEntryWithAnUnwrittenStartIsTruncated() throws IOException {
-    change(
-        content -> {
-          int start = lastEntry(content);
-          int sector = (start / SECTOR_BYTES + 1) * SECTOR_BYTES;
-          Arrays.fill(content, start, sector + SECTOR_BYTES, (byte) 0);
-          return Arrays.copyOf(content, content.length + 4096);
-        });
+    change(content -> {
+      int start = lastEntry(content);
+      int sector = (start / SECTOR_BYTES + 1) * SECTOR_BYTES;
+      Arrays.fill(content, start, sector + SECTOR_BYTES, (byte) 0);
+      return Arrays.copyOf(content, content.length + 4096);
+    });
     assertNineAreLeft();
   }
 
   @ParameterizedTest
   @ValueSource(bytes = {0, 1})
   void lastEntryCutShortByEndOfFileIsTruncated(byte lastWritten) throws IOException {
-    change(
-        content -> {
-          byte[] cut = Arrays.copyOf(content, content.length - 1234);
-          cut[cut.length - 1] = lastWritten;
-          return cut;
-        });
+    change(content -> {
+      byte[] cut = Arrays.copyOf(content, content.length - 1234);
+      cut[cut.length - 1] = lastWritten;
+      return cut;
+    });
     assertNineAreLeft();
   }
 
   @Test
   void wholeEntryWithAWrongChecksumThatEndsInZeroFailsStartup() throws IOException {
-    change(
-        content -> {
-          int start = lastEntry(content);
-          int end = 8 * SECTOR_BYTES - 1;
-          int length = end - start - 6; // without the length's two bytes and the checksum
-          content[start] = (byte) (length | 0x80);
-          content[start + 1] = (byte) (length >> 7);
-          Arrays.fill(content, end - 1, content.length, (byte) 0);
-          return content;
-        });
+    change(content -> {
+      int start = lastEntry(content);
+      int end = 8 * SECTOR_BYTES - 1;
+      int length = end - start - 6; // without the length's two bytes and the checksum
+      content[start] = (byte) (length | 0x80);
+      content[start + 1] = (byte) (length >> 7);
+      Arrays.fill(content, end - 1, content.length, (byte) 0);
+      return content;
+    });
     var failure =
         assertThrows(IOException.class, () -> raftTestCluster.start("one", Start.RESTART));
     assertTrue(failure.toString().contains("after entry 9"), failure.toString());
@@ -117,11 +112,10 @@ class TornWriteTest {
 
   @Test
   void flippedBitInTheLastEntryFailsStartup() throws IOException {
-    change(
-        content -> {
-          content[content.length - 2000] ^= 1;
-          return Arrays.copyOf(content, content.length + 4096);
-        });
+    change(content -> {
+      content[content.length - 2000] ^= 1;
+      return Arrays.copyOf(content, content.length + 4096);
+    });
     var failure =
         assertThrows(IOException.class, () -> raftTestCluster.start("one", Start.RESTART));
     assertTrue(failure.toString().contains(segment.toString()), failure.toString());
@@ -130,23 +124,21 @@ class TornWriteTest {
 
   @Test
   void corruptEarlierEntryFailsStartup() throws IOException {
-    change(
-        content -> {
-          content[400] ^= 1;
-          return content;
-        });
+    change(content -> {
+      content[400] ^= 1;
+      return content;
+    });
     assertThrows(IOException.class, () -> raftTestCluster.start("one", Start.RESTART));
   }
 
   @Test
   void corruptEntryLengthFailsStartup() throws IOException {
-    change(
-        content -> {
-          content[8] |= (byte) 0x80;
-          content[9] = (byte) 0xff;
-          content[10] = 0x7f;
-          return content;
-        });
+    change(content -> {
+      content[8] |= (byte) 0x80;
+      content[9] = (byte) 0xff;
+      content[10] = 0x7f;
+      return content;
+    });
     assertThrows(IOException.class, () -> raftTestCluster.start("one", Start.RESTART));
   }
 
@@ -194,11 +186,10 @@ class TornWriteTest {
 
   @Test
   void forceNewClusterReportsEntriesLostToCorruption() throws IOException {
-    change(
-        content -> {
-          content[lastEntry(content) + 2000] ^= 1;
-          return content;
-        });
+    change(content -> {
+      content[lastEntry(content) + 2000] ^= 1;
+      return content;
+    });
     byte[] damaged = Files.readAllBytes(segment);
     assertTrue(forceNewClusterExpecting(9));
     String lost = RatisLog.dropped(raftTestCluster.home("one")).orElseThrow();

@@ -58,11 +58,10 @@ class CustomRuntimeTest {
 
   @Test
   void updateChangesThePayload() throws Exception {
-    worker(
-        task -> {
-          seen.add(task.payload());
-          new CountDownLatch(1).await();
-        });
+    worker(task -> {
+      seen.add(task.payload());
+      new CountDownLatch(1).await();
+    });
     client.services().create(generic("app", "demo", "one"));
     assertEquals("one", seen.take());
 
@@ -74,12 +73,11 @@ class CustomRuntimeTest {
 
   @Test
   void taskReadsItsSecretsAndConfigsAndFollowsARotation() throws Exception {
-    worker(
-        task -> {
-          seen.add(
-              new String(task.secret("key"), UTF_8) + " " + new String(task.config("mode"), UTF_8));
-          new CountDownLatch(1).await();
-        });
+    worker(task -> {
+      seen.add(
+          new String(task.secret("key"), UTF_8) + " " + new String(task.config("mode"), UTF_8));
+      new CountDownLatch(1).await();
+    });
     client.secrets().create("key", "s1".getBytes(UTF_8));
     client.configs().create("settings", "fast".getBytes(UTF_8));
     ServiceBuilder app = generic("app", "demo", "").secret("key").config("settings", "mode");

@@ -129,11 +129,10 @@ class KeepDataTest {
   @Test
   void listenerThatThrowsDoesNotFailTheWrite() {
     client
-        .withWarningListener(
-            warning -> {
-              warnings.add(warning);
-              throw new IllegalStateException("broken listener");
-            })
+        .withWarningListener(warning -> {
+          warnings.add(warning);
+          throw new IllegalStateException("broken listener");
+        })
         .nodes()
         .setLabel(cluster.nodes().getFirst().id(), "dev.swarm.unknown", "1");
     assertEquals(1, warnings.size());

@@ -46,12 +46,11 @@ class ProjectsTest {
     @Override
     public CompletionStage<EngineOffer> describe() {
       return super.describe()
-          .thenApply(
-              offer ->
-                  new EngineOffer(
-                      offer.platform(),
-                      offer.resources(),
-                      offer.engine().toBuilder().addPlugins(ProjectLabels.PLUGIN).build()));
+          .thenApply(offer ->
+              new EngineOffer(
+                  offer.platform(),
+                  offer.resources(),
+                  offer.engine().toBuilder().addPlugins(ProjectLabels.PLUGIN).build()));
     }
   }
 

@@ -36,9 +36,8 @@ class RolloutTest {
   }
 
   private static void monitor(ServiceBuilder service, Duration period, FailureAction action) {
-    service.spec(
-        spec ->
-            spec.getUpdateBuilder().setMonitor(Durations.toWire(period)).setFailureAction(action));
+    service.spec(spec ->
+        spec.getUpdateBuilder().setMonitor(Durations.toWire(period)).setFailureAction(action));
   }
 
   @Test

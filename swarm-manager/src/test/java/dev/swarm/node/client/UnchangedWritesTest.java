@@ -63,12 +63,10 @@ class UnchangedWritesTest {
     assertRepetitionCausesNoEvent(() -> client.setRescheduleAfter("10m"));
     assertRepetitionCausesNoEvent(() -> client.images().setPruneAfter("48h"));
     assertRepetitionCausesNoEvent(() -> client.limitFeatureLevel(99));
-    assertRepetitionCausesNoEvent(
-        () ->
-            client
-                .proxy()
-                .enable(
-                    ProxySettings.newBuilder().setAcmeDirectory("https://127.0.0.1:1/").build()));
+    assertRepetitionCausesNoEvent(() ->
+        client
+            .proxy()
+            .enable(ProxySettings.newBuilder().setAcmeDirectory("https://127.0.0.1:1/").build()));
   }
 
   @Test
@@ -92,13 +90,12 @@ class UnchangedWritesTest {
               .secret("key", new byte[1])
               .network(overlay("net"))
               .service(container("web", image).secret("key"));
-      assertRepetitionCausesNoEvent(
-          () -> {
-            client
-                .stacks()
-                .deploy("shop", shop, DeployOptions.defaults().resolveImage(ResolveImage.NEVER));
-            cluster.advance(Duration.ofSeconds(10));
-          });
+      assertRepetitionCausesNoEvent(() -> {
+        client
+            .stacks()
+            .deploy("shop", shop, DeployOptions.defaults().resolveImage(ResolveImage.NEVER));
+        cluster.advance(Duration.ofSeconds(10));
+      });
     }
     services.create(container("job", "exit").job(1, 1).schedule(JobSchedule.cron("@daily")));
     cluster.advance(Duration.ofSeconds(1));
@@ -129,12 +126,8 @@ class UnchangedWritesTest {
         .create(
             container("web", "nginx:1")
                 .replicas(2)
-                .spec(
-                    spec ->
-                        spec.getUpdateBuilder()
-                            .setParallelism(1)
-                            .getDelayBuilder()
-                            .setSeconds(600)))
+                .spec(spec ->
+                    spec.getUpdateBuilder().setParallelism(1).getDelayBuilder().setSeconds(600)))
         .awaitRunning(TIMEOUT);
     services.update("web", web -> web.image("nginx:2"));
     assertRepetitionCausesNoEvent(() -> client.updates().pause("web"));

@@ -32,10 +32,9 @@ class UpdatesTest {
               "web",
               web ->
                   web.task(task -> task.setForceUpdate(1))
-                      .spec(
-                          spec ->
-                              spec.getUpdateBuilder()
-                                  .setMonitor(Durations.toWire(Duration.ofMillis(1)))));
+                      .spec(spec ->
+                          spec.getUpdateBuilder()
+                              .setMonitor(Durations.toWire(Duration.ofMillis(1)))));
       updates.pause("web");
       var ignored = updates.resume("web");
       updates.awaitCanaries("web", TIMEOUT);

@@ -18,13 +18,10 @@ class VersionedEngine extends ForwardingEngine {
   @Override
   public CompletionStage<EngineOffer> describe() {
     return super.describe()
-        .thenApply(
-            offer ->
-                new EngineOffer(
-                    offer.platform(),
-                    offer.resources(),
-                    offer.engine().toBuilder()
-                        .addPlugins(ApplicationVersion.plugin(version))
-                        .build()));
+        .thenApply(offer ->
+            new EngineOffer(
+                offer.platform(),
+                offer.resources(),
+                offer.engine().toBuilder().addPlugins(ApplicationVersion.plugin(version)).build()));
   }
 }

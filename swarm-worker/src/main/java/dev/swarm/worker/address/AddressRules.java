@@ -66,12 +66,11 @@ public final class AddressRules {
       Subnet block =
           Subnet.parse(network)
               .filter(Subnet::isIpv4)
-              .orElseThrow(
-                  () ->
-                      new InvalidRequestException(
-                          "invalid CIDR: \""
-                              + network
-                              + "\" in DefaultAddrPool, expected as in 10.0.0.0/8"));
+              .orElseThrow(() ->
+                  new InvalidRequestException(
+                      "invalid CIDR: \""
+                          + network
+                          + "\" in DefaultAddrPool, expected as in 10.0.0.0/8"));
       if (size < block.bits()) {
         throw new InvalidRequestException(
             "invalid CIDR: \"" + network + "\". Subnet size is too small for pool: " + size);

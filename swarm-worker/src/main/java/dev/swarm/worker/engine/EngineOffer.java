@@ -45,9 +45,8 @@ public record EngineOffer(Platform platform, Resources resources, EngineDescript
   /** Whether this offer was made by {@link #away}. */
   public boolean isAway() {
     return engine.getPluginsList().stream()
-        .anyMatch(
-            plugin ->
-                plugin.getType().equals(RUNTIME) && plugin.getName().equals(Node.ENGINE_AWAY));
+        .anyMatch(plugin ->
+            plugin.getType().equals(RUNTIME) && plugin.getName().equals(Node.ENGINE_AWAY));
   }
 
   /**

@@ -138,12 +138,11 @@ public final class Engines implements Engine {
     return all(engine ->
             question.apply(
                 engine, tasks.stream().filter(task -> engine.runs(task.getSpec())).toList()))
-        .thenApply(
-            parts -> {
-              Map<String, T> answers = new HashMap<>();
-              parts.forEach(answers::putAll);
-              return answers;
-            });
+        .thenApply(parts -> {
+          Map<String, T> answers = new HashMap<>();
+          parts.forEach(answers::putAll);
+          return answers;
+        });
   }
 
   @Override

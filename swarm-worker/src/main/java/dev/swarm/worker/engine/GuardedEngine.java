@@ -132,14 +132,13 @@ public final class GuardedEngine implements Engine {
 
   private static <T> CompletionStage<T> checked(String what, Supplier<CompletionStage<T>> call) {
     return begin(what, call)
-        .thenApply(
-            value -> {
-              @Nullable T given = value;
-              if (given == null) {
-                throw internalError(what, "the Engine implementation returned a null result");
-              }
-              return given;
-            });
+        .thenApply(value -> {
+          @Nullable T given = value;
+          if (given == null) {
+            throw internalError(what, "the Engine implementation returned a null result");
+          }
+          return given;
+        });
   }
 
   private static <T> CompletionStage<T> begin(String what, Supplier<CompletionStage<T>> call) {
@@ -171,15 +170,14 @@ public final class GuardedEngine implements Engine {
             () ->
                 result.completeExceptionally(
                     internalError(what, "no answer within " + limit.toSeconds() + " s")));
-    stage.whenComplete(
-        (value, error) -> {
-          timer.cancel();
-          if (error == null) {
-            result.complete(value);
-          } else {
-            result.completeExceptionally(error);
-          }
-        });
+    stage.whenComplete((value, error) -> {
+      timer.cancel();
+      if (error == null) {
+        result.complete(value);
+      } else {
+        result.completeExceptionally(error);
+      }
+    });
     return result;
   }
 

@@ -76,14 +76,12 @@ public final class LeasedEngine extends ForwardingEngine {
       target.result = closed ? null : result;
       pending.add(target);
     }
-    stage.whenComplete(
-        (value, error) -> {
-          CompletableFuture<T> waiting = target.result;
-          if (waiting != null) {
-            var unused =
-                error == null ? waiting.complete(value) : waiting.completeExceptionally(error);
-          }
-        });
+    stage.whenComplete((value, error) -> {
+      CompletableFuture<T> waiting = target.result;
+      if (waiting != null) {
+        var unused = error == null ? waiting.complete(value) : waiting.completeExceptionally(error);
+      }
+    });
     return result;
   }
 

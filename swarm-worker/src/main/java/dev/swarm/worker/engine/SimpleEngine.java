@@ -101,10 +101,9 @@ public abstract class SimpleEngine implements Engine {
     this.runtime = runtime.toLowerCase(Locale.ROOT);
     if (!this.runtime.equals(CONTAINER)) {
       NameRules.runtime(runtime)
-          .ifPresent(
-              rejection -> {
-                throw new IllegalArgumentException(rejection.message());
-              });
+          .ifPresent(rejection -> {
+            throw new IllegalArgumentException(rejection.message());
+          });
     }
   }
 
@@ -234,21 +233,19 @@ public abstract class SimpleEngine implements Engine {
 
   final void stopTasks() {
     EndedTasks.Builder ended = EndedTasks.newBuilder().setRuntime(runtime);
-    runs.forEach(
-        (id, run) -> {
-          if (run.exit().isDone()
-              && run.exit().join().failure().isEmpty()
-              && !run.interrupted().get()) {
-            ended.addCompletedTaskIds(id);
-          }
-        });
+    runs.forEach((id, run) -> {
+      if (run.exit().isDone()
+          && run.exit().join().failure().isEmpty()
+          && !run.interrupted().get()) {
+        ended.addCompletedTaskIds(id);
+      }
+    });
     interruptAndJoin();
-    runs.forEach(
-        (id, run) -> {
-          if (!run.exit().isDone()) {
-            ended.addRunningTaskIds(id);
-          }
-        });
+    runs.forEach((id, run) -> {
+      if (!run.exit().isDone()) {
+        ended.addRunningTaskIds(id);
+      }
+    });
     Consumer<EndedTasks> receiver;
     synchronized (this) {
       receiver = endReceiver;

@@ -60,10 +60,9 @@ final class StopHooks {
   private void sweep() {
     hooks
         .values()
-        .removeIf(
-            resource ->
-                (resource instanceof Socket socket && socket.isClosed())
-                    || (resource instanceof Channel channel && !channel.isOpen()));
+        .removeIf(resource ->
+            (resource instanceof Socket socket && socket.isClosed())
+                || (resource instanceof Channel channel && !channel.isOpen()));
     nextSweep = Math.max(FIRST_SWEEP, 2 * hooks.size());
     if (hooks.size() >= LIKELY_LEAK) {
       LOG.warn(

@@ -217,10 +217,9 @@ public final class IdentityFiles {
 
   private byte[] required(String name) throws IOException, CredentialException {
     return read(name)
-        .orElseThrow(
-            () ->
-                new CredentialException(
-                    directory.resolve(name) + " is missing; leave the swarm" + " and join again"));
+        .orElseThrow(() ->
+            new CredentialException(
+                directory.resolve(name) + " is missing; leave the swarm" + " and join again"));
   }
 
   private Optional<byte[]> read(String name) throws IOException {

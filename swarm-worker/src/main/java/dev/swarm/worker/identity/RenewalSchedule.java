@@ -100,12 +100,11 @@ public final class RenewalSchedule implements AutoCloseable {
 
   /** Renews the certificate now, for example because a manager asked for it. */
   public void renewNow() {
-    loop.execute(
-        () -> {
-          // A running attempt may predate this request, so another must follow.
-          again = running;
-          renewSoon();
-        });
+    loop.execute(() -> {
+      // A running attempt may predate this request, so another must follow.
+      again = running;
+      renewSoon();
+    });
   }
 
   /**
@@ -113,24 +112,22 @@ public final class RenewalSchedule implements AutoCloseable {
    * progress yields that role.
    */
   public void renewFor(NodeRole role) {
-    loop.execute(
-        () -> {
-          // Always record the role, because a running attempt may yield a different one.
-          wanted = Optional.of(role);
-          if (role != identity.current().role()) {
-            renewSoon();
-          }
-        });
+    loop.execute(() -> {
+      // Always record the role, because a running attempt may yield a different one.
+      wanted = Optional.of(role);
+      if (role != identity.current().role()) {
+        renewSoon();
+      }
+    });
   }
 
   /** Stops renewing. A certificate that arrives later is not used. */
   @Override
   public void close() {
-    loop.execute(
-        () -> {
-          closed = true;
-          timer.cancel();
-        });
+    loop.execute(() -> {
+      closed = true;
+      timer.cancel();
+    });
   }
 
   private void dueAt(Instant at) {

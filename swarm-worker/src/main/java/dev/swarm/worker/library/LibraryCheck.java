@@ -85,9 +85,8 @@ public final class LibraryCheck {
     if (!areTestedVersions()) {
       NETTY
           .problem(() -> LibraryTrials.netty())
-          .or(
-              () ->
-                  GRPC.problem(() -> BorrowedThread.run(LibraryTrials::grpc))) // which needs Netty
+          .or(() ->
+              GRPC.problem(() -> BorrowedThread.run(LibraryTrials::grpc))) // which needs Netty
           .ifPresent(problems::add);
     }
     return problems;

@@ -57,11 +57,10 @@ final class AddressMonitor {
    */
   State adopted(State state) {
     Map<IpAddress, AddressOrigin> origins = new HashMap<>(completed(state).origins());
-    origins.replaceAll(
-        (address, origin) ->
-            new AddressOrigin(
-                origin.device(),
-                origin.follows() || origin.successor(address, host).equals(Optional.of(address))));
+    origins.replaceAll((address, origin) ->
+        new AddressOrigin(
+            origin.device(),
+            origin.follows() || origin.successor(address, host).equals(Optional.of(address))));
     return state.withOrigins(origins);
   }
 
@@ -83,21 +82,19 @@ final class AddressMonitor {
   State completed(State state) {
     Map<IpAddress, AddressOrigin> origins = new HashMap<>();
     addresses(state)
-        .forEach(
-            address ->
-                Optional.ofNullable(state.origins().get(address))
-                    .or(() -> AddressOrigin.of(address, false, host))
-                    .ifPresent(origin -> origins.put(address, origin)));
+        .forEach(address ->
+            Optional.ofNullable(state.origins().get(address))
+                .or(() -> AddressOrigin.of(address, false, host))
+                .ifPresent(origin -> origins.put(address, origin)));
     return state.withOrigins(origins);
   }
 
   private State learn(State state, String text, boolean follows) {
     Map<IpAddress, AddressOrigin> origins = new HashMap<>(state.origins());
     IpAddress.parse(text)
-        .ifPresent(
-            address ->
-                AddressOrigin.of(address, follows, host)
-                    .ifPresent(origin -> origins.put(address, origin)));
+        .ifPresent(address ->
+            AddressOrigin.of(address, follows, host)
+                .ifPresent(origin -> origins.put(address, origin)));
     return state.withOrigins(origins);
   }
 

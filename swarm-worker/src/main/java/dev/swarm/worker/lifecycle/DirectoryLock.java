@@ -47,16 +47,11 @@ final class DirectoryLock implements AutoCloseable {
       String problem = dataDir + " cannot be used: " + Reason.of(e);
       throw new UnusableException("data directory " + problem, "--data-dir " + problem, e);
     }
-    return lock.orElseThrow(
-        () ->
-            new UnusableException(
-                "another node uses "
-                    + dataDir
-                    + ": start this node with a different data directory",
-                "another daemon uses "
-                    + dataDir
-                    + ": start this daemon with a different --data-dir",
-                null));
+    return lock.orElseThrow(() ->
+        new UnusableException(
+            "another node uses " + dataDir + ": start this node with a different data directory",
+            "another daemon uses " + dataDir + ": start this daemon with a different --data-dir",
+            null));
   }
 
   private static Optional<DirectoryLock> tryAcquire(Path directory) throws IOException {

@@ -179,10 +179,8 @@ final class JoinTokenExchange {
         }
       }
     }
-    throw failure.orElseGet(
-        () ->
-            new JoinException(
-                JoinException.Kind.ADDRESS, "at least one manager address is required"));
+    throw failure.orElseGet(() ->
+        new JoinException(JoinException.Kind.ADDRESS, "at least one manager address is required"));
   }
 
   private static HostPort manager(String text) throws JoinException {

@@ -450,18 +450,16 @@ public final class Membership implements AutoCloseable {
 
   /** Makes an agent without a session try the present addresses of these managers. */
   public void seek(List<LocalNodeStatus.Peer> found) {
-    loop.execute(
-        () -> {
-          if (!connected && !state.managers().containsAll(found)) {
-            List<LocalNodeStatus.Peer> known = new ArrayList<>(state.managers());
-            known.removeIf(
-                old -> found.stream().anyMatch(peer -> peer.nodeId().equals(old.nodeId())));
-            known.addAll(0, found);
-            state = state.withManagers(known);
-            blocking.execute(Membership.this::storeState);
-            var unused = worker.seek(state.managerAddresses());
-          }
-        });
+    loop.execute(() -> {
+      if (!connected && !state.managers().containsAll(found)) {
+        List<LocalNodeStatus.Peer> known = new ArrayList<>(state.managers());
+        known.removeIf(old -> found.stream().anyMatch(peer -> peer.nodeId().equals(old.nodeId())));
+        known.addAll(0, found);
+        state = state.withManagers(known);
+        blocking.execute(Membership.this::storeState);
+        var unused = worker.seek(state.managerAddresses());
+      }
+    });
   }
 
   public ManagerRole manager() {
@@ -577,10 +575,9 @@ public final class Membership implements AutoCloseable {
     TaskHandover handover = new TaskHandover(identity(), others, clock);
     engines
         .inProcess()
-        .forEach(
-            engine ->
-                TaskThreads.whenEnded(
-                    engine, tasks -> BorrowedThread.run(() -> handover.report(tasks))));
+        .forEach(engine ->
+            TaskThreads.whenEnded(
+                engine, tasks -> BorrowedThread.run(() -> handover.report(tasks))));
   }
 
   @Override

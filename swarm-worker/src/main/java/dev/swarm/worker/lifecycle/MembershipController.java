@@ -242,13 +242,12 @@ final class MembershipController {
           host.runtime().openEngines(tasks.getFirst().getNodeId(), directory, clock).all()) {
         CompletableFuture<?>[] removals =
             tasks.stream()
-                .map(
-                    task ->
-                        engine
-                            .stop(task)
-                            .handle((unused, error) -> task.getId())
-                            .thenCompose(engine::remove)
-                            .toCompletableFuture())
+                .map(task ->
+                    engine
+                        .stop(task)
+                        .handle((unused, error) -> task.getId())
+                        .thenCompose(engine::remove)
+                        .toCompletableFuture())
                 .toArray(CompletableFuture<?>[]::new);
         Waits.await(
             CompletableFuture.allOf(removals),

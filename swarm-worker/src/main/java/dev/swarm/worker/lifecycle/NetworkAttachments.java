@@ -60,11 +60,10 @@ public final class NetworkAttachments {
   public void release(ContainerAttachment attachment) {
     if (docker.isPresent() && !attachment.id().isEmpty()) {
       var unused =
-          atManager(
-              manager -> {
-                release(manager, attachment);
-                return Optional.empty();
-              });
+          atManager(manager -> {
+            release(manager, attachment);
+            return Optional.empty();
+          });
     }
   }
 

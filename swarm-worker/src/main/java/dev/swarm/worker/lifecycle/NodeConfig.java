@@ -43,19 +43,18 @@ public final class NodeConfig {
   }
 
   public void addEngineFactory(EngineFactory factory) {
-    engines.add(
-        (nodeId, directory) -> {
-          Engine engine = factory.open(nodeId, directory);
-          EngineClaim claim = new EngineClaim(List.of(engine));
-          return new ForwardingEngine(engine) {
-            @Override
-            public void close() {
-              try (claim) {
-                super.close();
-              }
-            }
-          };
-        });
+    engines.add((nodeId, directory) -> {
+      Engine engine = factory.open(nodeId, directory);
+      EngineClaim claim = new EngineClaim(List.of(engine));
+      return new ForwardingEngine(engine) {
+        @Override
+        public void close() {
+          try (claim) {
+            super.close();
+          }
+        }
+      };
+    });
   }
 
   public void setDocker(DockerRuntime runtime) {

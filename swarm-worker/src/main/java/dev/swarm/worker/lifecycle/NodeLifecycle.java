@@ -363,14 +363,13 @@ public final class NodeLifecycle implements AutoCloseable {
 
   /** Restarts the node at a new address. An empty {@code listen} keeps the listen address. */
   public void changeAddress(String advertise, String listen) {
-    machine.run(
-        () -> {
-          Membership now = requireMembership();
-          now.requireOriginal();
-          NodeDirectory.State before = now.state();
-          String listenText = listen.isEmpty() ? before.listen() : listen;
-          restartAt(now, AddressDefaults.change(before, listenText, advertise, ""));
-        });
+    machine.run(() -> {
+      Membership now = requireMembership();
+      now.requireOriginal();
+      NodeDirectory.State before = now.state();
+      String listenText = listen.isEmpty() ? before.listen() : listen;
+      restartAt(now, AddressDefaults.change(before, listenText, advertise, ""));
+    });
   }
 
   private void followAddresses(Membership member) {
@@ -432,28 +431,27 @@ public final class NodeLifecycle implements AutoCloseable {
         return;
       }
     }
-    machine.run(
-        () -> {
-          switch (machine.current()) {
-            case NodeState.Opened opened -> throw new NodeStateException(NO_SWARM);
-            case NodeState.Inactive inactive -> throw new NodeStateException(NO_SWARM);
-            case NodeState.Initializing initializing -> throw new NodeStateException(NO_SWARM);
-            case NodeState.Closed closed -> throw new NodeStateException(NO_SWARM);
-            case NodeState.Joining joining -> {}
-            case NodeState.Locked locked ->
-                requireForce(
-                    force,
-                    "Swarm is encrypted and locked. Please unlock it first or use `--force` to"
-                        + " ignore this message.");
-            case NodeState.Failed failed ->
-                requireForce(force, status().error() + " (use --force to leave anyway)");
-            case NodeState.Member(Membership now) -> now.leave(force);
-          }
-          if (phase() == NodePhase.LOCKED || phase() == NodePhase.FAILED) {
-            membershipController.removeStoredTasks(new SystemClock());
-          }
-          membershipController.discard();
-        });
+    machine.run(() -> {
+      switch (machine.current()) {
+        case NodeState.Opened opened -> throw new NodeStateException(NO_SWARM);
+        case NodeState.Inactive inactive -> throw new NodeStateException(NO_SWARM);
+        case NodeState.Initializing initializing -> throw new NodeStateException(NO_SWARM);
+        case NodeState.Closed closed -> throw new NodeStateException(NO_SWARM);
+        case NodeState.Joining joining -> {}
+        case NodeState.Locked locked ->
+            requireForce(
+                force,
+                "Swarm is encrypted and locked. Please unlock it first or use `--force` to"
+                    + " ignore this message.");
+        case NodeState.Failed failed ->
+            requireForce(force, status().error() + " (use --force to leave anyway)");
+        case NodeState.Member(Membership now) -> now.leave(force);
+      }
+      if (phase() == NodePhase.LOCKED || phase() == NodePhase.FAILED) {
+        membershipController.removeStoredTasks(new SystemClock());
+      }
+      membershipController.discard();
+    });
   }
 
   /**
@@ -473,21 +471,20 @@ public final class NodeLifecycle implements AutoCloseable {
   }
 
   public void unlock(String key) {
-    machine.run(
-        () -> {
-          if (phase() != NodePhase.LOCKED) {
-            throw membership().filter(Membership::isManager).isPresent()
-                ? new ConflictException("swarm is not locked")
-                : notManager();
-          }
-          try {
-            unlock(new KeyPassphrase(UnlockKeyText.parse(key)));
-          } catch (CredentialException e) {
-            throw new InvalidRequestException(e.getMessage(), e);
-          } catch (IOException e) {
-            throw new SwarmException("swarm could not be unlocked: " + e.getMessage(), e);
-          }
-        });
+    machine.run(() -> {
+      if (phase() != NodePhase.LOCKED) {
+        throw membership().filter(Membership::isManager).isPresent()
+            ? new ConflictException("swarm is not locked")
+            : notManager();
+      }
+      try {
+        unlock(new KeyPassphrase(UnlockKeyText.parse(key)));
+      } catch (CredentialException e) {
+        throw new InvalidRequestException(e.getMessage(), e);
+      } catch (IOException e) {
+        throw new SwarmException("swarm could not be unlocked: " + e.getMessage(), e);
+      }
+    });
   }
 
   private void unlock(KeyPassphrase key) throws IOException {

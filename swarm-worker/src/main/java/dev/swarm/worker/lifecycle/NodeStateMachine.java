@@ -84,10 +84,9 @@ final class NodeStateMachine {
 
   void run(Runnable action) {
     var unused =
-        call(
-            () -> {
-              action.run();
-              return true;
-            });
+        call(() -> {
+          action.run();
+          return true;
+        });
   }
 }

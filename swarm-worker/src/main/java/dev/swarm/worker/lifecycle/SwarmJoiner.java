@@ -255,11 +255,10 @@ final class SwarmJoiner {
     Membership member =
         machine
             .membership()
-            .orElseThrow(
-                () ->
-                    new NodeStateException(
-                        "Cannot rejoin: this node is not an active member of a swarm. Use"
-                            + " \"docker swarm join\" with a token."));
+            .orElseThrow(() ->
+                new NodeStateException(
+                    "Cannot rejoin: this node is not an active member of a swarm. Use"
+                        + " \"docker swarm join\" with a token."));
     if (member.isManager()) {
       throw new NodeStateException(
           "Cannot rejoin: this node was a manager, and its copy of the swarm state may differ"
@@ -289,11 +288,10 @@ final class SwarmJoiner {
     Membership before =
         machine
             .membership()
-            .orElseThrow(
-                () ->
-                    new NodeStateException(
-                        "Cannot rejoin: this node must be part of a swarm and able to read its own"
-                            + " state files."));
+            .orElseThrow(() ->
+                new NodeStateException(
+                    "Cannot rejoin: this node must be part of a swarm and able to read its own"
+                        + " state files."));
     JoinTokenExchange.IssuedIdentity issuedIdentity =
         JoinTokenExchange.readmit(before.identity(), addresses, token, clock, random, blocking);
     Optional<KeyPassphrase> clusterKey =

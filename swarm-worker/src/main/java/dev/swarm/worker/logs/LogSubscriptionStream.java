@@ -231,15 +231,14 @@ final class LogSubscriptionStream {
 
     @Override
     public void onSubscribe(Flow.Subscription subscription) {
-      loop.execute(
-          () -> {
-            upstream = subscription;
-            if (over) {
-              subscription.cancel();
-            } else {
-              subscription.request(WINDOW);
-            }
-          });
+      loop.execute(() -> {
+        upstream = subscription;
+        if (over) {
+          subscription.cancel();
+        } else {
+          subscription.request(WINDOW);
+        }
+      });
     }
 
     @Override
@@ -263,11 +262,10 @@ final class LogSubscriptionStream {
 
     @Override
     public void onComplete() {
-      loop.execute(
-          () -> {
-            ended = true;
-            wake();
-          });
+      loop.execute(() -> {
+        ended = true;
+        wake();
+      });
     }
 
     void taken(int lines) {

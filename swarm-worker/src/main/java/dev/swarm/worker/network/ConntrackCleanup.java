@@ -97,14 +97,13 @@ final class ConntrackCleanup {
     Map<String, List<String>> unmatched = new HashMap<>();
     batch
         .lines()
-        .forEach(
-            line ->
-                unmatched.put(
-                    line,
-                    Stream.of(line.split(" ", -1))
-                        .filter(word -> !word.startsWith("-"))
-                        .toList()
-                        .reversed()));
+        .forEach(line ->
+            unmatched.put(
+                line,
+                Stream.of(line.split(" ", -1))
+                    .filter(word -> !word.startsWith("-"))
+                    .toList()
+                    .reversed()));
     ProcessResult listing =
         programs.scan(
             NamespaceCommandBuilder.of(batch.namespace(), "conntrack", "-L"),

@@ -50,17 +50,16 @@ public final class ContainerInterfaces {
   static void configure(Path namespace, Map<String, Ipv4Prefix> addresses) throws KernelException {
     StringBuilder settings = new StringBuilder();
     StringBuilder commands = new StringBuilder();
-    addresses.forEach(
-        (device, address) -> {
-          // Over IPv6, a neighbour would bypass the proxy's check of source addresses.
-          settings.append("net.ipv6.conf.%s.disable_ipv6=1\n".formatted(device));
-          commands.append(
-              """
-              link set dev %1$s address %2$s group %3$s up
-              address replace %4$s broadcast + dev %1$s
-              """
-                  .formatted(device, MacAddress.of(address.address()), GROUP, address));
-        });
+    addresses.forEach((device, address) -> {
+      // Over IPv6, a neighbour would bypass the proxy's check of source addresses.
+      settings.append("net.ipv6.conf.%s.disable_ipv6=1\n".formatted(device));
+      commands.append(
+          """
+          link set dev %1$s address %2$s group %3$s up
+          address replace %4$s broadcast + dev %1$s
+          """
+              .formatted(device, MacAddress.of(address.address()), GROUP, address));
+    });
     // The flag -e accepts a kernel without IPv6.
     ProcessResult restricted = run(namespace, settings.toString(), "sysctl", "-qe", "-p", "-");
     if (!restricted.succeeded()) {

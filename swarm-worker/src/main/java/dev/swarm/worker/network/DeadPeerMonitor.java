@@ -120,13 +120,11 @@ final class DeadPeerMonitor {
     var unused =
         probe
             .unanswered(targets)
-            .thenAccept(
-                unanswered ->
-                    loop.execute(
-                        () -> {
-                          record(unanswered);
-                          loop.schedule(PAUSE, this::probe);
-                        }));
+            .thenAccept(unanswered ->
+                loop.execute(() -> {
+                  record(unanswered);
+                  loop.schedule(PAUSE, this::probe);
+                }));
   }
 
   private void record(Set<NodeId> unanswered) {

@@ -148,13 +148,12 @@ public final class GossipedNetworks {
             AssignedNetworks.of(
                 node, here.get(), tasks.get(), networks.plane().encryptionUnsupported().isEmpty()));
     made.keySet().retainAll(now.keySet());
-    now.replaceAll(
-        (id, own) -> {
-          List<TableRow> others = rows.get(id);
-          return others == null
-              ? withoutGossip(id, own, Optional.ofNullable(before.get(id)))
-              : whole(id, own, self, others);
-        });
+    now.replaceAll((id, own) -> {
+      List<TableRow> others = rows.get(id);
+      return others == null
+          ? withoutGossip(id, own, Optional.ofNullable(before.get(id)))
+          : whole(id, own, self, others);
+    });
     networks.accept(new NetworkView(0, now));
   }
 

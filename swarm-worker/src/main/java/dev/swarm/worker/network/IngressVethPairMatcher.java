@@ -29,21 +29,20 @@ final class IngressVethPairMatcher {
     if (outer == null || host == null) {
       return;
     }
-    devices.forEach(
-        (name, there) -> {
-          NamespaceDevices.VethIndexes inner = there.vethPairs().get(KernelNames.INNER_UPLINK);
-          Namespace.Builder in = read.get(name);
-          if (inner != null
-              && in != null
-              && inner.other() == outer.number()
-              && outer.other() == inner.number()) {
-            mark(host, KernelNames.HOST_UPLINK, new Link.Uplink(KernelNames.INNER_UPLINK, name));
-            mark(
-                in,
-                KernelNames.INNER_UPLINK,
-                new Link.Uplink(KernelNames.HOST_UPLINK, KernelState.HOST));
-          }
-        });
+    devices.forEach((name, there) -> {
+      NamespaceDevices.VethIndexes inner = there.vethPairs().get(KernelNames.INNER_UPLINK);
+      Namespace.Builder in = read.get(name);
+      if (inner != null
+          && in != null
+          && inner.other() == outer.number()
+          && outer.other() == inner.number()) {
+        mark(host, KernelNames.HOST_UPLINK, new Link.Uplink(KernelNames.INNER_UPLINK, name));
+        mark(
+            in,
+            KernelNames.INNER_UPLINK,
+            new Link.Uplink(KernelNames.HOST_UPLINK, KernelState.HOST));
+      }
+    });
   }
 
   private static void mark(Namespace.Builder in, String name, Link.Uplink kind) {

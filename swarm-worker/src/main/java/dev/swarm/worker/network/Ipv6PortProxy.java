@@ -31,11 +31,10 @@ final class Ipv6PortProxy implements AutoCloseable {
     threads =
         task -> {
           var unused =
-              programs.runAsync(
-                  () -> {
-                    task.run();
-                    return true;
-                  });
+              programs.runAsync(() -> {
+                task.run();
+                return true;
+              });
         };
   }
 

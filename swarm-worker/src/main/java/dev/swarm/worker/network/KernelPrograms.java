@@ -112,13 +112,12 @@ public final class KernelPrograms {
             new CompletableFuture<Integer>(), LIMIT.toMillis(), TimeUnit.MILLISECONDS);
     // Killing the process on timeout also unblocks the threads that read its pipes.
     CompletableFuture<Void> watch =
-        end.handle(
-            (unused, late) -> {
-              if (late != null) {
-                process.destroyForcibly();
-              }
-              return null;
-            });
+        end.handle((unused, late) -> {
+          if (late != null) {
+            process.destroyForcibly();
+          }
+          return null;
+        });
     CompletableFuture<Void> written =
         CompletableFuture.runAsync(() -> write(process, input), pipes);
     CompletableFuture<byte[]> message =

@@ -64,11 +64,10 @@ public final class KernelReader {
   static KernelState combine(SortedMap<String, Reading> readings) {
     SortedMap<String, Namespace.Builder> builders = new TreeMap<>();
     SortedMap<String, NamespaceDevices> devices = new TreeMap<>();
-    readings.forEach(
-        (name, reading) -> {
-          builders.put(name, reading.namespace().edit());
-          devices.put(name, reading.devices());
-        });
+    readings.forEach((name, reading) -> {
+      builders.put(name, reading.namespace().edit());
+      devices.put(name, reading.devices());
+    });
     IngressVethPairMatcher.match(devices, builders);
     SortedMap<String, Namespace> namespaces = new TreeMap<>();
     builders.forEach((name, builder) -> namespaces.put(name, builder.build()));

@@ -79,13 +79,12 @@ final class KernelWatch implements AutoCloseable {
   /** Reads what sends no route event: the namespace's identity, nftables generation and sysctls. */
   private List<Object> poll() throws IOException {
     Object identity = isHost() ? name : NamespaceSockets.identity(file());
-    return inside(
-        () ->
-            List.of(
-                identity,
-                NetlinkSocket.nftGeneration()
-                    .orElseThrow(() -> new IOException("nftables has no generation")),
-                Sysctls.read(Settings.read(isHost()))));
+    return inside(() ->
+        List.of(
+            identity,
+            NetlinkSocket.nftGeneration()
+                .orElseThrow(() -> new IOException("nftables has no generation")),
+            Sysctls.read(Settings.read(isHost()))));
   }
 
   private <T> T inside(NamespaceSockets.Opening<T> opening) throws IOException {

@@ -85,12 +85,10 @@ record NamespaceDevices(SortedMap<String, VethIndexes> vethPairs) {
       case "bridge" -> new Link.Bridge();
       case "vxlan" ->
           IpAddress.parse(data.path(data.has("local6") ? "local6" : "local").asText())
-              .<Link.Kind>map(
-                  local ->
-                      data.path("learning").asBoolean() || !data.path("proxy").asBoolean()
-                          ? new Link.Other()
-                          : new Link.Vxlan(
-                              data.path("id").asInt(), local, data.path("port").asInt()))
+              .<Link.Kind>map(local ->
+                  data.path("learning").asBoolean() || !data.path("proxy").asBoolean()
+                      ? new Link.Other()
+                      : new Link.Vxlan(data.path("id").asInt(), local, data.path("port").asInt()))
               .orElse(new Link.Other());
       case "veth" ->
           name.startsWith(KernelNames.PORT_PREFIX) ? new Link.Veth("") : new Link.Other();

@@ -76,14 +76,13 @@ public final class NamespaceSockets {
   public static <T extends AutoCloseable> T by(EventLoop loop, Path namespace, Opening<T> opening)
       throws IOException {
     CompletableFuture<T> opened = new CompletableFuture<>();
-    loop.execute(
-        () -> {
-          try {
-            opened.complete(in(namespace, opening));
-          } catch (IOException e) {
-            opened.completeExceptionally(e);
-          }
-        });
+    loop.execute(() -> {
+      try {
+        opened.complete(in(namespace, opening));
+      } catch (IOException e) {
+        opened.completeExceptionally(e);
+      }
+    });
     try {
       return opened.get(OPENING_SECONDS, TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException e) {

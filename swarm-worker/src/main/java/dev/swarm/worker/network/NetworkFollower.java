@@ -88,9 +88,8 @@ public final class NetworkFollower {
     peers =
         plane
             .probe()
-            .map(
-                probe ->
-                    new DeadPeerMonitor(probe, loop, nodeId, saved, () -> follow(managerView)));
+            .map(probe ->
+                new DeadPeerMonitor(probe, loop, nodeId, saved, () -> follow(managerView)));
     applied = NetworkView.EMPTY;
     gossipMerger =
         hearsay.map(others -> new GossipMerger(others, loop, nodeId, () -> follow(managerView)));
@@ -166,11 +165,10 @@ public final class NetworkFollower {
    */
   private NetworkView likeBefore(NetworkView whole) {
     SortedMap<String, NetworkState> next = new TreeMap<>(whole.networks());
-    next.replaceAll(
-        (id, state) -> {
-          NetworkState known = managerView.networks().get(id);
-          return known == null ? state : known.apply(NetworkChange.between(known, state));
-        });
+    next.replaceAll((id, state) -> {
+      NetworkState known = managerView.networks().get(id);
+      return known == null ? state : known.apply(NetworkChange.between(known, state));
+    });
     return new NetworkView(whole.index(), next);
   }
 
@@ -211,12 +209,11 @@ public final class NetworkFollower {
     var unused =
         plane
             .want(wanted)
-            .whenComplete(
-                (ignored, error) -> {
-                  if (error == null) {
-                    loop.execute(() -> inPlace(mine, view));
-                  }
-                });
+            .whenComplete((ignored, error) -> {
+              if (error == null) {
+                loop.execute(() -> inPlace(mine, view));
+              }
+            });
   }
 
   private void giveUpLater(Runnable giveUp) {
@@ -274,14 +271,12 @@ public final class NetworkFollower {
       return;
     }
     Places.missing(mine.task(), applied)
-        .ifPresent(
-            network -> {
-              String problem = plane.problem();
-              explain.accept(
-                  mine.task().getId(),
-                  TaskPhrase.AWAITS_NETWORK.text(network)
-                      + (problem.isEmpty() ? "" : ": " + problem));
-            });
+        .ifPresent(network -> {
+          String problem = plane.problem();
+          explain.accept(
+              mine.task().getId(),
+              TaskPhrase.AWAITS_NETWORK.text(network) + (problem.isEmpty() ? "" : ": " + problem));
+        });
     loop.schedule(WAIT_REPORT_INTERVAL, () -> explain(mine));
   }
 

@@ -142,12 +142,11 @@ public final class NetworkKeeper implements AutoCloseable {
   public CompletionStage<NetworkView> want(NetworkView view, NodeFacts facts) {
     CompletableFuture<NetworkView> inPlace = new CompletableFuture<>();
     submitted.add(new DesiredState(view, facts, inPlace));
-    loop.execute(
-        () -> {
-          if (!submitted.isEmpty()) {
-            step();
-          }
-        });
+    loop.execute(() -> {
+      if (!submitted.isEmpty()) {
+        step();
+      }
+    });
     return inPlace;
   }
 
@@ -169,11 +168,10 @@ public final class NetworkKeeper implements AutoCloseable {
 
   /** Schedules an immediate check and repair of the kernel's state. Thread-safe. */
   public void audit() {
-    loop.execute(
-        () -> {
-          known = false;
-          step();
-        });
+    loop.execute(() -> {
+      known = false;
+      step();
+    });
   }
 
   private void step() {
@@ -340,10 +338,9 @@ public final class NetworkKeeper implements AutoCloseable {
   /** Stops reconciling. The kernel keeps its configuration, so containers stay connected. */
   @Override
   public void close() {
-    loop.execute(
-        () -> {
-          closed = true;
-          next.cancel();
-        });
+    loop.execute(() -> {
+      closed = true;
+      next.cancel();
+    });
   }
 }

@@ -101,12 +101,11 @@ public final class NetworkedEngine implements Engine {
   public CompletionStage<Unit> start(Task task) {
     return engine
         .start(task)
-        .whenComplete(
-            (unused, failure) -> {
-              if (failure == null) {
-                loop.execute(() -> networks.begun(task.getId()));
-              }
-            });
+        .whenComplete((unused, failure) -> {
+          if (failure == null) {
+            loop.execute(() -> networks.begun(task.getId()));
+          }
+        });
   }
 
   @Override

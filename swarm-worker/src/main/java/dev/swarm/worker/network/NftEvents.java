@@ -24,17 +24,16 @@ final class NftEvents implements AutoCloseable {
     Thread.ofPlatform()
         .daemon()
         .name("swarm-firewall")
-        .start(
-            () -> {
-              try (socket) {
-                while (isOpen()) {
-                  if (socket.awaitEvents(NftEvents::matter)) {
-                    count.incrementAndGet();
-                    changed.run();
-                  }
-                }
+        .start(() -> {
+          try (socket) {
+            while (isOpen()) {
+              if (socket.awaitEvents(NftEvents::matter)) {
+                count.incrementAndGet();
+                changed.run();
               }
-            });
+            }
+          }
+        });
   }
 
   /** Returns a number that rises with each reported change. */

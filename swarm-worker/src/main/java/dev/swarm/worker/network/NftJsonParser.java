@@ -60,9 +60,8 @@ final class NftJsonParser {
       }
     }
     SortedMap<String, NftChain> chains = new TreeMap<>();
-    hooks.forEach(
-        (name, hook) ->
-            chains.put(name, new NftChain(hook, rules.getOrDefault(name, List.of()), List.of())));
+    hooks.forEach((name, hook) ->
+        chains.put(name, new NftChain(hook, rules.getOrDefault(name, List.of()), List.of())));
     return new NftTable(sets, chains);
   }
 

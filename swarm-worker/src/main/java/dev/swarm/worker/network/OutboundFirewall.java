@@ -53,12 +53,11 @@ final class OutboundFirewall {
   CompletionStage<Void> block() {
     return programs
         .runAsync(this::blockNow)
-        .thenAccept(
-            error -> {
-              if (!error.isEmpty()) {
-                throw new EngineException("cannot block the drill's outbound traffic: " + error);
-              }
-            });
+        .thenAccept(error -> {
+          if (!error.isEmpty()) {
+            throw new EngineException("cannot block the drill's outbound traffic: " + error);
+          }
+        });
   }
 
   private synchronized String blockNow() {
@@ -82,12 +81,11 @@ final class OutboundFirewall {
     }
     return programs
         .runAsync(this::allowNow)
-        .thenAccept(
-            error -> {
-              if (!error.isEmpty()) {
-                LOG.debug("cannot remove the rules of a drill: {}", error);
-              }
-            });
+        .thenAccept(error -> {
+          if (!error.isEmpty()) {
+            LOG.debug("cannot remove the rules of a drill: {}", error);
+          }
+        });
   }
 
   private synchronized String allowNow() {

@@ -59,11 +59,10 @@ public final class OverlayGuardEngine extends ForwardingEngine {
   @Override
   public void whenOfferChanges(Runnable changed) {
     super.whenOfferChanges(changed);
-    plane.whenAvailabilityChanges(
-        () -> {
-          changed.run();
-          loop.execute(() -> List.copyOf(preparing).forEach(this::rejectIfUnavailable));
-        });
+    plane.whenAvailabilityChanges(() -> {
+      changed.run();
+      loop.execute(() -> List.copyOf(preparing).forEach(this::rejectIfUnavailable));
+    });
   }
 
   @Override
@@ -77,15 +76,14 @@ public final class OverlayGuardEngine extends ForwardingEngine {
       preparing.add(result);
       var unused =
           super.prepare(task, dependencies)
-              .whenComplete(
-                  (unit, failure) -> {
-                    preparing.remove(result);
-                    if (failure == null) {
-                      result.complete(unit);
-                    } else {
-                      result.completeExceptionally(failure);
-                    }
-                  });
+              .whenComplete((unit, failure) -> {
+                preparing.remove(result);
+                if (failure == null) {
+                  result.complete(unit);
+                } else {
+                  result.completeExceptionally(failure);
+                }
+              });
     }
     return result;
   }

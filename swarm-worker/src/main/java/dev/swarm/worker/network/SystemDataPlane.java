@@ -308,9 +308,8 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
     appliedUnderlay = Optional.of(new Underlay(facts.localAddress(), facts.mtu()));
     return keeper
         .want(wanted.view(), facts)
-        .thenAccept(
-            view ->
-                followed(new NetworkStateFile.SavedState(wanted.node(), wanted.vxlanPort(), view)));
+        .thenAccept(view ->
+            followed(new NetworkStateFile.SavedState(wanted.node(), wanted.vxlanPort(), view)));
   }
 
   private void followed(NetworkStateFile.SavedState present) {

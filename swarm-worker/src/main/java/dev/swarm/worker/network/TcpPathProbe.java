@@ -48,26 +48,25 @@ public final class TcpPathProbe implements PathProbe {
   @Override
   public CompletionStage<Set<NodeId>> unanswered(List<Target> targets) {
     CompletableFuture<Set<NodeId>> result = new CompletableFuture<>();
-    loop.execute(
-        () -> {
-          List<Attempt> attempts = new ArrayList<>();
-          Set<NodeId> unanswered = new HashSet<>();
-          for (Target target : targets) {
-            if (start(target, attempts)) {
-              unanswered.add(target.node());
+    loop.execute(() -> {
+      List<Attempt> attempts = new ArrayList<>();
+      Set<NodeId> unanswered = new HashSet<>();
+      for (Target target : targets) {
+        if (start(target, attempts)) {
+          unanswered.add(target.node());
+        }
+      }
+      loop.schedule(
+          TIMEOUT,
+          () -> {
+            for (Attempt attempt : attempts) {
+              if (finish(attempt.socket())) {
+                unanswered.remove(attempt.node());
+              }
             }
-          }
-          loop.schedule(
-              TIMEOUT,
-              () -> {
-                for (Attempt attempt : attempts) {
-                  if (finish(attempt.socket())) {
-                    unanswered.remove(attempt.node());
-                  }
-                }
-                result.complete(unanswered);
-              });
-        });
+            result.complete(unanswered);
+          });
+    });
     return result;
   }
 

@@ -185,15 +185,13 @@ public final class StatusReporter {
       current
           .link
           .updateTaskStatus(request.build())
-          .whenComplete(
-              (reply, error) ->
-                  loop.execute(
-                      () -> {
-                        if (error == null && request.hasVolumes()) {
-                          current.recordsVolumes = reply.getVolumesRecorded();
-                        }
-                        settle(current, batch, error);
-                      }));
+          .whenComplete((reply, error) ->
+              loop.execute(() -> {
+                if (error == null && request.hasVolumes()) {
+                  current.recordsVolumes = reply.getVolumesRecorded();
+                }
+                settle(current, batch, error);
+              }));
     } catch (RuntimeException failure) {
       settle(current, batch, failure);
     }

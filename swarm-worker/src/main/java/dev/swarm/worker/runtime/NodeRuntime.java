@@ -75,10 +75,8 @@ public final class NodeRuntime implements AutoCloseable {
     managedPlugins =
         docker
             .socket()
-            .map(
-                socket ->
-                    new DockerManagedPlugins(
-                        URI.create("unix://" + socket), docker.pluginDirectory()));
+            .map(socket ->
+                new DockerManagedPlugins(URI.create("unix://" + socket), docker.pluginDirectory()));
     csiHost = managedPlugins.map(PluginCsiHost::new);
     plugin = docker.inheritedPlugin().or(() -> docker.pluginDirectory().flatMap(this::serve));
     networks = plugin.map(served -> OverlayNetworking.open(dataDir, docker, served));
@@ -121,14 +119,13 @@ public final class NodeRuntime implements AutoCloseable {
       @Override
       public CompletionStage<EngineOffer> describe() {
         return super.describe()
-            .thenApply(
-                offer ->
-                    new EngineOffer(
-                            offer.platform(),
-                            offer.resources(),
-                            offer.engine().toBuilder().addAllPlugins(advertised).build())
-                        .withConditions(startFailure.stream().toList())
-                        .withConditions(conditions.get()));
+            .thenApply(offer ->
+                new EngineOffer(
+                        offer.platform(),
+                        offer.resources(),
+                        offer.engine().toBuilder().addAllPlugins(advertised).build())
+                    .withConditions(startFailure.stream().toList())
+                    .withConditions(conditions.get()));
       }
     };
   }

@@ -115,11 +115,10 @@ public final class OverlayNetworking implements FormerIdentities.Overlays, AutoC
   static OverlayNetworking open(Path dataDir, DockerRuntime options, EnginePlugin plugin) {
     NetworkPlugin driver = plugin.plugin();
     OverlayNetworking networks = new OverlayNetworking(dataDir, options, driver);
-    networks.plane.serve(
-        () -> {
-          driver.connect(networks.plane, networks.plane);
-          return driver.outlets();
-        });
+    networks.plane.serve(() -> {
+      driver.connect(networks.plane, networks.plane);
+      return driver.outlets();
+    });
     return networks;
   }
 

@@ -311,16 +311,15 @@ public final class Agent {
     current
         .link()
         .takeBreak(TakeBreakRequest.newBuilder().setSessionId(current.id()).build())
-        .whenComplete(
-            (response, failure) -> {
-              if (failure != null) {
-                LOG.info(
-                    "cannot notify the managers of this node's shutdown; the managers may mark this"
-                        + " node Down: {}",
-                    Reason.of(failure));
-              }
-              loop.execute(over);
-            });
+        .whenComplete((response, failure) -> {
+          if (failure != null) {
+            LOG.info(
+                "cannot notify the managers of this node's shutdown; the managers may mark this"
+                    + " node Down: {}",
+                Reason.of(failure));
+          }
+          loop.execute(over);
+        });
   }
 
   /** Ends the session permanently, without notifying the manager. */
@@ -351,23 +350,20 @@ public final class Agent {
             });
     describe
         .get()
-        .whenComplete(
-            (description, error) ->
-                loop.execute(
-                    () -> {
-                      if (thisAttempt != attempt || closed) {
-                        return;
-                      }
-                      if (error != null) {
-                        retry(
-                            SessionError.other(
-                                "cannot get the node description from the engine: "
-                                    + Reason.of(error)),
-                            pauses::nextEnginePoll);
-                      } else {
-                        register(description);
-                      }
-                    }));
+        .whenComplete((description, error) ->
+            loop.execute(() -> {
+              if (thisAttempt != attempt || closed) {
+                return;
+              }
+              if (error != null) {
+                retry(
+                    SessionError.other(
+                        "cannot get the node description from the engine: " + Reason.of(error)),
+                    pauses::nextEnginePoll);
+              } else {
+                register(description);
+              }
+            }));
   }
 
   private void register(NodeDescription description) {
@@ -427,12 +423,11 @@ public final class Agent {
     String cause = error.message();
     failureLogThrottle
         .count(cause, clock.nanoTime())
-        .ifPresent(
-            tries ->
-                LOG.warn(
-                    "this node has no session with a manager{}, retrying: {}",
-                    tries == 1 ? "" : " after " + tries + " tries",
-                    cause));
+        .ifPresent(tries ->
+            LOG.warn(
+                "this node has no session with a manager{}, retrying: {}",
+                tries == 1 ? "" : " after " + tries + " tries",
+                cause));
     work.failed(error);
     listener.sessionLost(cause, wait);
     timer = loop.schedule(wait, this::connect);
@@ -468,24 +463,21 @@ public final class Agent {
     long thisAttempt = attempt;
     describe
         .get()
-        .whenComplete(
-            (description, error) ->
-                loop.execute(
-                    () -> {
-                      if (thisAttempt != attempt || session != current) {
-                        return;
-                      }
-                      if (error == null && !description.equals(current.description())) {
-                        restart(
-                            "this node's description (such as hostname, resources or engine"
-                                + " details) changed");
-                        return;
-                      }
-                      // An error keeps the session, because the engine may just be restarting.
-                      timer.cancel();
-                      timer =
-                          loop.schedule(SessionTimeouts.DESCRIPTION_CHECK, () -> recheck(current));
-                    }));
+        .whenComplete((description, error) ->
+            loop.execute(() -> {
+              if (thisAttempt != attempt || session != current) {
+                return;
+              }
+              if (error == null && !description.equals(current.description())) {
+                restart(
+                    "this node's description (such as hostname, resources or engine"
+                        + " details) changed");
+                return;
+              }
+              // An error keeps the session, because the engine may just be restarting.
+              timer.cancel();
+              timer = loop.schedule(SessionTimeouts.DESCRIPTION_CHECK, () -> recheck(current));
+            }));
   }
 
   private void recheck(Session current) {

@@ -165,9 +165,8 @@ final class HeartbeatSender {
     if (!standing) {
       hedgeReplies.add(reply);
     }
-    reply.whenComplete(
-        (response, error) ->
-            loop.execute(() -> settle(thisHeartbeat, sentNanos, standing, response, error)));
+    reply.whenComplete((response, error) ->
+        loop.execute(() -> settle(thisHeartbeat, sentNanos, standing, response, error)));
   }
 
   private HeartbeatRequest request() {
@@ -241,10 +240,9 @@ final class HeartbeatSender {
   private void awaitHeartbeat() {
     Duration interval =
         disconnectLimit
-            .map(
-                limit ->
-                    limit.dividedBy(
-                        period.compareTo(SessionTimeouts.FEW_NODES_PERIOD_MAX) > 0 ? 3 : 10))
+            .map(limit ->
+                limit.dividedBy(
+                    period.compareTo(SessionTimeouts.FEW_NODES_PERIOD_MAX) > 0 ? 3 : 10))
             .filter(part -> part.compareTo(period) < 0)
             .orElse(period);
     timer = loop.schedule(interval.minusNanos(clock.nanoTime() - sentAt), this::sendHeartbeat);

@@ -33,12 +33,11 @@ public final class Managers {
 
   static List<WeightedPeer> at(List<String> addresses) {
     return addresses.stream()
-        .map(
-            address ->
-                WeightedPeer.newBuilder()
-                    .setPeer(Peer.newBuilder().setAddr(address))
-                    .setWeight(WEIGHT_DEFAULT)
-                    .build())
+        .map(address ->
+            WeightedPeer.newBuilder()
+                .setPeer(Peer.newBuilder().setAddr(address))
+                .setWeight(WEIGHT_DEFAULT)
+                .build())
         .toList();
   }
 
@@ -115,11 +114,10 @@ public final class Managers {
     } else {
       failed.addLast(address);
     }
-    weights.replaceAll(
-        (peer, weight) ->
-            peer.getAddr().equals(address)
-                ? SMOOTHING * (good ? OBSERVED : -OBSERVED) + (1 - SMOOTHING) * weight
-                : weight);
+    weights.replaceAll((peer, weight) ->
+        peer.getAddr().equals(address)
+            ? SMOOTHING * (good ? OBSERVED : -OBSERVED) + (1 - SMOOTHING) * weight
+            : weight);
   }
 
   public List<String> addresses() {

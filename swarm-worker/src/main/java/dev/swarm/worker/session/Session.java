@@ -270,22 +270,20 @@ final class Session {
             new StreamReceiver<T>() {
               @Override
               public void next(T message) {
-                loop.execute(
-                    () -> {
-                      if (!over) {
-                        next.accept(message);
-                      }
-                    });
+                loop.execute(() -> {
+                  if (!over) {
+                    next.accept(message);
+                  }
+                });
               }
 
               @Override
               public void closed(String cause) {
-                loop.execute(
-                    () -> {
-                      if (!over) {
-                        closed.accept(SessionError.decode(cause));
-                      }
-                    });
+                loop.execute(() -> {
+                  if (!over) {
+                    closed.accept(SessionError.decode(cause));
+                  }
+                });
               }
             }));
   }

@@ -55,15 +55,14 @@ public final class UsageSampler {
                     new EngineException("the node's engine did not report usage in time")));
     readAfter(Duration.ZERO, selected)
         .thenCompose(first -> readAfter(INTERVAL, selected).thenApply(last -> rates(first, last)))
-        .whenComplete(
-            (response, failure) -> {
-              timer.cancel();
-              if (failure == null) {
-                result.complete(response);
-              } else {
-                result.completeExceptionally(failure);
-              }
-            });
+        .whenComplete((response, failure) -> {
+          timer.cancel();
+          if (failure == null) {
+            result.complete(response);
+          } else {
+            result.completeExceptionally(failure);
+          }
+        });
     return result;
   }
 
@@ -76,21 +75,20 @@ public final class UsageSampler {
   private static SampleUsageResponse rates(
       Map<String, UsageReading> first, Map<String, UsageReading> last) {
     SampleUsageResponse.Builder response = SampleUsageResponse.newBuilder();
-    last.forEach(
-        (id, after) -> {
-          UsageReading before = first.get(id);
-          if (before != null && after.at().isAfter(before.at())) {
-            // The counter of a group of processes falls when one of them exits.
-            long used = Math.max(0, after.cpuTime().minus(before.cpuTime()).toNanos());
-            long elapsed = Duration.between(before.at(), after.at()).toNanos();
-            response.putUsage(
-                id,
-                ResourceAmount.newBuilder()
-                    .setNanoCpus(Math.round(used * NANOS_PER_SECOND / elapsed))
-                    .setMemoryBytes(after.memoryBytes())
-                    .build());
-          }
-        });
+    last.forEach((id, after) -> {
+      UsageReading before = first.get(id);
+      if (before != null && after.at().isAfter(before.at())) {
+        // The counter of a group of processes falls when one of them exits.
+        long used = Math.max(0, after.cpuTime().minus(before.cpuTime()).toNanos());
+        long elapsed = Duration.between(before.at(), after.at()).toNanos();
+        response.putUsage(
+            id,
+            ResourceAmount.newBuilder()
+                .setNanoCpus(Math.round(used * NANOS_PER_SECOND / elapsed))
+                .setMemoryBytes(after.memoryBytes())
+                .build());
+      }
+    });
     return response.build();
   }
 }

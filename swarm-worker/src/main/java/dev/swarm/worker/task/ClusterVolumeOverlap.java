@@ -17,11 +17,10 @@ final class ClusterVolumeOverlap {
 
   static Optional<String> between(Task starting, Task stopping) {
     return starting.getClusterVolumesList().stream()
-        .filter(
-            volume ->
-                volume.getAccessMode().getSharing() == Sharing.NONE
-                    ? has(stopping, volume.getId())
-                    : writes(starting, volume.getId()) && writes(stopping, volume.getId()))
+        .filter(volume ->
+            volume.getAccessMode().getSharing() == Sharing.NONE
+                ? has(stopping, volume.getId())
+                : writes(starting, volume.getId()) && writes(stopping, volume.getId()))
         .map(VolumeAssignment::getName)
         .findFirst();
   }

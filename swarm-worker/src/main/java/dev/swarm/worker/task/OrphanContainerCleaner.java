@@ -49,19 +49,16 @@ final class OrphanContainerCleaner {
     listing = true;
     engine
         .list()
-        .whenComplete(
-            (ids, error) ->
-                onLoop(
-                    () -> {
-                      if (error == null) {
-                        removeUnknown(ids);
-                      } else {
-                        LOG.warn(
-                            "cannot list leftover task containers yet: {}",
-                            TaskStatusMapper.text(error));
-                        retry(this::removeAll);
-                      }
-                    }));
+        .whenComplete((ids, error) ->
+            onLoop(() -> {
+              if (error == null) {
+                removeUnknown(ids);
+              } else {
+                LOG.warn(
+                    "cannot list leftover task containers yet: {}", TaskStatusMapper.text(error));
+                retry(this::removeAll);
+              }
+            }));
   }
 
   /** Ends the wait for the node's assignments. */
@@ -90,22 +87,20 @@ final class OrphanContainerCleaner {
   private void remove(String id) {
     engine
         .remove(id)
-        .whenComplete(
-            (done, error) ->
-                onLoop(
-                    () -> {
-                      if (error != null) {
-                        LOG.warn(
-                            "the leftover container of task {} could not be removed: {}",
-                            id,
-                            TaskStatusMapper.text(error));
-                      }
-                      if (error != null && TaskStatusMapper.isAway(error)) {
-                        retry(() -> removeUnlessKnown(id));
-                      } else {
-                        finished(id);
-                      }
-                    }));
+        .whenComplete((done, error) ->
+            onLoop(() -> {
+              if (error != null) {
+                LOG.warn(
+                    "the leftover container of task {} could not be removed: {}",
+                    id,
+                    TaskStatusMapper.text(error));
+              }
+              if (error != null && TaskStatusMapper.isAway(error)) {
+                retry(() -> removeUnlessKnown(id));
+              } else {
+                finished(id);
+              }
+            }));
   }
 
   private void removeUnlessKnown(String id) {
@@ -132,12 +127,11 @@ final class OrphanContainerCleaner {
   }
 
   private void onLoop(Runnable action) {
-    loop.execute(
-        () -> {
-          if (!closed) {
-            action.run();
-          }
-        });
+    loop.execute(() -> {
+      if (!closed) {
+        action.run();
+      }
+    });
   }
 
   void close() {

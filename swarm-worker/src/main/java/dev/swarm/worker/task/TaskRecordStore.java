@@ -105,11 +105,10 @@ final class TaskRecordStore {
       Map.Entry<String, Pending> first = pending.firstEntry();
       if (!write(first.getKey(), first.getValue().record().get())) {
         // A full disk must not block status reports: report now, and retry the write later.
-        pending.replaceAll(
-            (id, entry) -> {
-              entry.then().run();
-              return new Pending(entry.record(), () -> {});
-            });
+        pending.replaceAll((id, entry) -> {
+          entry.then().run();
+          return new Pending(entry.record(), () -> {});
+        });
         wake(RETRY);
         return;
       }

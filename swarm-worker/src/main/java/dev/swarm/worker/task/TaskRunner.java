@@ -450,13 +450,11 @@ final class TaskRunner {
   private CompletionStage<Unit> stopped() {
     CompletionStage<Unit> stopped = begin(() -> engine.stop(toStop()));
     var unused =
-        stopped.thenRun(
-            () ->
-                loop.execute(
-                    () -> {
-                      stoppedForRemoval = true;
-                      runnerListener.stopped();
-                    }));
+        stopped.thenRun(() ->
+            loop.execute(() -> {
+              stoppedForRemoval = true;
+              runnerListener.stopped();
+            }));
     return retries < STOPS_BEFORE_REMOVAL ? stopped : stopped.exceptionally(error -> Unit.NONE);
   }
 
@@ -611,17 +609,15 @@ final class TaskRunner {
             () -> {
               if (!closed && !removed) {
                 begin(() -> engine.stop(task))
-                    .whenComplete(
-                        (unit, away) ->
-                            loop.execute(
-                                () -> {
-                                  if (away != null) {
-                                    sweep(attempt + 1);
-                                  } else {
-                                    stopUnconfirmed = false;
-                                    runnerListener.stopped();
-                                  }
-                                }));
+                    .whenComplete((unit, away) ->
+                        loop.execute(() -> {
+                          if (away != null) {
+                            sweep(attempt + 1);
+                          } else {
+                            stopUnconfirmed = false;
+                            runnerListener.stopped();
+                          }
+                        }));
               }
             });
   }
@@ -667,14 +663,12 @@ final class TaskRunner {
     busy = step;
     long thisTurn = ++turn;
     begin(operation)
-        .whenComplete(
-            (value, error) ->
-                loop.execute(
-                    () -> {
-                      if (thisTurn == turn) {
-                        settle(() -> done.accept(value), error, failed);
-                      }
-                    }));
+        .whenComplete((value, error) ->
+            loop.execute(() -> {
+              if (thisTurn == turn) {
+                settle(() -> done.accept(value), error, failed);
+              }
+            }));
   }
 
   /**

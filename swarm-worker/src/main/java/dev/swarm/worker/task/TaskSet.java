@@ -187,12 +187,11 @@ public final class TaskSet {
    * they may hold ports, volumes and memory.
    */
   private void awaitStale() {
-    runners.forEach(
-        (id, runner) -> {
-          if (runner.isEnding() && !runner.awaitsMount() && !ProxyDrain.appliesTo(runner.task())) {
-            stale.add(id);
-          }
-        });
+    runners.forEach((id, runner) -> {
+      if (runner.isEnding() && !runner.awaitsMount() && !ProxyDrain.appliesTo(runner.task())) {
+        stale.add(id);
+      }
+    });
     if (!stale.isEmpty()) {
       LOG.info(
           "waiting for {} tasks that are marked for shutdown to stop before starting new tasks on"
@@ -219,11 +218,10 @@ public final class TaskSet {
     if (starting.volumes().isEmpty()) {
       Task task = starting.task();
       return Optional.of(TaskPhrase.AWAITS_LEFTOVER_PORTS.text())
-          .filter(
-              unused ->
-                  orphanContainerCleaner.mayRun()
-                      && (task.getEndpoint().getPortsCount() > 0
-                          || task.getSpec().getResources().hasReservations()));
+          .filter(unused ->
+              orphanContainerCleaner.mayRun()
+                  && (task.getEndpoint().getPortsCount() > 0
+                      || task.getSpec().getResources().hasReservations()));
     }
     for (TaskRunner other : runners.values()) {
       if (other != starting && other.isStopping() && !ProxyDrain.appliesTo(other.task())) {
@@ -255,28 +253,23 @@ public final class TaskSet {
     return runners.values().stream()
         .filter(other -> other.isStopping() && other.mayRun())
         .map(TaskRunner::task)
-        .flatMap(
-            other ->
-                ClusterVolumeOverlap.between(starting, other)
-                    .map(
-                        name ->
-                            TaskPhrase.AWAITS_WRITER.text(
-                                TaskContext.nameOf(other), "volume " + name))
-                    .stream())
+        .flatMap(other ->
+            ClusterVolumeOverlap.between(starting, other)
+                .map(name ->
+                    TaskPhrase.AWAITS_WRITER.text(TaskContext.nameOf(other), "volume " + name))
+                .stream())
         .findFirst()
-        .or(
-            () ->
-                Optional.of(TaskPhrase.AWAITS_LEFTOVER_VOLUMES.text())
-                    .filter(unused -> orphanContainerCleaner.mayRun()));
+        .or(() ->
+            Optional.of(TaskPhrase.AWAITS_LEFTOVER_VOLUMES.text())
+                .filter(unused -> orphanContainerCleaner.mayRun()));
   }
 
   /** Whether a container may run with the cluster volume. */
   public boolean mayRunWith(String clusterVolume) {
     return orphanContainerCleaner.mayRun()
         || runners.values().stream()
-            .anyMatch(
-                runner ->
-                    runner.mayRun() && ClusterVolumeOverlap.has(runner.task(), clusterVolume));
+            .anyMatch(runner ->
+                runner.mayRun() && ClusterVolumeOverlap.has(runner.task(), clusterVolume));
   }
 
   private void retryWaiting() {

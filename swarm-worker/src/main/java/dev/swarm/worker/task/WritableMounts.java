@@ -46,13 +46,12 @@ record WritableMounts(List<Location> locations) {
   static boolean anyShared(Task task, EngineDescription engine) {
     NodeDescription node = NodeDescription.newBuilder().setEngine(engine).build();
     return mounts(task).stream()
-        .anyMatch(
-            mount ->
-                switch (Storage.of(mount)) {
-                  case NONE -> false;
-                  case SHARED -> true;
-                  case LOCAL -> Storage.isShared(node, mount.getSource());
-                });
+        .anyMatch(mount ->
+            switch (Storage.of(mount)) {
+              case NONE -> false;
+              case SHARED -> true;
+              case LOCAL -> Storage.isShared(node, mount.getSource());
+            });
   }
 
   private static List<Mount> mounts(Task task) {

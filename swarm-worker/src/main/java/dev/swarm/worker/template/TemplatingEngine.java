@@ -52,11 +52,10 @@ public final class TemplatingEngine extends ForwardingEngine {
                 && (withPayloads || TaskContext.isTemplated(task.getSpec().getContainer()))
             ? describe().thenApply(this::rememberPlatform)
             : CompletableFuture.completedFuture(knownPlatform);
-    return platform.thenCompose(
-        known -> {
-          TaskContext context = TaskContext.of(task, hostname.get(), known);
-          return next.apply(context, expanded(task, context));
-        });
+    return platform.thenCompose(known -> {
+      TaskContext context = TaskContext.of(task, hostname.get(), known);
+      return next.apply(context, expanded(task, context));
+    });
   }
 
   private Platform rememberPlatform(EngineOffer offer) {
@@ -83,11 +82,10 @@ public final class TemplatingEngine extends ForwardingEngine {
   @Override
   public CompletionStage<EngineOffer> describe() {
     return super.describe()
-        .thenApply(
-            offer ->
-                new EngineOffer(
-                    offer.platform(),
-                    offer.resources(),
-                    offer.engine().toBuilder().addPlugins(TaskContext.INSTANCE_PLUGIN).build()));
+        .thenApply(offer ->
+            new EngineOffer(
+                offer.platform(),
+                offer.resources(),
+                offer.engine().toBuilder().addPlugins(TaskContext.INSTANCE_PLUGIN).build()));
   }
 }

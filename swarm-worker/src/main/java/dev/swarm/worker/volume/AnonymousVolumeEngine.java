@@ -154,14 +154,13 @@ final class AnonymousVolumeEngine extends ForwardingEngine {
     }
     watch.checking = true;
     host.threads()
-        .execute(
-            () -> {
-              try {
-                check(task, watch);
-              } finally {
-                watch.checking = false;
-              }
-            });
+        .execute(() -> {
+          try {
+            check(task, watch);
+          } finally {
+            watch.checking = false;
+          }
+        });
   }
 
   private void check(Task task, Watch watch) {

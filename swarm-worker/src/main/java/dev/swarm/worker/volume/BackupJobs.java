@@ -219,12 +219,11 @@ final class BackupJobs {
       return restic.states().stream()
           .sorted(Comparator.comparing(Listed::date).reversed())
           .limit(STATES_MAX)
-          .map(
-              listed ->
-                  StoredBackup.newBuilder()
-                      .setState(listed.snapshot())
-                      .setTakenAt(Durations.toWire(listed.date()))
-                      .build())
+          .map(listed ->
+              StoredBackup.newBuilder()
+                  .setState(listed.snapshot())
+                  .setTakenAt(Durations.toWire(listed.date()))
+                  .build())
           .toList();
     }
 

@@ -69,9 +69,8 @@ final class HostPathInspector {
     }
     try (Stream<Path> entries = Files.list(path)) {
       return entries
-          .filter(
-              entry ->
-                  !HostPathStaging.NOT_DATA.matcher(String.valueOf(entry.getFileName())).matches())
+          .filter(entry ->
+              !HostPathStaging.NOT_DATA.matcher(String.valueOf(entry.getFileName())).matches())
           .anyMatch(HostPathInspector::hasFiles);
     } catch (IOException | UncheckedIOException e) {
       return true; // a database makes its directory private

@@ -132,11 +132,10 @@ final class NodeVolumes {
   static Path directory(Volume volume) throws IOException {
     return volume
         .directory()
-        .orElseThrow(
-            () ->
-                new IOException(
-                    "the volume is not a plain local volume: it has another driver or driver"
-                        + " options, or the daemon cannot access its directory"));
+        .orElseThrow(() ->
+            new IOException(
+                "the volume is not a plain local volume: it has another driver or driver"
+                    + " options, or the daemon cannot access its directory"));
   }
 
   /** Returns the directory around a volume's data. */

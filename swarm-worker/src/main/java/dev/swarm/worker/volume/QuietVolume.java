@@ -70,10 +70,9 @@ final class QuietVolume implements AutoCloseable {
     return restic
         .saveChangesInPlace(
             root, source.data(), parentId.get(), tree.unchangedFiles(), source.backupTags())
-        .orElseThrow(
-            () ->
-                new RejectedException(
-                    source.name(), "it changed, or the previous snapshot is unusable"));
+        .orElseThrow(() ->
+            new RejectedException(
+                source.name(), "it changed, or the previous snapshot is unusable"));
   }
 
   /** Returns what the upload has added to the repository, even if it was rejected. */

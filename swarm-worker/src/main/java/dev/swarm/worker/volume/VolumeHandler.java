@@ -96,13 +96,11 @@ public final class VolumeHandler {
     requests.register(
         VolumeProtocol.BACKUP,
         job ->
-            async(
-                () ->
-                    backups
-                        .orElseThrow(
-                            () ->
-                                new EngineException("the node has no Docker Engine to run restic"))
-                        .ask(job)));
+            async(() ->
+                backups
+                    .orElseThrow(
+                        () -> new EngineException("the node has no Docker Engine to run restic"))
+                    .ask(job)));
     nameHolder = store.flatMap(VolumeStore::nameHolder);
     volumeHolder = store.flatMap(VolumeStore::volumeHolder);
     requests.register(VolumeProtocol.HOLD_NAMES, this::hold);
@@ -315,14 +313,13 @@ public final class VolumeHandler {
 
   private <R> CompletionStage<R> async(Callable<R> work) {
     CompletableFuture<R> result = new CompletableFuture<>();
-    threads.execute(
-        () -> {
-          try {
-            result.complete(work.call());
-          } catch (Exception e) {
-            result.completeExceptionally(e);
-          }
-        });
+    threads.execute(() -> {
+      try {
+        result.complete(work.call());
+      } catch (Exception e) {
+        result.completeExceptionally(e);
+      }
+    });
     return result;
   }
 }

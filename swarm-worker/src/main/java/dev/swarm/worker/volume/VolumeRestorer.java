@@ -221,14 +221,12 @@ final class VolumeRestorer implements AutoCloseable {
 
   private Stream<VolumeRestore> replaced(List<VolumeRestore> restores) {
     return restores.stream()
-        .filter(
-            restore ->
-                switch (TaskData.named(restore.getName())) {
-                  case TaskData.HostPath unused -> keptPaths.contains(restore);
-                  case TaskData.Volume unused ->
-                      !restore.getKeepAs().isEmpty()
-                          && volumes.find(restore.getKeepAs()).isPresent();
-                });
+        .filter(restore ->
+            switch (TaskData.named(restore.getName())) {
+              case TaskData.HostPath unused -> keptPaths.contains(restore);
+              case TaskData.Volume unused ->
+                  !restore.getKeepAs().isEmpty() && volumes.find(restore.getKeepAs()).isPresent();
+            });
   }
 
   @Override

@@ -39,20 +39,19 @@ final class AssignmentSetProperties {
             Arbitraries.of(TaskState.READY, TaskState.RUNNING, TaskState.SHUTDOWN),
             Arbitraries.of(AssignmentAction.UPDATE, AssignmentAction.REMOVE),
             Arbitraries.of(true, false))
-        .as(
-            (id, state, action, task) -> {
-              AssignmentChange.Builder change = AssignmentChange.newBuilder().setAction(action);
-              if (task) {
-                change
-                    .getAssignmentBuilder()
-                    .setTask(Task.newBuilder().setId(id).setDesiredState(state));
-              } else {
-                change
-                    .getAssignmentBuilder()
-                    .setSecret(Secret.newBuilder().setId(id).setInternal(state == TaskState.READY));
-              }
-              return change.build();
-            });
+        .as((id, state, action, task) -> {
+          AssignmentChange.Builder change = AssignmentChange.newBuilder().setAction(action);
+          if (task) {
+            change
+                .getAssignmentBuilder()
+                .setTask(Task.newBuilder().setId(id).setDesiredState(state));
+          } else {
+            change
+                .getAssignmentBuilder()
+                .setSecret(Secret.newBuilder().setId(id).setInternal(state == TaskState.READY));
+          }
+          return change.build();
+        });
   }
 
   @Property

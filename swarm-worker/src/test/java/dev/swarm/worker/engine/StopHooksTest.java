@@ -64,13 +64,12 @@ class StopHooksTest {
   @Test
   void hooksRunOnceAndNewestFirstBeforeTheTaskEnds() throws Exception {
     String failure =
-        runToEnd(
-            task -> {
-              task.onStop(() -> closed.add("first"));
-              task.onStop(() -> closed.add("removed")).close();
-              task.onStop(() -> closed.add("last"));
-              throw new IllegalStateException("own failure");
-            });
+        runToEnd(task -> {
+          task.onStop(() -> closed.add("first"));
+          task.onStop(() -> closed.add("removed")).close();
+          task.onStop(() -> closed.add("last"));
+          throw new IllegalStateException("own failure");
+        });
     assertEquals("java.lang.IllegalStateException: own failure", failure);
     assertEquals(List.of("last", "first"), closed);
   }
@@ -79,15 +78,13 @@ class StopHooksTest {
   void hookThatThrowsOrBlocksDoesNotPreventTheOthers() throws Exception {
     CountDownLatch released = new CountDownLatch(1);
     String failure =
-        runToEnd(
-            task -> {
-              task.onStop(released::countDown);
-              task.onStop(released::await);
-              task.onStop(
-                  () -> {
-                    throw new AssertionError("broken hook");
-                  });
-            });
+        runToEnd(task -> {
+          task.onStop(released::countDown);
+          task.onStop(released::await);
+          task.onStop(() -> {
+            throw new AssertionError("broken hook");
+          });
+        });
     assertEquals("", failure);
     assertTrue(released.await(1, TimeUnit.MINUTES));
   }
@@ -116,14 +113,13 @@ class StopHooksTest {
       }
     }
     String failure =
-        runToEnd(
-            task -> {
-              task.onStop(() -> closed.add("open"));
-              for (int i = 0; i < 1_000_000; i++) {
-                task.onStop(kept::incrementAndGet).close();
-                task.onStop(new ClosedChannel());
-              }
-            });
+        runToEnd(task -> {
+          task.onStop(() -> closed.add("open"));
+          for (int i = 0; i < 1_000_000; i++) {
+            task.onStop(kept::incrementAndGet).close();
+            task.onStop(new ClosedChannel());
+          }
+        });
     assertEquals("", failure);
     assertEquals(List.of("open"), closed);
     assertTrue(kept.get() < 100, kept::toString);

@@ -61,18 +61,17 @@ class DeadPeerMonitorTest {
 
     @Override
     public Optional<PathProbe> probe() {
-      return Optional.of(
-          targets -> {
-            probed.addAll(targets);
-            Set<NodeId> unanswered =
-                targets.stream()
-                    .map(Target::node)
-                    .filter(node -> dead.contains(node.value()))
-                    .collect(Collectors.toSet());
-            CompletableFuture<Set<NodeId>> result = new CompletableFuture<>();
-            time.after(Duration.ofSeconds(1), () -> result.complete(unanswered));
-            return result;
-          });
+      return Optional.of(targets -> {
+        probed.addAll(targets);
+        Set<NodeId> unanswered =
+            targets.stream()
+                .map(Target::node)
+                .filter(node -> dead.contains(node.value()))
+                .collect(Collectors.toSet());
+        CompletableFuture<Set<NodeId>> result = new CompletableFuture<>();
+        time.after(Duration.ofSeconds(1), () -> result.complete(unanswered));
+        return result;
+      });
     }
   }
 

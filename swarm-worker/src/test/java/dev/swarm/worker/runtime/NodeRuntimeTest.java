@@ -29,14 +29,13 @@ class NodeRuntimeTest {
     DockerRuntime docker =
         DockerRuntime.builder(data.resolve("docker.sock"))
             .overlayNetworks(Files.createFile(data.resolve("plugins")))
-            .decorator(
-                engine ->
-                    new ForwardingEngine(engine) {
-                      @Override
-                      public CompletionStage<EngineOffer> describe() {
-                        return new NoEngine("1").describe();
-                      }
-                    })
+            .decorator(engine ->
+                new ForwardingEngine(engine) {
+                  @Override
+                  public CompletionStage<EngineOffer> describe() {
+                    return new NoEngine("1").describe();
+                  }
+                })
             .build();
     try (NodeRuntime runtime = new NodeRuntime(data, docker, List.of(), List::of, List.of());
         Engine engine =

@@ -193,11 +193,10 @@ public final class ScriptedEngine implements Engine {
               }
               return unit(task, fakeContainer);
             })
-        .thenCompose(
-            unit ->
-                healthMillis == 0
-                    ? CompletableFuture.completedFuture(unit)
-                    : after(healthMillis, () -> unit));
+        .thenCompose(unit ->
+            healthMillis == 0
+                ? CompletableFuture.completedFuture(unit)
+                : after(healthMillis, () -> unit));
   }
 
   @Override

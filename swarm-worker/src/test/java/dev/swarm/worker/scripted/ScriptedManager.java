@@ -241,17 +241,15 @@ public final class ScriptedManager {
       if (standingUnresponsive) {
         return new CompletableFuture<>();
       }
-      return later(
-          () -> {
-            request
-                .getUpdatesList()
-                .forEach(
-                    update ->
-                        reports
-                            .computeIfAbsent(update.getTaskId(), task -> new ArrayList<>())
-                            .add(update.getStatus()));
-            return UpdateTaskStatusResponse.getDefaultInstance();
-          });
+      return later(() -> {
+        request
+            .getUpdatesList()
+            .forEach(update ->
+                reports
+                    .computeIfAbsent(update.getTaskId(), task -> new ArrayList<>())
+                    .add(update.getStatus()));
+        return UpdateTaskStatusResponse.getDefaultInstance();
+      });
     }
 
     @Override

@@ -66,9 +66,8 @@ public final class SecretEnvironmentTest {
   @Test
   void onlyOneTrailingLineBreakIsDropped() {
     Map.of("a", "a", "a\n", "a", "a\r\n", "a", "a\n\n", "a\n", " a\nb ", " a\nb ", "\n", "")
-        .forEach(
-            (stored, value) ->
-                assertEquals(List.of("KEY=" + value), resolve(key(stored)).entries()));
+        .forEach((stored, value) ->
+            assertEquals(List.of("KEY=" + value), resolve(key(stored)).entries()));
   }
 
   @Test

@@ -28,10 +28,9 @@ final class UsageSamplerTest {
   @Test
   void cpuUsageIsTheRateBetweenTwoReadingsOfTheRequestedTasks() {
     var response =
-        sample(
-            tasks ->
-                CompletableFuture.completedFuture(
-                    tasks.stream().collect(Collectors.toMap(Task::getId, task -> halfACore()))));
+        sample(tasks ->
+            CompletableFuture.completedFuture(
+                tasks.stream().collect(Collectors.toMap(Task::getId, task -> halfACore()))));
 
     assertEquals(
         Map.of("a", ResourceAmount.newBuilder().setNanoCpus(500_000_000).setMemoryBytes(7).build()),

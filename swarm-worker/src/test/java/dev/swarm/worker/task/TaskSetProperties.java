@@ -146,12 +146,11 @@ final class TaskSetProperties {
     private void assign() {
       AssignmentSet known = AssignmentSet.remembered(tasks.tasks());
       TreeMap<String, Task> wanted = new TreeMap<>();
-      desiredStates.forEach(
-          (id, state) -> {
-            if (state != TaskState.REMOVE) {
-              wanted.put(id, task(id, state));
-            }
-          });
+      desiredStates.forEach((id, state) -> {
+        if (state != TaskState.REMOVE) {
+          wanted.put(id, task(id, state));
+        }
+      });
       List<String> removed =
           known.tasks().keySet().stream().filter(id -> !wanted.containsKey(id)).toList();
       tasks.apply(new TaskChanges(List.copyOf(wanted.values()), List.of(), removed));

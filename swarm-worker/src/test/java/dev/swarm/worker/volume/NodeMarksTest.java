@@ -39,13 +39,9 @@ class NodeMarksTest {
     public List<Volume> list() {
       return Stream.of(root.toFile().list())
           .filter(name -> !name.startsWith("."))
-          .map(
-              name ->
-                  new Volume(
-                      name,
-                      "local",
-                      Map.of("dev.swarm.volume.staging", ""),
-                      Optional.of(data(name))))
+          .map(name ->
+              new Volume(
+                  name, "local", Map.of("dev.swarm.volume.staging", ""), Optional.of(data(name))))
           .toList();
     }
 

@@ -33,12 +33,11 @@ public final class BillingApplication {
             .engine(new BillingEngine(setting("DATABASE_URL"), hostname, build))
             .start();
     Runtime.getRuntime().addShutdownHook(new Thread(node::shutdown));
-    node.onRoleChange(
-        role -> {
-          if (role.isManager()) {
-            build.declare(node.client().services());
-          }
-        });
+    node.onRoleChange(role -> {
+      if (role.isManager()) {
+        build.declare(node.client().services());
+      }
+    });
     Probes.serve(node, new InetSocketAddress(address, port + 2));
   }
 

@@ -26,12 +26,11 @@ final class Verifier {
   /** Waits until the swarm is healthy, and all shards write the price of one allowed build. */
   void verify(String step, Build... allowed) throws Exception {
     Duration recovery =
-        Await.until(
-            () -> {
-              assertOneReadySwarm(step);
-              assertShardsWrite(step, allowed);
-              assertHealthy(step);
-            });
+        Await.until(() -> {
+          assertOneReadySwarm(step);
+          assertShardsWrite(step, allowed);
+          assertHealthy(step);
+        });
     String result = step + ": recovered in " + recovery.toMillis() + " ms";
     System.out.printf("%tT %s%n", System.currentTimeMillis(), result);
     if (recovery.compareTo(RECOVERY_LIMIT) > 0) {

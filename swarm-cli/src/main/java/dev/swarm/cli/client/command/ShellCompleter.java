@@ -151,10 +151,9 @@ final class ShellCompleter {
 
   private static Optional<Flag> flag(Command command, String word) {
     return command.flags().stream()
-        .filter(
-            flag ->
-                word.equals("--" + flag.name())
-                    || (flag.letter() != '\0' && word.equals("-" + flag.letter())))
+        .filter(flag ->
+            word.equals("--" + flag.name())
+                || (flag.letter() != '\0' && word.equals("-" + flag.letter())))
         .findFirst();
   }
 

@@ -89,11 +89,10 @@ public final class ClusterAdoptionFormatter {
     facts
         .node(record.first())
         .filter(_ -> record.first().isSpare())
-        .ifPresent(
-            node ->
-                out.line(
-                    "To release the spare machine, run 'swarm leave' on it, and then 'swarm node rm %s'."
-                        .formatted(node.getId())));
+        .ifPresent(node ->
+            out.line(
+                "To release the spare machine, run 'swarm leave' on it, and then 'swarm node rm %s'."
+                    .formatted(node.getId())));
     return out.toString();
   }
 

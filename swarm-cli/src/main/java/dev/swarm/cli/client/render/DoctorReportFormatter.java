@@ -57,10 +57,8 @@ public final class DoctorReportFormatter {
         .path("Checks")
         .valueStream()
         .filter(check -> check.path("Status").asText().equals(word(status)))
-        .map(
-            check ->
-                new Finding(
-                    "", status, check.path("Message").asText(), check.path("Remedy").asText()))
+        .map(check ->
+            new Finding("", status, check.path("Message").asText(), check.path("Remedy").asText()))
         .map(finding -> Printable.of(finding.text()))
         .toList();
   }

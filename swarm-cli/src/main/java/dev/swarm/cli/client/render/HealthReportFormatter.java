@@ -44,10 +44,9 @@ public final class HealthReportFormatter {
     table(terminalTextBuilder, report.path("Pending"), "SERVICE\tTASKS WAITING\tREASON");
     report
         .path("Pending")
-        .forEach(
-            tasks ->
-                terminalTextBuilder.line(
-                    cells(text(tasks, "Service"), text(tasks, "Tasks"), text(tasks, "Reason"))));
+        .forEach(tasks ->
+            terminalTextBuilder.line(
+                cells(text(tasks, "Service"), text(tasks, "Tasks"), text(tasks, "Reason"))));
     table(terminalTextBuilder, report.path("Networks"), "NETWORK\tSTATUS\tNODES\tADDRESSES IN USE");
     report.path("Networks").forEach(network -> terminalTextBuilder.line(network(network)));
     BackupFormatter.addCoverage(terminalTextBuilder, report.path("Backups"), now);
@@ -57,14 +56,11 @@ public final class HealthReportFormatter {
         "Advice (to hide one, run 'swarm update --dismiss-advice KIND'):");
     report
         .path("Advice")
-        .forEach(
-            advice ->
-                terminalTextBuilder.line(
-                    "- %s: %s: %s"
-                        .formatted(
-                            text(advice, "Kind"),
-                            text(advice, "Summary"),
-                            text(advice, "Remedy"))));
+        .forEach(advice ->
+            terminalTextBuilder.line(
+                "- %s: %s: %s"
+                    .formatted(
+                        text(advice, "Kind"), text(advice, "Summary"), text(advice, "Remedy"))));
     return ColumnAligner.align(terminalTextBuilder.toString());
   }
 

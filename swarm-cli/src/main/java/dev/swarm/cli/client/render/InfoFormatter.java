@@ -135,9 +135,8 @@ public final class InfoFormatter {
         .path("Spec")
         .path("CAConfig")
         .path("ExternalCAs")
-        .forEach(
-            ca ->
-                line("External CA", ca.path("Protocol").asText() + " " + ca.path("URL").asText()));
+        .forEach(ca ->
+            line("External CA", ca.path("Protocol").asText() + " " + ca.path("URL").asText()));
     boolean rotating = cluster.path("RootRotationInProgress").asBoolean();
     line("Root rotation", rotating ? "in progress" : "none");
     boolean locks = spec.path("EncryptionConfig").path("AutoLockManagers").asBoolean();

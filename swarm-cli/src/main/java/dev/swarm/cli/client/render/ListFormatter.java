@@ -35,14 +35,13 @@ public final class ListFormatter {
   public static ObjectNode row(Map<String, ?> fields) {
     ObjectNode row = Json.object();
     new TreeMap<>(fields)
-        .forEach(
-            (name, value) -> {
-              if (value instanceof Boolean flag) {
-                row.put(name, flag);
-              } else {
-                row.put(name, String.valueOf(value));
-              }
-            });
+        .forEach((name, value) -> {
+          if (value instanceof Boolean flag) {
+            row.put(name, flag);
+          } else {
+            row.put(name, String.valueOf(value));
+          }
+        });
     return row;
   }
 
@@ -99,13 +98,12 @@ public final class ListFormatter {
   private static JsonNode oneLine(JsonNode row) {
     ObjectNode clean = Json.object();
     row.properties()
-        .forEach(
-            field -> {
-              JsonNode value = field.getValue();
-              clean.set(
-                  field.getKey(),
-                  value.isTextual() ? clean.textNode(Printable.of(value.textValue())) : value);
-            });
+        .forEach(field -> {
+          JsonNode value = field.getValue();
+          clean.set(
+              field.getKey(),
+              value.isTextual() ? clean.textNode(Printable.of(value.textValue())) : value);
+        });
     return clean;
   }
 }

@@ -86,11 +86,10 @@ public final class PredictionFormatter {
         predictions.stream()
             .flatMap(prediction -> prediction.path("VolumesLeft").valueStream())
             .filter(left -> left.path("Lost").asBoolean())
-            .flatMap(
-                left ->
-                    left.path("Volumes")
-                        .valueStream()
-                        .map(volume -> cell(volume) + " on " + cell(left, "Node")))
+            .flatMap(left ->
+                left.path("Volumes")
+                    .valueStream()
+                    .map(volume -> cell(volume) + " on " + cell(left, "Node")))
             .distinct()
             .toList();
     return names.isEmpty()

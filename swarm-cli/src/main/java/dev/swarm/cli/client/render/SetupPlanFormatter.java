@@ -21,10 +21,8 @@ public final class SetupPlanFormatter {
     StringBuilder text = new StringBuilder("\n");
     text.append(
         plan.pool()
-            .map(
-                pool ->
-                    "Create the swarm %s, with the address pool %s:\n"
-                        .formatted(name, pool.prefix()))
+            .map(pool ->
+                "Create the swarm %s, with the address pool %s:\n".formatted(name, pool.prefix()))
             .orElse("Extend the existing swarm " + name + ":\n"));
     for (SetupPlan.Step step : plan.steps()) {
       text.append(

@@ -42,11 +42,10 @@ public final class StackPlanFormatter {
       service(service, tasks.getOrDefault(text(service, "Name"), List.of()));
     }
     tasks.keySet().removeAll(own);
-    tasks.forEach(
-        (service, affected) -> {
-          out.line("! service " + service + ": not in this stack, but affected");
-          tasks(affected);
-        });
+    tasks.forEach((service, affected) -> {
+      out.line("! service " + service + ": not in this stack, but affected");
+      tasks(affected);
+    });
     out.lineIf(!out.toString().isEmpty(), "");
     out.lineIf(
         report.findValue("Hidden") != null, "To print the hidden values, pass --show-values.");
@@ -188,9 +187,8 @@ public final class StackPlanFormatter {
               .formatted(text(error, "Kind"), text(error, "Name"), text(error, "Message")));
     }
     group(list("Pending"), task -> text(task, "Reason"))
-        .forEach(
-            (reason, tasks) ->
-                out.line("Does not fit: " + names(tasks) + " would stay pending: " + reason));
+        .forEach((reason, tasks) ->
+            out.line("Does not fit: " + names(tasks) + " would stay pending: " + reason));
     if (report.path("Changed").asBoolean()) {
       out.lineIf("Fit not checked: ", report.path("UnknownReason"));
       out.lineIf(report.path("Fits").asBoolean(), "The result fits on the cluster.");

@@ -25,10 +25,9 @@ public final class StackTableFormatter {
     List<String> names = new ArrayList<>(stacks.keySet());
     names.sort(NaturalOrderComparator.NATURAL);
     List<JsonNode> rows = new ArrayList<>(names.size());
-    names.forEach(
-        name ->
-            rows.add(
-                ListFormatter.row(Map.of("Name", name, "Services", stacks.getOrDefault(name, 0)))));
+    names.forEach(name ->
+        rows.add(
+            ListFormatter.row(Map.of("Name", name, "Services", stacks.getOrDefault(name, 0)))));
     return new ListFormatter(DEFAULT_FORMAT, heads).render(format, rows);
   }
 }

@@ -27,9 +27,8 @@ public final class StatsFormatter {
     text.append('\n').append(line(header("NODE", "TOTAL"), List.of("HOST USED", "HOST AVAILABLE")));
     report
         .path("Nodes")
-        .forEach(
-            node ->
-                text.append(line(totals(node, "Capacity"), hostMemory(node.path("HostMemory")))));
+        .forEach(node ->
+            text.append(line(totals(node, "Capacity"), hostMemory(node.path("HostMemory")))));
     if (!report.path("Tasks").isEmpty()) {
       text.append('\n').append(tasks(report));
     }
@@ -93,11 +92,9 @@ public final class StatsFormatter {
       }
     }
     StringBuilder text = new StringBuilder(byReason.isEmpty() ? "" : "\n");
-    byReason.forEach(
-        (reason, names) ->
-            text.append(
-                    Printable.of("Missing data from " + String.join(", ", names) + ": " + reason))
-                .append('\n'));
+    byReason.forEach((reason, names) ->
+        text.append(Printable.of("Missing data from " + String.join(", ", names) + ": " + reason))
+            .append('\n'));
     return text.toString();
   }
 

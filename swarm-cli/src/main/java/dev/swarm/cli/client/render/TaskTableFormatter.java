@@ -73,11 +73,9 @@ public final class TaskTableFormatter {
       List<JsonNode> services,
       Map<String, String> health) {
     Map<String, String> ports = new HashMap<>();
-    services.forEach(
-        service ->
-            ports.put(
-                service.path("ID").asText(),
-                PortFormatter.ofService(service.at("/Endpoint/Ports"))));
+    services.forEach(service ->
+        ports.put(
+            service.path("ID").asText(), PortFormatter.ofService(service.at("/Endpoint/Ports"))));
     Map<String, String> heads = heads();
     heads.put("Health", "HEALTH");
     BiConsumer<JsonNode, Map<String, String>> completion =
@@ -107,10 +105,9 @@ public final class TaskTableFormatter {
 
   private List<JsonNode> rows(Iterable<JsonNode> tasks) {
     List<NamedTask> named = new ArrayList<>();
-    tasks.forEach(
-        task ->
-            named.add(
-                new NamedTask(task, name(task), TableValueFormatter.time(task.path("CreatedAt")))));
+    tasks.forEach(task ->
+        named.add(
+            new NamedTask(task, name(task), TableValueFormatter.time(task.path("CreatedAt")))));
     named.sort(TaskTableFormatter::byNameThenNewest);
     boolean table = options.format().isEmpty() || options.format().startsWith(ListFormatter.TABLE);
     List<JsonNode> rows = new ArrayList<>(named.size());

@@ -81,10 +81,9 @@ public final class UpgradeOrderFormatter {
   private static boolean runsFirstRelease(JsonNode node) {
     return node.at("/Description/Engine/Plugins")
         .valueStream()
-        .anyMatch(
-            plugin ->
-                plugin.path("Type").asText().equals("Runtime")
-                    || plugin.path("Name").asText().equals("overlay-within-node"));
+        .anyMatch(plugin ->
+            plugin.path("Type").asText().equals("Runtime")
+                || plugin.path("Name").asText().equals("overlay-within-node"));
   }
 
   private String page(int others) {

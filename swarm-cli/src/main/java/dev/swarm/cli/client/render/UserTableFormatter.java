@@ -38,11 +38,10 @@ public final class UserTableFormatter {
     fields.put(
         "Grants",
         Stream.of("Secret", "Config", "Volume", "Setting")
-            .flatMap(
-                kind ->
-                    user.path(kind + "s")
-                        .valueStream()
-                        .map(name -> kind.toLowerCase(Locale.ROOT) + ":" + name.asText()))
+            .flatMap(kind ->
+                user.path(kind + "s")
+                    .valueStream()
+                    .map(name -> kind.toLowerCase(Locale.ROOT) + ":" + name.asText()))
             .collect(Collectors.joining(",")));
     return ListFormatter.row(fields);
   }

@@ -24,12 +24,11 @@ final class NativeCryptoInstaller {
   private static void install() {
     NativeCrypto.provider().ifPresent(NativeCryptoInstaller::register);
     NativeCrypto.failure()
-        .ifPresent(
-            failure ->
-                LOG.warn(
-                    "cannot load the native cryptography library, so the daemon uses the JDK's"
-                        + " slower implementation: {}",
-                    describe(failure)));
+        .ifPresent(failure ->
+            LOG.warn(
+                "cannot load the native cryptography library, so the daemon uses the JDK's"
+                    + " slower implementation: {}",
+                describe(failure)));
   }
 
   private static void register(Provider provider) {

@@ -180,10 +180,9 @@ public final class Daemon implements AutoCloseable {
     DaemonOptions.MetricsEndpoint served = options.metrics().get();
     served
         .nodeMetrics()
-        .watch(
-            () ->
-                new NodeMetrics.NodeMembership(
-                    node.clusterId().orElse(""), node.status().nodeId(), node.manager()));
+        .watch(() ->
+            new NodeMetrics.NodeMembership(
+                node.clusterId().orElse(""), node.status().nodeId(), node.manager()));
     return Optional.of(MetricsServer.start(served.address(), served.nodeMetrics()));
   }
 

@@ -17,9 +17,8 @@ public final class DnsStandInCommand {
   /** Returns the command line without its last argument; empty outside an installation. */
   static Optional<List<String>> commandLine() {
     return Optional.ofNullable(System.getProperty("swarm.home"))
-        .map(
-            home ->
-                List.of(Path.of(home, "bin", "swarm").toAbsolutePath().toString(), "daemon", FLAG));
+        .map(home ->
+            List.of(Path.of(home, "bin", "swarm").toAbsolutePath().toString(), "daemon", FLAG));
   }
 
   public static boolean matches(String[] arguments) {

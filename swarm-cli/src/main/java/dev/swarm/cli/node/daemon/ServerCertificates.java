@@ -41,19 +41,15 @@ final class ServerCertificates {
 
   List<NodeCondition> conditions(Instant now) {
     List<NodeCondition> found = new ArrayList<>();
-    loaded.forEach(
-        (file, chain) ->
-            chain.stream()
-                .filter(
-                    one ->
-                        DateHealthRules.isDue(
-                            one.getNotBefore().toInstant(), one.getNotAfter().toInstant(), now))
-                .map(one -> file + " is valid until " + one.getNotAfter().toInstant())
-                .forEach(
-                    detail ->
-                        found.add(
-                            new NodeCondition(
-                                NodeCondition.Kind.SERVER_CERTIFICATE_EXPIRING, detail))));
+    loaded.forEach((file, chain) ->
+        chain.stream()
+            .filter(one ->
+                DateHealthRules.isDue(
+                    one.getNotBefore().toInstant(), one.getNotAfter().toInstant(), now))
+            .map(one -> file + " is valid until " + one.getNotAfter().toInstant())
+            .forEach(detail ->
+                found.add(
+                    new NodeCondition(NodeCondition.Kind.SERVER_CERTIFICATE_EXPIRING, detail))));
     return found;
   }
 }

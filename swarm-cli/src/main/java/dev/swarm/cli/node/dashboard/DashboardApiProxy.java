@@ -68,9 +68,8 @@ final class DashboardApiProxy {
   void handle(Request request, Response response, Callback callback) {
     String path = Request.getPathInContext(request).substring(PREFIX.length());
     if (ALLOWED.stream()
-        .noneMatch(
-            each ->
-                each.method().equals(request.getMethod()) && each.path().matcher(path).matches())) {
+        .noneMatch(each ->
+            each.method().equals(request.getMethod()) && each.path().matcher(path).matches())) {
       JsonErrorHandler.send(
           response,
           ApiErrorException.notFound(

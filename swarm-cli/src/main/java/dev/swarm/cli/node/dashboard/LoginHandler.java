@@ -199,15 +199,13 @@ final class LoginHandler extends Handler.Wrapper {
     return Request.getCookies(request).stream()
         .filter(cookie -> cookie.getName().equals(name))
         .map(HttpCookie::getValue)
-        .flatMap(
-            id ->
-                loginSessions
-                    .use(id)
-                    .map(
-                        headers ->
-                            new DashboardSession(
-                                browser(request).addTo(headers), () -> loginSessions.end(id)))
-                    .stream())
+        .flatMap(id ->
+            loginSessions
+                .use(id)
+                .map(headers ->
+                    new DashboardSession(
+                        browser(request).addTo(headers), () -> loginSessions.end(id)))
+                .stream())
         .findFirst();
   }
 

@@ -66,10 +66,8 @@ final class NamespaceMachineSimulator {
   static List<String> missing() {
     List<String> path = List.of(System.getenv().getOrDefault("PATH", "").split(":", -1));
     return PROGRAMS.stream()
-        .filter(
-            program ->
-                path.stream()
-                    .noneMatch(pathEntry -> Files.isExecutable(Path.of(pathEntry, program))))
+        .filter(program ->
+            path.stream().noneMatch(pathEntry -> Files.isExecutable(Path.of(pathEntry, program))))
         .toList();
   }
 

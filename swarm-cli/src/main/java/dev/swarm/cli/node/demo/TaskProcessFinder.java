@@ -61,13 +61,12 @@ final class TaskProcessFinder {
    */
   private static Optional<ProcessHandle> supervisor(Path task) throws IOException {
     return read(task.resolve("shim"))
-        .filter(
-            process ->
-                process
-                    .info()
-                    .commandLine()
-                    .filter(line -> line.contains(task.toString()))
-                    .isPresent());
+        .filter(process ->
+            process
+                .info()
+                .commandLine()
+                .filter(line -> line.contains(task.toString()))
+                .isPresent());
   }
 
   private static Optional<ProcessHandle> read(Path file) throws IOException {

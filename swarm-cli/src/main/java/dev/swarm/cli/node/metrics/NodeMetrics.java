@@ -164,11 +164,10 @@ public final class NodeMetrics implements AutoCloseable {
                 MultiGauge.Row.of(Tags.of("swarm_id", now.swarm(), "node_id", now.node()), 1)),
         true);
     Optional<Diagnosis> health = now.manager().flatMap(Manager::monitoredHealth);
-    services.ifPresent(
-        gauges -> {
-          gauges.update(health.map(found -> found.report().facts().services()).orElse(List.of()));
-          gauges.updateProblems(health.map(Diagnosis::problems).orElse(List.of()));
-        });
+    services.ifPresent(gauges -> {
+      gauges.update(health.map(found -> found.report().facts().services()).orElse(List.of()));
+      gauges.updateProblems(health.map(Diagnosis::problems).orElse(List.of()));
+    });
     return registry.scrape();
   }
 

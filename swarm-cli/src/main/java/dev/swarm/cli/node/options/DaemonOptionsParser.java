@@ -103,11 +103,10 @@ public final class DaemonOptionsParser {
         hostname,
         Optional.of(daemonSettings.text(METRICS_ADDR))
             .filter(address -> !address.isEmpty())
-            .map(
-                address ->
-                    new MetricsEndpoint(
-                        MetricsAddressParser.parse(address),
-                        daemonSettings.isOn(METRICS_SERVICE_NAMES))),
+            .map(address ->
+                new MetricsEndpoint(
+                    MetricsAddressParser.parse(address),
+                    daemonSettings.isOn(METRICS_SERVICE_NAMES))),
         DashboardFlags.of(daemonSettings).parse(listenAddresses.sockets()),
         BootstrapFlags.parse(daemonSettings));
   }
@@ -139,12 +138,11 @@ public final class DaemonOptionsParser {
       for (String key : value.split(",", -1)) {
         allowed.add(
             Privilege.withKey(key.strip())
-                .orElseThrow(
-                    () ->
-                        invalid(
-                            "--allow-privilege must be devices, gpus, security-opt or privileged,"
-                                + " not "
-                                + value)));
+                .orElseThrow(() ->
+                    invalid(
+                        "--allow-privilege must be devices, gpus, security-opt or privileged,"
+                            + " not "
+                            + value)));
       }
     }
     if (!hasEngine && !allowed.isEmpty()) {

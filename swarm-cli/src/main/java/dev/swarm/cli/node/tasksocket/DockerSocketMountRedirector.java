@@ -36,12 +36,11 @@ public final class DockerSocketMountRedirector extends ForwardingEngine {
   @Override
   public CompletionStage<EngineOffer> describe() {
     return super.describe()
-        .thenApply(
-            offer ->
-                new EngineOffer(
-                    offer.platform(),
-                    offer.resources(),
-                    offer.engine().toBuilder().addPlugins(ReadOnlySocket.PLUGIN).build()));
+        .thenApply(offer ->
+            new EngineOffer(
+                offer.platform(),
+                offer.resources(),
+                offer.engine().toBuilder().addPlugins(ReadOnlySocket.PLUGIN).build()));
   }
 
   @Override

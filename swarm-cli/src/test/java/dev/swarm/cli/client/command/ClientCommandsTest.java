@@ -563,11 +563,10 @@ class ClientCommandsTest {
     assertEquals("web.1.t1@manager0    | hello world\n", outcome.out(), outcome.err());
     assertTrue(
         outcome.requests().stream()
-            .anyMatch(
-                r ->
-                    r.path()
-                        .equals(
-                            "/services/web/logs?stdout=1&stderr=1&tail=5&follow=1&details=1&since=1772366340.000000000")));
+            .anyMatch(r ->
+                r.path()
+                    .equals(
+                        "/services/web/logs?stdout=1&stderr=1&tail=5&follow=1&details=1&since=1772366340.000000000")));
     assertEquals(line, run(logging, "service", "logs", "--raw", "web").out());
     Outcome none = run(cluster(), "service", "logs", "nope");
     assertEquals("no such task or service: nope\n", none.err());

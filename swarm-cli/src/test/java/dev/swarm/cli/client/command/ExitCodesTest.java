@@ -36,12 +36,11 @@ class ExitCodesTest {
   static Stream<Arguments> amounts() {
     return Stream.of("service create", "init")
         .map(CommandCatalog::get)
-        .flatMap(
-            command ->
-                command.flags().stream()
-                    .filter(flag -> NEGATIVE.containsKey(flag.label()))
-                    .filter(flag -> !SIGNED.contains(flag.name()))
-                    .map(flag -> Arguments.of(command.path(), flag)));
+        .flatMap(command ->
+            command.flags().stream()
+                .filter(flag -> NEGATIVE.containsKey(flag.label()))
+                .filter(flag -> !SIGNED.contains(flag.name()))
+                .map(flag -> Arguments.of(command.path(), flag)));
   }
 
   @ParameterizedTest

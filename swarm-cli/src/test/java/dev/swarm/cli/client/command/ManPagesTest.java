@@ -12,12 +12,11 @@ class ManPagesTest {
   @Test
   void everyCommandHasAManPage() {
     assertEquals(CommandCatalog.PATHS.size() + 4, pages.size());
-    pages.forEach(
-        (name, page) -> {
-          String first = page.lines().findFirst().orElse("");
-          assertTrue(first.startsWith(".TH \"" + name.replace(".1", "") + "\" 1 "), first);
-          assertTrue(page.contains("\n.SH \"SYNOPSIS\"\n"), name);
-        });
+    pages.forEach((name, page) -> {
+      String first = page.lines().findFirst().orElse("");
+      assertTrue(first.startsWith(".TH \"" + name.replace(".1", "") + "\" 1 "), first);
+      assertTrue(page.contains("\n.SH \"SYNOPSIS\"\n"), name);
+    });
   }
 
   @Test

@@ -60,14 +60,13 @@ final class RoundTripsTest {
             "{name: app, services: {a: {image: a}, b: {image: b}}}");
     AtomicInteger batches = new AtomicInteger();
     try (TlsTestServer server =
-        new TlsTestServer(
-            (request, socket) -> {
-              // Pipelined requests arrive in one TLS record.
-              if (socket.getInputStream().available() == 0) {
-                batches.incrementAndGet();
-              }
-              return TlsTestServer.reply(socket, respond(request));
-            })) {
+        new TlsTestServer((request, socket) -> {
+          // Pipelined requests arrive in one TLS record.
+          if (socket.getInputStream().available() == 0) {
+            batches.incrementAndGet();
+          }
+          return TlsTestServer.reply(socket, respond(request));
+        })) {
       Path credential =
           Files.writeString(folder.resolve("credential"), TlsTestServer.credential(server));
 

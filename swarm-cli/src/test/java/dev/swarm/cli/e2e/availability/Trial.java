@@ -148,10 +148,9 @@ final class Trial {
     return cluster
         .run("service ps -q -f node=manager -f desired-state=running", service)
         .lines()
-        .map(
-            task ->
-                cluster.run(
-                    "inspect --type=task -f", "{{.Status.State}} {{json .Status.Timestamp}}", task))
+        .map(task ->
+            cluster.run(
+                "inspect --type=task -f", "{{.Status.State}} {{json .Status.Timestamp}}", task))
         .filter(status -> status.startsWith("running "))
         .map(status -> Instant.parse(status.split("\"", -1)[1]))
         .findFirst();

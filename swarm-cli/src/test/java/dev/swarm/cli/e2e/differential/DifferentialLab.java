@@ -108,15 +108,14 @@ final class DifferentialLab implements AutoCloseable {
             .find("/containers/" + id + "/json")
             .map(details -> details.path("State"))
             .filter(state -> state.path("Status").asText().equals("running"))
-            .map(
-                state ->
-                    new Container(
-                        host,
-                        id,
-                        state.path("Pid").asLong(),
-                        name.group(1),
-                        Integer.parseInt(name.group(2)),
-                        state.at("/Health/Status").asText()))
+            .map(state ->
+                new Container(
+                    host,
+                    id,
+                    state.path("Pid").asLong(),
+                    name.group(1),
+                    Integer.parseInt(name.group(2)),
+                    state.at("/Health/Status").asText()))
             .ifPresent(containers::add);
       }
     } catch (IOException e) {

@@ -306,10 +306,9 @@ final class DifferentialRun {
         adopted
             ? Optional.of(subject.client())
             : subject.containers().stream()
-                .filter(
-                    container ->
-                        project.mounts().contains(container.service() + " named:/named")
-                            || project.mounts().contains(container.service() + " ./data:/data"))
+                .filter(container ->
+                    project.mounts().contains(container.service() + " named:/named")
+                        || project.mounts().contains(container.service() + " ./data:/data"))
                 .map(Container::host)
                 .findFirst();
     if (node.isEmpty()) {

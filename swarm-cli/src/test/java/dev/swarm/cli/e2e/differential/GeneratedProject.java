@@ -236,12 +236,11 @@ final class GeneratedProject {
             "60s",
             "start_interval",
             "300ms"));
-    optional.forEach(
-        (key, value) -> {
-          if (oneIn(key.equals("healthcheck") ? 2 : 5)) {
-            service.put(key, value);
-          }
-        });
+    optional.forEach((key, value) -> {
+      if (oneIn(key.equals("healthcheck") ? 2 : 5)) {
+        service.put(key, value);
+      }
+    });
     if (!services.isEmpty() && oneIn(3)) {
       service.put("depends_on", List.of(any(services.keySet())));
     }
@@ -381,36 +380,32 @@ final class GeneratedProject {
   /** Returns the Compose file. JSON is YAML, and needs no decisions about quotes. */
   String text() {
     Map<String, Object> all = new LinkedHashMap<>();
-    services.forEach(
-        (name, given) -> {
-          Map<String, Object> service = new TreeMap<>(given);
-          if (given.containsKey("build") && name.equals("Admin")) {
-            service.put(
-                "image",
-                "${COMPOSE_PROJECT_NAME}-admin"); // Docker Compose would derive an invalid name
-          }
-          service.put("entrypoint", List.of("sh", "-c", PROGRAM, name));
-          if (given.get("healthcheck") instanceof Map<?, ?> check) {
-            Map<Object, Object> own = new TreeMap<>(check);
-            own.put(
-                "test",
-                check.get("test")
-                    + " && timeout 5 wget -qO /dev/null http://"
-                    + name
-                    + ":8000/who");
-            service.put("healthcheck", own);
-          }
-          service.put(
-              "deploy",
+    services.forEach((name, given) -> {
+      Map<String, Object> service = new TreeMap<>(given);
+      if (given.containsKey("build") && name.equals("Admin")) {
+        service.put(
+            "image",
+            "${COMPOSE_PROJECT_NAME}-admin"); // Docker Compose would derive an invalid name
+      }
+      service.put("entrypoint", List.of("sh", "-c", PROGRAM, name));
+      if (given.get("healthcheck") instanceof Map<?, ?> check) {
+        Map<Object, Object> own = new TreeMap<>(check);
+        own.put(
+            "test",
+            check.get("test") + " && timeout 5 wget -qO /dev/null http://" + name + ":8000/who");
+        service.put("healthcheck", own);
+      }
+      service.put(
+          "deploy",
+          Map.of(
+              "update_config",
+              Map.of("monitor", "200ms"),
+              "placement",
               Map.of(
-                  "update_config",
-                  Map.of("monitor", "200ms"),
-                  "placement",
-                  Map.of(
-                      "constraints",
-                      node.map(host -> List.of("node.hostname==" + host)).orElse(List.of()))));
-          all.put(name, service);
-        });
+                  "constraints",
+                  node.map(host -> List.of("node.hostname==" + host)).orElse(List.of()))));
+      all.put(name, service);
+    });
     try {
       return JsonMapper.builder()
           .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)

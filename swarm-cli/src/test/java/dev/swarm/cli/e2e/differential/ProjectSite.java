@@ -89,9 +89,8 @@ record ProjectSite(
   static boolean isComplete(List<String> facts) {
     return facts.stream()
         .filter(fact -> fact.matches("\\S+#\\d+ runs .*"))
-        .allMatch(
-            fact ->
-                !fact.endsWith("starting") && facts.contains(fact.split(" ", 2)[0] + ": probed"));
+        .allMatch(fact ->
+            !fact.endsWith("starting") && facts.contains(fact.split(" ", 2)[0] + ": probed"));
   }
 
   /** Returns each container's service and health, without a probe. */

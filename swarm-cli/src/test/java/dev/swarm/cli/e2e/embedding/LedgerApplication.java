@@ -71,10 +71,9 @@ final class LedgerApplication {
           line
               + "="
               + swarm.nodes().list().stream()
-                  .filter(
-                      each ->
-                          each.hasManagerStatus()
-                              && each.getStatus().getState() == NodeStatus.State.READY)
+                  .filter(each ->
+                      each.hasManagerStatus()
+                          && each.getStatus().getState() == NodeStatus.State.READY)
                   .sorted(Comparator.comparing(each -> !each.getManagerStatus().getLeader()))
                   .map(each -> each.getDescription().getHostname())
                   .collect(Collectors.joining()));

@@ -46,16 +46,15 @@ final class ShardedApplication {
             .start();
     Runtime.getRuntime().addShutdownHook(new Thread(node::shutdown));
     SwarmClient swarm = node.client();
-    node.onRoleChange(
-        role -> {
-          if (role.isManager()) {
-            swarm
-                .services()
-                .apply(
-                    generic("shards", "shard", "v" + version).replicas(3 + 3 * version).sharded(),
-                    version);
-          }
-        });
+    node.onRoleChange(role -> {
+      if (role.isManager()) {
+        swarm
+            .services()
+            .apply(
+                generic("shards", "shard", "v" + version).replicas(3 + 3 * version).sharded(),
+                version);
+      }
+    });
     node.reconcile(
         swarm.tasks(),
         Map.of(),
@@ -78,10 +77,9 @@ final class ShardedApplication {
     List<Node> nodes = node.client().nodes().list();
     Map<String, Long> shards =
         node.client().tasks().list().stream()
-            .filter(
-                task ->
-                    task.getDesiredState() == TaskState.RUNNING
-                        && task.getStatus().getState() == TaskState.RUNNING)
+            .filter(task ->
+                task.getDesiredState() == TaskState.RUNNING
+                    && task.getStatus().getState() == TaskState.RUNNING)
             .collect(Collectors.groupingBy(Task::getNodeId, Collectors.counting()));
     return " managers=%d nodes=%d shards=%s problems=%s"
         .formatted(

@@ -38,16 +38,15 @@ final class Boot {
 
   void start(SwarmNode.Builder builder) {
     BY_DIRECTORY.put(machine.directory, this);
-    onOwnThread(
-        () -> {
-          try {
-            node.complete(builder.open());
-            node.join().resume();
-          } catch (IOException e) {
-            node.completeExceptionally(e);
-            throw new UncheckedIOException(e);
-          }
-        });
+    onOwnThread(() -> {
+      try {
+        node.complete(builder.open());
+        node.join().resume();
+      } catch (IOException e) {
+        node.completeExceptionally(e);
+        throw new UncheckedIOException(e);
+      }
+    });
   }
 
   /** Returns empty before the start and after a crash. */

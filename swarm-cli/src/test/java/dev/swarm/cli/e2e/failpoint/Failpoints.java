@@ -154,11 +154,8 @@ final class Failpoints {
     return entries.reversed().stream()
         .filter(LogEntryProto::hasConfigurationEntry)
         .findFirst()
-        .map(
-            entry ->
-                entry.getConfigurationEntry().getOldPeersCount() > 0
-                    ? "old and new voters"
-                    : "voters")
+        .map(entry ->
+            entry.getConfigurationEntry().getOldPeersCount() > 0 ? "old and new voters" : "voters")
         .orElse("changes");
   }
 }

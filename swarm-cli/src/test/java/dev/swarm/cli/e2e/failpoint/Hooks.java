@@ -76,9 +76,8 @@ public final class Hooks {
 
   public static void published(Path file) {
     Boot.owning(file)
-        .ifPresent(
-            boot ->
-                boot.reached("wrote " + file.getFileName().toString().replaceAll("-?\\d.*", "")));
+        .ifPresent(boot ->
+            boot.reached("wrote " + file.getFileName().toString().replaceAll("-?\\d.*", "")));
   }
 
   public static void deleting(Path directory) {

@@ -277,10 +277,8 @@ final class Operator {
   static void concurrently(List<Machine> machines, Consumer<Machine> command) {
     CompletableFuture.allOf(
             machines.stream()
-                .map(
-                    machine ->
-                        CompletableFuture.runAsync(
-                            () -> command.accept(machine), NodeThreads::start))
+                .map(machine ->
+                    CompletableFuture.runAsync(() -> command.accept(machine), NodeThreads::start))
                 .toArray(CompletableFuture<?>[]::new))
         .join();
   }

@@ -84,17 +84,15 @@ final class Workload implements AutoCloseable {
 
   /** Makes the leader's next milliseconds overlap with reads. */
   void burst() {
-    NodeThreads.start(
-        () ->
-            swarm
-                .leader()
-                .ifPresent(
-                    leader -> {
-                      for (int i = 0; i < BURST_READS; i++) {
-                        NodeThreads.start(() -> read(leader));
-                        Poller.pause(Duration.ofMillis(1));
-                      }
-                    }));
+    NodeThreads.start(() ->
+        swarm
+            .leader()
+            .ifPresent(leader -> {
+              for (int i = 0; i < BURST_READS; i++) {
+                NodeThreads.start(() -> read(leader));
+                Poller.pause(Duration.ofMillis(1));
+              }
+            }));
   }
 
   boolean read(Machine machine) {
@@ -126,12 +124,11 @@ final class Workload implements AutoCloseable {
     NodeId bystander = new NodeId(swarm.machine(TrialSwarm.BYSTANDER).id());
     manager
         .when(state -> state.nodes().find(bystander).filter(Node::isDown).isPresent())
-        .thenRun(
-            () -> {
-              if (!boot.hasCrashed()) {
-                sawBystanderDown = true;
-              }
-            });
+        .thenRun(() -> {
+          if (!boot.hasCrashed()) {
+            sawBystanderDown = true;
+          }
+        });
   }
 
   boolean write(Machine machine) {

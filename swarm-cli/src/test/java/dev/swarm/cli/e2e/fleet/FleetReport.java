@@ -124,10 +124,9 @@ final class FleetReport {
 
   private static Optional<Double> taskMegabytes(RunResult run) {
     return run.step(FleetStep.TASKS)
-        .flatMap(
-            after ->
-                run.step(FleetStep.JOIN)
-                    .map(before -> after.residentMegabytes() - before.residentMegabytes()));
+        .flatMap(after ->
+            run.step(FleetStep.JOIN)
+                .map(before -> after.residentMegabytes() - before.residentMegabytes()));
   }
 
   private interface Metric {

@@ -223,13 +223,12 @@ final class FleetRun {
             () -> {
               while (samples.size() < CRASH_SAMPLES) {
                 samples.add(
-                    sample(
-                        () -> {
-                          for (int crash = 0; crash < CRASHES_PER_SAMPLE; crash++) {
-                            crashTask(samples.size() * CRASHES_PER_SAMPLE + crash);
-                            Poller.pause(AFTER_CRASH);
-                          }
-                        }));
+                    sample(() -> {
+                      for (int crash = 0; crash < CRASHES_PER_SAMPLE; crash++) {
+                        crashTask(samples.size() * CRASHES_PER_SAMPLE + crash);
+                        Poller.pause(AFTER_CRASH);
+                      }
+                    }));
               }
             });
     record(FleetStep.CRASH, StepResult.median(samples));
@@ -274,11 +273,10 @@ final class FleetRun {
         measure(
             FleetStep.UPDATE,
             () -> {
-              forEachService(
-                  index -> {
-                    api.updateService(serviceIds.get(index), load, index, revision);
-                    return index;
-                  });
+              forEachService(index -> {
+                api.updateService(serviceIds.get(index), load, index, revision);
+                return index;
+              });
               awaitTasksOnAgents();
               awaitManager(
                   "all updates are complete", () -> api.completedUpdates() == load.services());

@@ -18,10 +18,9 @@ public final class Concurrently {
   public static <T> void forEach(Collection<T> items, Consumer<T> action) {
     CompletableFuture<?>[] running =
         items.stream()
-            .map(
-                item ->
-                    CompletableFuture.runAsync(
-                        () -> action.accept(item), Thread.ofPlatform().daemon()::start))
+            .map(item ->
+                CompletableFuture.runAsync(
+                    () -> action.accept(item), Thread.ofPlatform().daemon()::start))
             .toArray(CompletableFuture<?>[]::new);
     try {
       CompletableFuture.allOf(running).join();

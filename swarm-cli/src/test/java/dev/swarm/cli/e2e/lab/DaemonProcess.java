@@ -150,9 +150,8 @@ public final class DaemonProcess {
     assertTrue(running != null && running.isAlive(), "the daemon of " + host + " is not running");
     running
         .children()
-        .forEach(
-            child ->
-                ExternalCommands.run(List.of("kill", signal, Long.toString(child.pid()))).ok());
+        .forEach(child ->
+            ExternalCommands.run(List.of("kill", signal, Long.toString(child.pid()))).ok());
   }
 
   CommandResult swarm(String... arguments) {

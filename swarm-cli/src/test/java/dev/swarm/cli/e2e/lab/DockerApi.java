@@ -57,17 +57,16 @@ public final class DockerApi implements AutoCloseable {
     DockerHttpClient.Response reply = open(path);
     Thread.ofPlatform()
         .daemon()
-        .start(
-            () -> {
-              try (MappingIterator<JsonNode> objects =
-                  MAPPER.readerFor(JsonNode.class).readValues(reply.getBody())) {
-                while (objects.hasNextValue()) {
-                  reader.accept(objects.nextValue());
-                }
-              } catch (IOException closed) {
-                // The stream ends with the test.
-              }
-            });
+        .start(() -> {
+          try (MappingIterator<JsonNode> objects =
+              MAPPER.readerFor(JsonNode.class).readValues(reply.getBody())) {
+            while (objects.hasNextValue()) {
+              reader.accept(objects.nextValue());
+            }
+          } catch (IOException closed) {
+            // The stream ends with the test.
+          }
+        });
     return reply;
   }
 

@@ -24,13 +24,12 @@ final class StandInServer implements AutoCloseable {
   /** {@code commands} turns a stand-in's name and arguments into the command to run. */
   StandInServer(UnaryOperator<List<String>> commands) throws IOException {
     this.commands = commands;
-    inBackground(
-        () -> {
-          while (true) {
-            Socket caller = listener.accept();
-            inBackground(() -> serve(caller));
-          }
-        });
+    inBackground(() -> {
+      while (true) {
+        Socket caller = listener.accept();
+        inBackground(() -> serve(caller));
+      }
+    });
   }
 
   int port() {
@@ -89,14 +88,13 @@ final class StandInServer implements AutoCloseable {
   private static Thread inBackground(Job job) {
     return Thread.ofPlatform()
         .daemon()
-        .start(
-            () -> {
-              try {
-                job.run();
-              } catch (IOException | InterruptedException ended) {
-                // The caller or the test has ended.
-              }
-            });
+        .start(() -> {
+          try {
+            job.run();
+          } catch (IOException | InterruptedException ended) {
+            // The caller or the test has ended.
+          }
+        });
   }
 
   @Override

@@ -136,15 +136,14 @@ public final class SwarmDriver {
   }
 
   public static void awaitContainers(Map<Host, Integer> wanted) {
-    wanted.forEach(
-        (host, count) ->
-            Poller.await(
-                count + " containers on " + host,
-                LIMIT,
-                () -> {
-                  List<String> tasks = host.engine().tasks();
-                  assertTrue(tasks.size() == count, () -> "there are " + tasks);
-                  return true;
-                }));
+    wanted.forEach((host, count) ->
+        Poller.await(
+            count + " containers on " + host,
+            LIMIT,
+            () -> {
+              List<String> tasks = host.engine().tasks();
+              assertTrue(tasks.size() == count, () -> "there are " + tasks);
+              return true;
+            }));
   }
 }

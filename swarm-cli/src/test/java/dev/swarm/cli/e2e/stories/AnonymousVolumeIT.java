@@ -266,12 +266,8 @@ final class AnonymousVolumeIT {
   private List<Container> running(String service) {
     String filter = "label=com.docker.swarm.service.name=" + service;
     return started.stream()
-        .flatMap(
-            host ->
-                host.docker("ps", "-q", "-f", filter)
-                    .ok()
-                    .lines()
-                    .map(id -> new Container(host, id)))
+        .flatMap(host ->
+            host.docker("ps", "-q", "-f", filter).ok().lines().map(id -> new Container(host, id)))
         .toList();
   }
 

@@ -118,14 +118,13 @@ final class ApiLatencyBenchmark {
       try (ApiClient client = client(first);
           ApiClient other = client(second)) {
         init.measure(() -> init(client));
-        firstCalls.measure(
-            () -> {
-              for (int turn = 0; turn < FIRST_TURNS; turn++) {
-                createConfig(client);
-                listServices(client);
-                askEngine(client);
-              }
-            });
+        firstCalls.measure(() -> {
+          for (int turn = 0; turn < FIRST_TURNS; turn++) {
+            createConfig(client);
+            listServices(client);
+            askEngine(client);
+          }
+        });
         leave.measure(() -> leave(client));
         init(client);
         JsonNode swarm = client.get(RequestTarget.of("swarm"));

@@ -226,10 +226,8 @@ final class BackendChangeKernelIT {
   }
 
   private static void await(List<Path> logs, String text, long lines) {
-    logs.forEach(
-        log ->
-            Poller.await(
-                log.getFileName() + " has " + text, LIMIT, () -> count(log, text) >= lines));
+    logs.forEach(log ->
+        Poller.await(log.getFileName() + " has " + text, LIMIT, () -> count(log, text) >= lines));
   }
 
   private static void send(List<Path> logs, String word) throws IOException {

@@ -80,12 +80,11 @@ final class ClientLibrariesIT {
           () ->
               events.stream()
                   .map(Event::getActor)
-                  .anyMatch(
-                      actor ->
-                          actor != null
-                              && actor.getAttributes() != null
-                              && id.equals(actor.getAttributes().get("service.id"))
-                              && "running".equals(actor.getAttributes().get("state"))));
+                  .anyMatch(actor ->
+                      actor != null
+                          && actor.getAttributes() != null
+                          && id.equals(actor.getAttributes().get("service.id"))
+                          && "running".equals(actor.getAttributes().get("state"))));
 
       Service before = docker.inspectServiceCmd("from-java").exec();
       long version = Objects.requireNonNull(Objects.requireNonNull(before.getVersion()).getIndex());
@@ -149,11 +148,10 @@ final class ClientLibrariesIT {
         LIMIT,
         () ->
             events.stream()
-                .anyMatch(
-                    event ->
-                        event.getType() == type
-                            && action.equals(event.getAction())
-                            && id.equals(Objects.requireNonNull(event.getActor()).getId())));
+                .anyMatch(event ->
+                    event.getType() == type
+                        && action.equals(event.getAction())
+                        && id.equals(Objects.requireNonNull(event.getActor()).getId())));
   }
 
   private static void awaitRunning(DockerClient docker, int count, String word) {

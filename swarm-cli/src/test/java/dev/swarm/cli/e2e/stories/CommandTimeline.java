@@ -75,12 +75,11 @@ record CommandTimeline(Host server, Function<String, CommandResult> shell) {
     List<Event> polls =
         events.stream().filter(event -> event.text().matches("GET /stacks/.*/deploy")).toList();
     return events.stream()
-        .filter(
-            event ->
-                polls.isEmpty()
-                    || event.text().startsWith("engine")
-                    || event.epochMillis() <= polls.getFirst().epochMillis()
-                    || event.epochMillis() >= polls.getLast().epochMillis())
+        .filter(event ->
+            polls.isEmpty()
+                || event.text().startsWith("engine")
+                || event.epochMillis() <= polls.getFirst().epochMillis()
+                || event.epochMillis() >= polls.getLast().epochMillis())
         .toList();
   }
 }

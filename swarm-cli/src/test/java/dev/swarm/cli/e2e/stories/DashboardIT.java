@@ -41,16 +41,15 @@ final class DashboardIT {
     List<Host> workers = List.of(testEnvironment.host("worker0"), lost);
     Stream.concat(Stream.of(manager), workers.stream())
         .parallel()
-        .forEach(
-            host ->
-                host.daemon()
-                    .start(
-                        "--engine",
-                        "none",
-                        "--runtime",
-                        "process",
-                        "--process-users",
-                        "200000-200999"));
+        .forEach(host ->
+            host.daemon()
+                .start(
+                    "--engine",
+                    "none",
+                    "--runtime",
+                    "process",
+                    "--process-users",
+                    "200000-200999"));
     manager.swarm("init", "--advertise-addr", manager.address()).ok();
     SwarmDriver swarm = SwarmDriver.of(manager);
     String token = swarm.workerToken();

@@ -80,20 +80,18 @@ final class DeployBenchmark {
           other.measure("s" + round, resolve, first, second);
         }
       }
-      others.forEach(
-          (name, other) -> {
-            lab.journal().compared("a new stack against " + name, ours.create(), other.create(), 1);
-            lab.journal().compared("an update against " + name, ours.update(), other.update(), 1);
-          });
+      others.forEach((name, other) -> {
+        lab.journal().compared("a new stack against " + name, ours.create(), other.create(), 1);
+        lab.journal().compared("an update against " + name, ours.update(), other.update(), 1);
+      });
     }
   }
 
   private static String stack(int version) {
     return IntStream.range(0, SERVICES)
-        .mapToObj(
-            i ->
-                "  s%d: {image: 'localhost:5000/a:%d', environment: {V: '%d'}, deploy: {replicas: 0}}\n"
-                    .formatted(i, i, version))
+        .mapToObj(i ->
+            "  s%d: {image: 'localhost:5000/a:%d', environment: {V: '%d'}, deploy: {replicas: 0}}\n"
+                .formatted(i, i, version))
         .collect(Collectors.joining("", "version: '3.8'\nservices:\n", ""));
   }
 
@@ -122,13 +120,12 @@ final class DeployBenchmark {
     hosts.forEach(host -> host.daemon().useLauncher(launcher).start());
     form(hosts, (host, words) -> host.swarm(words.split(" ")));
     // Docker's client detaches by default, and its older versions reject the flag.
-    return new Side(
-        words ->
-            hosts
-                .getFirst()
-                .swarm(
-                    Stream.concat(Stream.of(words), Stream.of("--detach=true"))
-                        .toArray(String[]::new)));
+    return new Side(words ->
+        hosts
+            .getFirst()
+            .swarm(
+                Stream.concat(Stream.of(words), Stream.of("--detach=true"))
+                    .toArray(String[]::new)));
   }
 
   private static void form(List<Host> hosts, BiFunction<Host, String, CommandResult> run) {

@@ -176,12 +176,11 @@ final class DifferentialTestSwarm {
         .filter(entry -> entry.getValue().equals(address))
         .map(Map.Entry::getKey)
         .findFirst()
-        .orElseGet(
-            () ->
-                address
-                    .replaceFirst("^172\\.\\d+\\.0\\.(?![01]$)\\d+$", "<gwbridge>")
-                    .replaceFirst("^172\\.\\d+\\.0\\.", "gwbridge.")
-                    .replaceFirst("^10\\.0\\.0\\.(?!0$)\\d+$", "<node@ingress>"));
+        .orElseGet(() ->
+            address
+                .replaceFirst("^172\\.\\d+\\.0\\.(?![01]$)\\d+$", "<gwbridge>")
+                .replaceFirst("^172\\.\\d+\\.0\\.", "gwbridge.")
+                .replaceFirst("^10\\.0\\.0\\.(?!0$)\\d+$", "<node@ingress>"));
   }
 
   @Override

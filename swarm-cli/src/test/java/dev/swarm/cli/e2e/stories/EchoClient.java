@@ -39,13 +39,12 @@ record EchoClient(Function<List<String>, CommandResult> place) {
   }
 
   static EchoClient from(Host host, long pid) {
-    return new EchoClient(
-        words -> {
-          List<String> inside =
-              new ArrayList<>(List.of("nsenter", "-t", Long.toString(pid), "--net", "--"));
-          inside.addAll(words);
-          return host.run(inside.toArray(String[]::new));
-        });
+    return new EchoClient(words -> {
+      List<String> inside =
+          new ArrayList<>(List.of("nsenter", "-t", Long.toString(pid), "--net", "--"));
+      inside.addAll(words);
+      return host.run(inside.toArray(String[]::new));
+    });
   }
 
   private CommandResult bash(String script, String... arguments) {

@@ -201,12 +201,11 @@ final class EncryptedOverlayIT {
     assertTrue(in("one", "ip link show eth0").ok().contains(" mtu 1424 "));
 
     List<String> packets =
-        capture(
-            () -> {
-              assertReaches("one", "-s 1396 " + TWO);
-              assertReaches("two", "10.20.1.201");
-              assertEquals("300000", in("one", "wget -qO- " + VIP + "/file | wc -c").line());
-            });
+        capture(() -> {
+          assertReaches("one", "-s 1396 " + TWO);
+          assertReaches("two", "10.20.1.201");
+          assertEquals("300000", in("one", "wget -qO- " + VIP + "/file | wc -c").line());
+        });
 
     assertOnlyEsp(packets);
     assertTrue(packets.stream().anyMatch(line -> line.endsWith("length 1480")), packets::toString);
@@ -276,19 +275,18 @@ final class EncryptedOverlayIT {
 
   private void trafficStaysEncryptedDuringKeyRotation() {
     List<String> packets =
-        capture(
-            () -> {
-              String ping = in("one", "ping -i 0.1 " + TWO + " >/dev/null 2>&1 & echo $!").line();
-              rotateTo(FIRST_KEY + 1, alpha);
-              assertReaches("one", TWO);
-              assertReaches("one", DOCKER_TASK);
-              rotateTo(FIRST_KEY + 1, beta);
-              rotateTo(FIRST_KEY + 2, beta);
-              assertReaches("one", TWO);
-              rotateTo(FIRST_KEY + 2, alpha);
-              assertReaches("one", TWO);
-              guest.run("kill " + ping).ok();
-            });
+        capture(() -> {
+          String ping = in("one", "ping -i 0.1 " + TWO + " >/dev/null 2>&1 & echo $!").line();
+          rotateTo(FIRST_KEY + 1, alpha);
+          assertReaches("one", TWO);
+          assertReaches("one", DOCKER_TASK);
+          rotateTo(FIRST_KEY + 1, beta);
+          rotateTo(FIRST_KEY + 2, beta);
+          assertReaches("one", TWO);
+          rotateTo(FIRST_KEY + 2, alpha);
+          assertReaches("one", TWO);
+          guest.run("kill " + ping).ok();
+        });
 
     assertOnlyEsp(packets);
     assertTrue(packets.toString().contains("spi=0x2420c28b"), "alpha sent with the third key");
@@ -318,11 +316,10 @@ final class EncryptedOverlayIT {
     rotateTo(FIRST_KEY + 2, alpha);
     rotateTo(FIRST_KEY + 2, beta);
     assertOnlyEsp(
-        capture(
-            () -> {
-              assertReaches("one", "-s 1422 " + TWO);
-              assertEquals("300000", in("one", "wget -qO- " + VIP + "/file | wc -c").line());
-            }));
+        capture(() -> {
+          assertReaches("one", "-s 1422 " + TWO);
+          assertEquals("300000", in("one", "wget -qO- " + VIP + "/file | wc -c").line());
+        }));
     List.of("one", "two").forEach(name -> in(name, "ip link set eth0 mtu 1424").ok());
   }
 
@@ -351,11 +348,9 @@ final class EncryptedOverlayIT {
 
     // The capture omits the client's own packets.
     assertOnlyEsp(
-        capture(
-            () ->
-                assertEquals(
-                    "300000",
-                    guest.run("timeout 30 wget -qO- 10.74.0.1:8080/file | wc -c").line())));
+        capture(() ->
+            assertEquals(
+                "300000", guest.run("timeout 30 wget -qO- 10.74.0.1:8080/file | wc -c").line())));
     alpha.apply(view());
     beta.apply(view());
   }
@@ -438,13 +433,12 @@ final class EncryptedOverlayIT {
     node.encryption()
         .keys(
             IntStream.range(oldest, oldest + 3)
-                .mapToObj(
-                    time ->
-                        EncryptionKey.newBuilder()
-                            .setSubsystem("networking:ipsec")
-                            .setLamportTime(time)
-                            .setKey(secret(time))
-                            .build())
+                .mapToObj(time ->
+                    EncryptionKey.newBuilder()
+                        .setSubsystem("networking:ipsec")
+                        .setLamportTime(time)
+                        .setKey(secret(time))
+                        .build())
                 .toList());
     node.apply(view());
     assertEquals("", node.encryption().problem());

@@ -200,11 +200,10 @@ final class FirewallKernelIT {
             List.of(
                 new PublishedPort(Transport.TCP, 5432, 80, Optional.of(Ipv4.of("127.0.0.1"))),
                 new PublishedPort(Transport.TCP, 5433, 80, Optional.of(Ipv4.of(SECOND_ADDRESS)))))
-        .forEach(
-            (name, ports) ->
-                services.put(
-                    new ServiceId(name),
-                    new NetworkService(new ServiceId(name), name, Optional.empty(), ports)));
+        .forEach((name, ports) ->
+            services.put(
+                new ServiceId(name),
+                new NetworkService(new ServiceId(name), name, Optional.empty(), ports)));
     List<Ipv4Prefix> subnets = List.of(Ipv4Prefix.of("10.20.0.0/24"));
     NetworkShape shape =
         new NetworkShape(INGRESS, INGRESS, subnets, 5000, OptionalInt.empty(), true, false);

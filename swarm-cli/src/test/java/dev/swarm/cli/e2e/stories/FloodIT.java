@@ -106,11 +106,10 @@ final class FloodIT {
   private void readAndWrite(ApiClient follower) throws IOException {
     for (int i = 0; i < REQUESTS; i++) {
       awaitSuccess(() -> follower.get(RequestTarget.of("nodes")));
-      awaitSuccess(
-          () ->
-              follower.post(
-                  RequestTarget.of("configs", "create"),
-                  JSON.createObjectNode().put("Name", "c" + written++).put("Data", "eA==")));
+      awaitSuccess(() ->
+          follower.post(
+              RequestTarget.of("configs", "create"),
+              JSON.createObjectNode().put("Name", "c" + written++).put("Data", "eA==")));
     }
   }
 

@@ -61,32 +61,26 @@ final class ImagePushBenchmark {
         laptop.docker("tag", image, registry + "/" + image).ok();
         long sent = sentBytes(laptop);
         (round == 0 ? firstPush : withPush)
-            .measure(
-                () -> {
-                  client.swarm("image push --stack shop " + image).ok();
-                  client
-                      .swarm(
-                          "stack deploy --detach=true -c "
-                              + stack(laptop, "pushed.swarm/" + image, label)
-                              + " shop")
-                      .ok();
-                  awaitContainer(nativeNode, label);
-                });
+            .measure(() -> {
+              client.swarm("image push --stack shop " + image).ok();
+              client
+                  .swarm(
+                      "stack deploy --detach=true -c "
+                          + stack(laptop, "pushed.swarm/" + image, label)
+                          + " shop")
+                  .ok();
+              awaitContainer(nativeNode, label);
+            });
         mostBytes = round == 0 ? 0 : Math.max(mostBytes, sentBytes(laptop) - sent);
         (round == 0 ? firstRegistry : withRegistry)
-            .measure(
-                () -> {
-                  laptop.docker("push", registry + "/" + image).ok();
-                  dockerEngine
-                      .docker(
-                          "stack",
-                          "deploy",
-                          "-c",
-                          stack(laptop, registry + "/" + image, label),
-                          "shop")
-                      .ok();
-                  awaitContainer(dockerEngine, label);
-                });
+            .measure(() -> {
+              laptop.docker("push", registry + "/" + image).ok();
+              dockerEngine
+                  .docker(
+                      "stack", "deploy", "-c", stack(laptop, registry + "/" + image, label), "shop")
+                  .ok();
+              awaitContainer(dockerEngine, label);
+            });
       }
       lab.journal().compared("the first deploy, " + store, firstPush, firstRegistry, 1);
       lab.journal().compared("a redeploy, " + store, withPush, withRegistry, 1);

@@ -43,11 +43,10 @@ final class NetworkDifferentialIT {
         results(scenario.stream().filter(line -> !line.startsWith(SETUP)).toList());
     Map<String, String> inSwarm = new LinkedHashMap<>(inDocker);
     results(List.copyOf(DifferentialIT.explained("network-differences.txt").keySet()))
-        .forEach(
-            (probe, result) -> {
-              assertTrue(inDocker.containsKey(probe), "not in the scenario: " + probe);
-              assertNotEquals(inSwarm.put(probe, result), result, "not a difference: " + probe);
-            });
+        .forEach((probe, result) -> {
+          assertTrue(inDocker.containsKey(probe), "not in the scenario: " + probe);
+          assertNotEquals(inSwarm.put(probe, result), result, "not a difference: " + probe);
+        });
     try (TestEnvironment testEnvironment = TestEnvironment.open("network-differential");
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       startUpstreamServers(testEnvironment);
@@ -116,22 +115,21 @@ final class NetworkDifferentialIT {
     swarm.awaitContainers((int) setup.stream().filter(line -> line.contains(" busybox ")).count());
     swarm.startIn("side", FakeUpstreamDns.program("sidecar=127.0.0.1"));
     List<String> errors = new ArrayList<>();
-    expected.forEach(
-        (probe, result) -> {
-          String[] parts = probe.split(": ", 2);
-          try {
-            // DNS records and routes take time to propagate. After one error, stop waiting.
-            Poller.await(
-                probe,
-                errors.isEmpty() ? SwarmDriver.LIMIT : Duration.ZERO,
-                () -> {
-                  assertEquals(result, swarm.probe(parts[0], parts[1]));
-                  return true;
-                });
-          } catch (AssertionError e) {
-            errors.add(swarm + ": " + e.getMessage() + "\n");
-          }
-        });
+    expected.forEach((probe, result) -> {
+      String[] parts = probe.split(": ", 2);
+      try {
+        // DNS records and routes take time to propagate. After one error, stop waiting.
+        Poller.await(
+            probe,
+            errors.isEmpty() ? SwarmDriver.LIMIT : Duration.ZERO,
+            () -> {
+              assertEquals(result, swarm.probe(parts[0], parts[1]));
+              return true;
+            });
+      } catch (AssertionError e) {
+        errors.add(swarm + ": " + e.getMessage() + "\n");
+      }
+    });
     return String.join("", errors);
   }
 }

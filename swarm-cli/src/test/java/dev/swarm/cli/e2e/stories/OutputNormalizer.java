@@ -45,11 +45,10 @@ final class OutputNormalizer {
   private static String sorted(String text) {
     return ENVIRONMENT
         .matcher(text)
-        .replaceAll(
-            found ->
-                Matcher.quoteReplacement(
-                    Arrays.stream(found.group(1).split(",", -1))
-                        .sorted()
-                        .collect(Collectors.joining(",", "\"Env\":[", "]"))));
+        .replaceAll(found ->
+            Matcher.quoteReplacement(
+                Arrays.stream(found.group(1).split(",", -1))
+                    .sorted()
+                    .collect(Collectors.joining(",", "\"Env\":[", "]"))));
   }
 }

@@ -292,21 +292,17 @@ final class OverlayKernelIT {
   void manuallyRemovedRulesAndLinksAreRestored() {
     OverlayNode alpha = node("alpha");
     String back = alpha.namespaceOf(BACK);
-    alpha.whilePaused(
-        () -> {
-          alpha.host().run("nft", "flush", "ruleset").ok();
-          alpha.inContainer(back, "nft", "flush", "ruleset").ok();
-          alpha
-              .host()
-              .run("bridge", "-n", back, "fdb", "del", "02:42:0a:14:01:06", "dev", "vxlan0", "self")
-              .ok();
-          alpha
-              .host()
-              .run("ip", "-n", alpha.namespaceOf(INGRESS), "link", "set", "br0", "down")
-              .ok();
-          alpha.host().run("ip", "link", "delete", "swing0").ok();
-          assertFalse(alpha.kernelMatches(base));
-        });
+    alpha.whilePaused(() -> {
+      alpha.host().run("nft", "flush", "ruleset").ok();
+      alpha.inContainer(back, "nft", "flush", "ruleset").ok();
+      alpha
+          .host()
+          .run("bridge", "-n", back, "fdb", "del", "02:42:0a:14:01:06", "dev", "vxlan0", "self")
+          .ok();
+      alpha.host().run("ip", "-n", alpha.namespaceOf(INGRESS), "link", "set", "br0", "down").ok();
+      alpha.host().run("ip", "link", "delete", "swing0").ok();
+      assertFalse(alpha.kernelMatches(base));
+    });
 
     Poller.await("it is repaired", LIMIT, () -> alpha.kernelMatches(base));
 

@@ -91,10 +91,8 @@ final class ProxyBenchmark {
     Map<String, Double> medians = new TreeMap<>();
     medians.put("GET", medianRatio(ca.host(), "GET", ""));
     medians.put("POST", medianRatio(ca.host(), "POST", "wrk.body = 'x=1'"));
-    medians.forEach(
-        (method, ratio) ->
-            lab.journal()
-                .atLeast(method + " throughput against a static configuration", ratio, 0.9));
+    medians.forEach((method, ratio) ->
+        lab.journal().atLeast(method + " throughput against a static configuration", ratio, 0.9));
   }
 
   private double medianRatio(Host client, String method, String body) throws IOException {

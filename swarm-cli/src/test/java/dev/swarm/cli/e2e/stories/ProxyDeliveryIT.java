@@ -193,10 +193,9 @@ final class ProxyDeliveryIT {
     first.swarm("service", "scale", "web=0").ok();
     var held =
         Stream.of("--get", "-dx=1")
-            .map(
-                option ->
-                    CompletableFuture.supplyAsync(
-                        () -> requests(1, option), Thread::startVirtualThread))
+            .map(option ->
+                CompletableFuture.supplyAsync(
+                    () -> requests(1, option), Thread::startVirtualThread))
             .toList();
     first.swarm("service", "scale", "web=3").ok();
     held.forEach(CompletableFuture::join);

@@ -199,18 +199,17 @@ final class ProxyRestartIT {
           .ok();
     }
     var restarts =
-        CompletableFuture.runAsync(
-            () -> {
-              for (int i = 0; i < RESTARTS; i++) {
-                DaemonProcess daemon = (i % 2 == 0 ? first : second).daemon();
-                daemon.stop();
-                daemon.start();
-                Poller.await(
-                    "both nodes are connected",
-                    SwarmDriver.LIMIT,
-                    () -> first.swarm("health").succeeded());
-              }
-            });
+        CompletableFuture.runAsync(() -> {
+          for (int i = 0; i < RESTARTS; i++) {
+            DaemonProcess daemon = (i % 2 == 0 ? first : second).daemon();
+            daemon.stop();
+            daemon.start();
+            Poller.await(
+                "both nodes are connected",
+                SwarmDriver.LIMIT,
+                () -> first.swarm("health").succeeded());
+          }
+        });
     List<Double> seconds = new ArrayList<>();
     while (!restarts.isDone()) {
       for (String line :
@@ -234,11 +233,10 @@ final class ProxyRestartIT {
   private void checkLookups(String service) {
     List<String> lookups =
         Stream.of(first, second)
-            .flatMap(
-                host ->
-                    host.docker("logs", host.docker("ps", "-q", "--filter=name=^" + service).line())
-                        .ok()
-                        .lines())
+            .flatMap(host ->
+                host.docker("logs", host.docker("ps", "-q", "--filter=name=^" + service).line())
+                    .ok()
+                    .lines())
             .toList();
     int slowest =
         lookups.stream()

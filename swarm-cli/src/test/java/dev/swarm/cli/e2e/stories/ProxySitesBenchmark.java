@@ -114,11 +114,10 @@ final class ProxySitesBenchmark {
     for (int round = 0; round < ROUNDS; round++) {
       String proxy = NumberedSites.proxy(node);
       lab.journal().step("kill the proxy of %d sites".formatted(count));
-      outages.measure(
-          () -> {
-            node.docker("kill", proxy).ok();
-            sites.awaitServed(node, count);
-          });
+      outages.measure(() -> {
+        node.docker("kill", proxy).ok();
+        sites.awaitServed(node, count);
+      });
       lab.journal().step("served");
       sites.assertAllServed(node, count);
       sites.awaitAllServed(node, count);

@@ -145,12 +145,11 @@ final class ReachabilityIT {
             PLAIN, from(node, "plain"));
     List<Target> targets = targets(node);
     for (Target target : targets) {
-      sources.forEach(
-          (name, source) -> {
-            if (target.reachedBy().contains(name)) {
-              answer(source, "tcp", target.address(), target.port());
-            }
-          });
+      sources.forEach((name, source) -> {
+        if (target.reachedBy().contains(name)) {
+          answer(source, "tcp", target.address(), target.port());
+        }
+      });
     }
     EchoClient web = from(node, "web");
     answer(web, "tcp", node.address(), 7000);
@@ -160,12 +159,11 @@ final class ReachabilityIT {
     ReachabilityProbes reachabilityProbes =
         new ReachabilityProbes().blocked(WEB, web, "tcp", encrypted, 81);
     for (Target target : targets) {
-      sources.forEach(
-          (name, source) -> {
-            if (!target.reachedBy().contains(name)) {
-              reachabilityProbes.blocked(name, source, "tcp", target.address(), target.port());
-            }
-          });
+      sources.forEach((name, source) -> {
+        if (!target.reachedBy().contains(name)) {
+          reachabilityProbes.blocked(name, source, "tcp", target.address(), target.port());
+        }
+      });
     }
     reachabilityProbes.assertAllBlocked();
   }
@@ -183,9 +181,8 @@ final class ReachabilityIT {
   @Test
   void ipv6ClientsReachOnlyANodeThatOptedInAndObeyDockerUser() {
     Map.of(older, "fd89::1", newer, "fd89::2", client, "fd89::3")
-        .forEach(
-            (host, address) ->
-                host.run("ip", "address", "add", address + "/64", "dev", "eth0", "nodad").ok());
+        .forEach((host, address) ->
+            host.run("ip", "address", "add", address + "/64", "dev", "eth0", "nodad").ok());
     EchoClient outside = EchoClient.from(client);
     answer(outside, "tcp", "fd89::2", 8080);
 

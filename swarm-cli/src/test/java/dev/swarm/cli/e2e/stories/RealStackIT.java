@@ -115,11 +115,10 @@ final class RealStackIT {
   private void startSwarm() {
     testEnvironment.journal().step("three nodes");
     nodes.parallelStream()
-        .forEach(
-            node -> {
-              node.engine().start();
-              startDaemon(node);
-            });
+        .forEach(node -> {
+          node.engine().start();
+          startDaemon(node);
+        });
     manager.swarm("init", "--advertise-addr", manager.address()).ok();
     String token = swarm.workerToken();
     for (Host worker : List.of(dbNode, spare)) {

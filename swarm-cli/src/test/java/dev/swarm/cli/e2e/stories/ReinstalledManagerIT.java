@@ -103,9 +103,8 @@ final class ReinstalledManagerIT {
     assertTrue(setup.err().contains("Run 'swarm health' now"), setup::toString);
     assertTrue(
         plan.lines()
-            .anyMatch(
-                line ->
-                    line.contains(lost) && line.contains("demote") && line.contains("shop_data")),
+            .anyMatch(line ->
+                line.contains(lost) && line.contains("demote") && line.contains("shop_data")),
         plan);
     assertThreeVoters();
     assertEquals(

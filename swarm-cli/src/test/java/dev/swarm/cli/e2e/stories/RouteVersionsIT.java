@@ -377,11 +377,10 @@ final class RouteVersionsIT {
           SwarmDriver.LIMIT,
           () ->
               visit(visitor).stream()
-                  .allMatch(
-                      answer ->
-                          version.rules().admit(visitor)
-                              ? answer.equals("v" + version.number() + " 200")
-                              : answer.matches(" 40[13]")));
+                  .allMatch(answer ->
+                      version.rules().admit(visitor)
+                          ? answer.equals("v" + version.number() + " 200")
+                          : answer.matches(" 40[13]")));
     }
     deployed.retainAll(Set.of(version));
   }
@@ -394,11 +393,9 @@ final class RouteVersionsIT {
       requests.addAndGet(answers.size());
       answers.stream()
           .filter(answer -> !isCorrect(visitor, answer, possible))
-          .forEach(
-              answer ->
-                  violations.add(
-                      "%s: %s got '%s' from %s"
-                          .formatted(Instant.now(), visitor, answer, possible)));
+          .forEach(answer ->
+              violations.add(
+                  "%s: %s got '%s' from %s".formatted(Instant.now(), visitor, answer, possible)));
     }
   }
 
@@ -408,21 +405,19 @@ final class RouteVersionsIT {
       return !answer.endsWith(" 200")
           || possible.stream()
               .filter(version -> answer.equals("v" + version.number() + " 200"))
-              .anyMatch(
-                  version ->
-                      version.rules().admit(visitor)
-                          || (visitor.way() == Way.PREFIX
-                              && version.way() != Way.PREFIX
-                              && version.rules().admit(new Visitor("/", false, true))));
+              .anyMatch(version ->
+                  version.rules().admit(visitor)
+                      || (visitor.way() == Way.PREFIX
+                          && version.way() != Way.PREFIX
+                          && version.rules().admit(new Visitor("/", false, true))));
     }
     if (answer.matches(" 40[13]")) {
       // The proxy drops an ended version's rules on each node a few seconds later.
       return !visitor.loggedIn() || !visitor.inOffice();
     }
     return possible.stream()
-        .anyMatch(
-            version ->
-                answer.equals("v" + version.number() + " 200") && version.rules().admit(visitor));
+        .anyMatch(version ->
+            answer.equals("v" + version.number() + " 200") && version.rules().admit(visitor));
   }
 
   private static String url(Visitor visitor) {

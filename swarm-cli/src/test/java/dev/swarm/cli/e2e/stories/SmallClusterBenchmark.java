@@ -154,13 +154,12 @@ final class SmallClusterBenchmark {
                 () -> log.atMost(row.text, swarm, row.wanted));
       }
       median(results, Side.OTHER, row)
-          .ifPresent(
-              other ->
-                  log.atMost(
-                      "%s, %.2f against the other distribution's %.2f"
-                          .formatted(row.text, swarm, other),
-                      swarm / other,
-                      1));
+          .ifPresent(other ->
+              log.atMost(
+                  "%s, %.2f against the other distribution's %.2f"
+                      .formatted(row.text, swarm, other),
+                  swarm / other,
+                  1));
     }
   }
 
@@ -216,10 +215,9 @@ final class SmallClusterBenchmark {
         Map<Path, Long> byDaemon = new HashMap<>();
         cluster
             .wakeUps()
-            .forEach(
-                (thread, count) ->
-                    byDaemon.merge(
-                        thread.getParent(), count - woken.getOrDefault(thread, 0L), Long::sum));
+            .forEach((thread, count) ->
+                byDaemon.merge(
+                    thread.getParent(), count - woken.getOrDefault(thread, 0L), Long::sum));
         rows.put(
             Row.WAKE_UPS, Collections.max(byDaemon.values()) / (double) CPU_WINDOW.toSeconds());
         rows.put(Row.ANONYMOUS, Cluster.megabytesPerNode(cluster.daemons(), "RssAnon"));

@@ -91,13 +91,12 @@ final class SmallMachineBenchmark {
       assertEquals(ROWS, sql(first, "SELECT count(*) FROM orders"));
 
       assertEquals(kills, counter(Path.of("/proc/vmstat"), "oom_kill"), "OOM kills");
-      nodes.forEach(
-          node ->
-              lab.journal()
-                  .atMost(
-                      "peak MB without the page cache on " + node,
-                      peaks.getOrDefault(node, 0L) / 1e6,
-                      (double) MEGABYTES));
+      nodes.forEach(node ->
+          lab.journal()
+              .atMost(
+                  "peak MB without the page cache on " + node,
+                  peaks.getOrDefault(node, 0L) / 1e6,
+                  (double) MEGABYTES));
     }
   }
 
@@ -117,16 +116,13 @@ final class SmallMachineBenchmark {
   }
 
   private void sample() {
-    groups.forEach(
-        (host, group) ->
-            peaks.merge(
-                host,
-                counter(
-                    group.resolve("memory.stat"),
-                    Files.exists(group.resolve("memory.max"))
-                        ? "anon|shmem"
-                        : "total_rss|total_shmem"),
-                Math::max));
+    groups.forEach((host, group) ->
+        peaks.merge(
+            host,
+            counter(
+                group.resolve("memory.stat"),
+                Files.exists(group.resolve("memory.max")) ? "anon|shmem" : "total_rss|total_shmem"),
+            Math::max));
   }
 
   /** Adds up the lines of a kernel's file whose names match. */

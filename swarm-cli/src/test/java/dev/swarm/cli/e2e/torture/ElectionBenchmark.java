@@ -108,10 +108,9 @@ final class ElectionBenchmark {
     private long term() {
       return cluster.managers().stream()
           .map(manager -> manager.host().daemon().data().toString())
-          .map(
-              data ->
-                  ExternalCommands.run(
-                      List.of("grep", "-rshoP", "--include=raft-meta", "^term=\\K.*", data)))
+          .map(data ->
+              ExternalCommands.run(
+                  List.of("grep", "-rshoP", "--include=raft-meta", "^term=\\K.*", data)))
           .flatMap(terms -> terms.out().lines())
           .mapToLong(Long::parseLong)
           .max()

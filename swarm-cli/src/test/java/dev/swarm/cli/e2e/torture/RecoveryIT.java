@@ -125,10 +125,8 @@ final class RecoveryIT {
         }
         hit.forEach(cause.end);
         long ended = System.nanoTime();
-        managers.forEach(
-            manager ->
-                Poller.await(
-                    manager + " accepts a change", RECOVERY, () -> write(manager, "eA==", 1)));
+        managers.forEach(manager ->
+            Poller.await(manager + " accepts a change", RECOVERY, () -> write(manager, "eA==", 1)));
         Poller.await(
             "all nodes are Ready",
             RECOVERY,

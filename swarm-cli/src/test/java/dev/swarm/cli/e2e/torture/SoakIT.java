@@ -42,13 +42,12 @@ final class SoakIT {
       churn(faultTestCluster, Duration.ofMinutes(Long.getLong("soak.minutes", 10)));
       Map<FaultTestNode, ResourceUsage> after = held(testEnvironment, faultTestCluster);
       Map<String, List<String>> grown = new TreeMap<>();
-      after.forEach(
-          (faultTestNode, now) -> {
-            List<String> more = now.grownSince(Objects.requireNonNull(before.get(faultTestNode)));
-            if (!more.isEmpty()) {
-              grown.put(faultTestNode.toString(), more);
-            }
-          });
+      after.forEach((faultTestNode, now) -> {
+        List<String> more = now.grownSince(Objects.requireNonNull(before.get(faultTestNode)));
+        if (!more.isEmpty()) {
+          grown.put(faultTestNode.toString(), more);
+        }
+      });
       assertEquals(Map.of(), grown);
     }
   }

@@ -24,20 +24,19 @@ class CredentialRemedyTest extends NodeRemedyScenario {
   void expiredWorkerIsReadmitted() throws Exception {
     TestNode worker = stoppedWorkerWhoseCertificateExpiresIn(Duration.ofDays(-1));
 
-    repair(
-        remedy -> {
-          remedy.obey("start its daemon", () -> start(worker));
-          remedy.run();
-          logInTo(worker);
-          succeeds(
-              lastOutput()
-                  .lines()
-                  .map(String::strip)
-                  .filter(line -> line.startsWith("swarm "))
-                  .findFirst()
-                  .orElseThrow()
-                  .substring("swarm ".length()));
-        });
+    repair(remedy -> {
+      remedy.obey("start its daemon", () -> start(worker));
+      remedy.run();
+      logInTo(worker);
+      succeeds(
+          lastOutput()
+              .lines()
+              .map(String::strip)
+              .filter(line -> line.startsWith("swarm "))
+              .findFirst()
+              .orElseThrow()
+              .substring("swarm ".length()));
+    });
   }
 
   @Test
@@ -69,28 +68,26 @@ class CredentialRemedyTest extends NodeRemedyScenario {
   void renewedUserGetsANewCredential() throws Exception {
     succeeds("user enable --port " + FreePorts.port());
     succeeds("user create ann --role viewer --output " + folder.resolve("ann"));
-    store(
-        state -> {
-          User user = state.table(StoredKinds.USERS).find("ann").orElseThrow();
-          User.Renewal longAgo =
-              new User.Renewal(state.at().minus(Duration.ofDays(80)), "", Instant.EPOCH);
-          return new Change.Put<>(
-              StoredKinds.USERS,
-              new User(
-                  user.meta(),
-                  user.spec(),
-                  state.at().plus(Duration.ofDays(10)),
-                  user.keyDigest(),
-                  user.requestId(),
-                  Optional.of(longAgo)));
-        });
+    store(state -> {
+      User user = state.table(StoredKinds.USERS).find("ann").orElseThrow();
+      User.Renewal longAgo =
+          new User.Renewal(state.at().minus(Duration.ofDays(80)), "", Instant.EPOCH);
+      return new Change.Put<>(
+          StoredKinds.USERS,
+          new User(
+              user.meta(),
+              user.spec(),
+              state.at().plus(Duration.ofDays(10)),
+              user.keyDigest(),
+              user.requestId(),
+              Optional.of(longAgo)));
+    });
 
-    repair(
-        remedy ->
-            remedy
-                .before("or remove")
-                .completing("swarm user renew ann", "--output " + folder.resolve("renewed"))
-                .run());
+    repair(remedy ->
+        remedy
+            .before("or remove")
+            .completing("swarm user renew ann", "--output " + folder.resolve("renewed"))
+            .run());
   }
 
   @Test

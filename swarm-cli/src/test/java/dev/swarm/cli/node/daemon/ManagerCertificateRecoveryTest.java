@@ -127,9 +127,8 @@ class ManagerCertificateRecoveryTest {
           manager.addLabel(manager.node(manager));
           try (Stream<Path> files =
               Files.list(manager.dataDir.resolve("swarm/manager/raft/snapshots"))) {
-            return files.anyMatch(
-                file ->
-                    file.getFileName().toString().matches("snapshot-(?!0+-)[0-9a-f]+-[0-9a-f]+"));
+            return files.anyMatch(file ->
+                file.getFileName().toString().matches("snapshot-(?!0+-)[0-9a-f]+-[0-9a-f]+"));
           }
         });
   }

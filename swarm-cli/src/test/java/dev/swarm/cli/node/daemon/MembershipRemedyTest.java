@@ -40,12 +40,11 @@ class MembershipRemedyTest extends NodeRemedyScenario {
     NodeId id = new NodeId(lost.id());
     lost.close();
 
-    repair(
-        remedy -> {
-          remedy.from("if a majority is permanently lost").run();
-          markDown(id);
-          remedy(problems().getFirst().getRemedy()).from("if the node is permanently gone").run();
-        });
+    repair(remedy -> {
+      remedy.from("if a majority is permanently lost").run();
+      markDown(id);
+      remedy(problems().getFirst().getRemedy()).from("if the node is permanently gone").run();
+    });
 
     assertTrue(manager.node(manager).getSpec().getAnnotations().containsLabels("kept"));
   }
@@ -55,11 +54,10 @@ class MembershipRemedyTest extends NodeRemedyScenario {
   void demotionLeavesOneManager() throws Exception {
     nodes.joined("m2", manager, NodeRole.MANAGER);
 
-    repair(
-        remedy -> {
-          remedy.run();
-          remedy.obey("demote one", () -> succeeds("node demote m2"));
-        });
+    repair(remedy -> {
+      remedy.run();
+      remedy.obey("demote one", () -> succeeds("node demote m2"));
+    });
   }
 
   @Test

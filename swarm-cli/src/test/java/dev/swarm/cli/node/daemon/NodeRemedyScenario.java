@@ -173,23 +173,21 @@ abstract class NodeRemedyScenario extends RemedyScenario {
     ByteString chain =
         ByteString.copyFrom(
             Files.readAllBytes(stopped.dataDir.resolve("swarm/certificates/swarm-node.crt")));
-    store(
-        state -> {
-          Node node = state.nodes().find(id).orElseThrow();
-          return new Change.PutNode(
-              node.withCertificate(node.certificate().toBuilder().setCertificate(chain).build()));
-        });
+    store(state -> {
+      Node node = state.nodes().find(id).orElseThrow();
+      return new Change.PutNode(
+          node.withCertificate(node.certificate().toBuilder().setCertificate(chain).build()));
+    });
   }
 
   final void markDown(NodeId id) {
-    store(
-        state ->
-            new Change.PutNode(
-                state
-                    .nodes()
-                    .find(id)
-                    .orElseThrow()
-                    .withStatus(new Node.Status(Node.State.DOWN, "", "", state.at()))));
+    store(state ->
+        new Change.PutNode(
+            state
+                .nodes()
+                .find(id)
+                .orElseThrow()
+                .withStatus(new Node.Status(Node.State.DOWN, "", "", state.at()))));
   }
 
   static void start(TestNode node) {
@@ -204,10 +202,9 @@ abstract class NodeRemedyScenario extends RemedyScenario {
   protected final List<Problem> problems() {
     return Stream.concat(diagnose().problems().stream(), manager.node().advice().stream())
         // These depend on the machine that runs the test.
-        .filter(
-            problem ->
-                !ProblemKind.COMMITS_SLOW.matches(problem)
-                    && !ProblemKind.MANAGER_DISK_FULL.matches(problem))
+        .filter(problem ->
+            !ProblemKind.COMMITS_SLOW.matches(problem)
+                && !ProblemKind.MANAGER_DISK_FULL.matches(problem))
         .toList();
   }
 

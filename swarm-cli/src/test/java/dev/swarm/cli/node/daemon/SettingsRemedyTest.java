@@ -25,13 +25,12 @@ class SettingsRemedyTest extends NodeRemedyScenario {
   @Repairs(ProblemKind.UPGRADE_UNFINISHED)
   void finishingTheUpgradeRemovesItsPin() throws Exception {
     int level = state().featureLevel();
-    editSwarm(
-        swarm ->
-            swarm
-                .setFeatureLevelMax(level)
-                .getSpecBuilder()
-                .getAnnotationsBuilder()
-                .putLabels(UpgradePin.LABEL, new UpgradePin("0.3.0", level, 0).labelValue()));
+    editSwarm(swarm ->
+        swarm
+            .setFeatureLevelMax(level)
+            .getSpecBuilder()
+            .getAnnotationsBuilder()
+            .putLabels(UpgradePin.LABEL, new UpgradePin("0.3.0", level, 0).labelValue()));
 
     repair(Remedy::run);
 
@@ -39,12 +38,11 @@ class SettingsRemedyTest extends NodeRemedyScenario {
   }
 
   private void editSwarm(Consumer<docker.swarmkit.v1.Cluster.Builder> edit) {
-    store(
-        state -> {
-          Cluster swarm = state.cluster().orElseThrow();
-          var object = swarm.object().toBuilder();
-          edit.accept(object);
-          return new Change.PutCluster(swarm.withObject(object.build()));
-        });
+    store(state -> {
+      Cluster swarm = state.cluster().orElseThrow();
+      var object = swarm.object().toBuilder();
+      edit.accept(object);
+      return new Change.PutCluster(swarm.withObject(object.build()));
+    });
   }
 }

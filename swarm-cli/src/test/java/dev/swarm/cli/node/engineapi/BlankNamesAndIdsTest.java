@@ -171,12 +171,11 @@ class BlankNamesAndIdsTest {
 
   private static List<FieldDescriptor> references(Descriptor request) {
     return request.getFields().stream()
-        .filter(
-            field ->
-                field.getName().endsWith("_id")
-                    || (field.getName().endsWith("_version")
-                        && field.getJavaType() == FieldDescriptor.JavaType.MESSAGE)
-                    || field.getName().equals("selector"))
+        .filter(field ->
+            field.getName().endsWith("_id")
+                || (field.getName().endsWith("_version")
+                    && field.getJavaType() == FieldDescriptor.JavaType.MESSAGE)
+                || field.getName().equals("selector"))
         .toList();
   }
 

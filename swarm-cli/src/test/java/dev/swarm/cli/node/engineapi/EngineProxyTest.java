@@ -96,12 +96,11 @@ class EngineProxyTest {
       String part = "0123456789abcdef".repeat(1 << 12);
       Thread sender =
           Thread.ofVirtual()
-              .start(
-                  () -> {
-                    for (int sent = 0; sent < bytes; sent += part.length()) {
-                      ApiServerFixture.write(client, part);
-                    }
-                  });
+              .start(() -> {
+                for (int sent = 0; sent < bytes; sent += part.length()) {
+                  ApiServerFixture.write(client, part);
+                }
+              });
       for (int read = 0; read < bytes; read += part.length()) {
         assertEquals(part, call.read(part.length()));
       }
@@ -190,14 +189,13 @@ class EngineProxyTest {
   void engineThatIsDownOrClosesWithoutResponseCauses503() throws Exception {
     Thread silent =
         Thread.ofVirtual()
-            .start(
-                () -> {
-                  try (FakeEngine.Call call = apiServerFixture.engine.next()) {
-                    assertTrue(call.head().startsWith("GET /volumes"));
-                  } catch (IOException | InterruptedException e) {
-                    throw new AssertionError(e);
-                  }
-                });
+            .start(() -> {
+              try (FakeEngine.Call call = apiServerFixture.engine.next()) {
+                assertTrue(call.head().startsWith("GET /volumes"));
+              } catch (IOException | InterruptedException e) {
+                throw new AssertionError(e);
+              }
+            });
     RawHttpClient.Reply reply = apiServerFixture.client.get("/volumes");
     silent.join();
     assertEquals(503, reply.status());

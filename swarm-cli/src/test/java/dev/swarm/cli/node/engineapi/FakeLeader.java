@@ -190,10 +190,9 @@ final class FakeLeader implements AutoCloseable {
       var found = ListServicesResponse.newBuilder();
       services.values().stream()
           .filter(s -> filters.getNamesCount() == 0 || filters.getNamesList().contains(name(s)))
-          .filter(
-              s ->
-                  filters.getIdPrefixesCount() == 0
-                      || filters.getIdPrefixesList().stream().anyMatch(s.getId()::startsWith))
+          .filter(s ->
+              filters.getIdPrefixesCount() == 0
+                  || filters.getIdPrefixesList().stream().anyMatch(s.getId()::startsWith))
           .forEach(found::addServices);
       answer(to, found.build());
     }
@@ -204,13 +203,8 @@ final class FakeLeader implements AutoCloseable {
       var response = ListServiceStatusesResponse.newBuilder();
       request
           .getServicesList()
-          .forEach(
-              id ->
-                  response
-                      .addStatusesBuilder()
-                      .setServiceId(id)
-                      .setDesiredTasks(3)
-                      .setRunningTasks(2));
+          .forEach(id ->
+              response.addStatusesBuilder().setServiceId(id).setDesiredTasks(3).setRunningTasks(2));
       answer(to, response.build());
     }
 
@@ -230,16 +224,11 @@ final class FakeLeader implements AutoCloseable {
       requests.add(request);
       var found = ListNodesResponse.newBuilder();
       nodes.values().stream()
-          .filter(
-              n ->
-                  request.getFilters().getIdPrefixesList().stream().allMatch(n.getId()::startsWith))
-          .filter(
-              n ->
-                  request.getFilters().getNamesCount() == 0
-                      || request
-                          .getFilters()
-                          .getNamesList()
-                          .contains(n.getDescription().getHostname()))
+          .filter(n ->
+              request.getFilters().getIdPrefixesList().stream().allMatch(n.getId()::startsWith))
+          .filter(n ->
+              request.getFilters().getNamesCount() == 0
+                  || request.getFilters().getNamesList().contains(n.getDescription().getHostname()))
           .forEach(found::addNodes);
       answer(to, found.build());
     }
@@ -307,13 +296,11 @@ final class FakeLeader implements AutoCloseable {
     public void listNetworks(ListNetworksRequest request, StreamObserver<ListNetworksResponse> to) {
       var found = ListNetworksResponse.newBuilder();
       networks.values().stream()
-          .filter(
-              n ->
-                  request.getFilters().getNamesList().stream()
-                      .allMatch(n.getSpec().getAnnotations().getName()::equals))
-          .filter(
-              n ->
-                  request.getFilters().getIdPrefixesList().stream().allMatch(n.getId()::startsWith))
+          .filter(n ->
+              request.getFilters().getNamesList().stream()
+                  .allMatch(n.getSpec().getAnnotations().getName()::equals))
+          .filter(n ->
+              request.getFilters().getIdPrefixesList().stream().allMatch(n.getId()::startsWith))
           .forEach(found::addNetworks);
       answer(to, found.build());
     }

@@ -104,14 +104,13 @@ final class FakeVolumes extends VolumesGrpc.VolumesImplBase {
     // Without a handler, an acknowledgement that races with a cancellation throws.
     ((ServerCallStreamObserver<VolumeFrame>) to).setOnCancelHandler(() -> {});
     VolumeStream stream = new VolumeStream(to::onNext);
-    Thread.startVirtualThread(
-        () -> {
-          try {
-            to.onError(serve(stream).asException());
-          } catch (IOException e) {
-            imported.completeExceptionally(e);
-          }
-        });
+    Thread.startVirtualThread(() -> {
+      try {
+        to.onError(serve(stream).asException());
+      } catch (IOException e) {
+        imported.completeExceptionally(e);
+      }
+    });
     return new StreamObserver<>() {
       @Override
       public void onNext(VolumeFrame frame) {

@@ -174,10 +174,9 @@ class KeepAliveConnectionsTest {
           client, "POST /build HTTP/1.1\r\nHost: x\r\nContent-Length: " + bodyBytes);
       Thread sender =
           Thread.ofVirtual()
-              .start(
-                  () ->
-                      ApiServerFixture.write(
-                          client, "\r\n\r\n" + "x".repeat(bodyBytes) + PING.repeat(pings)));
+              .start(() ->
+                  ApiServerFixture.write(
+                      client, "\r\n\r\n" + "x".repeat(bodyBytes) + PING.repeat(pings)));
       try (FakeEngine.Call call = apiServerFixture.engine.next()) {
         assertEquals(bodyBytes, call.read(bodyBytes).length());
         call.write(REPLY);
@@ -217,13 +216,12 @@ class KeepAliveConnectionsTest {
         apiServerFixture.send("POST /build HTTP/1.1\nHost: x\nTransfer-Encoding: chunked")) {
       Thread sender =
           Thread.ofVirtual()
-              .start(
-                  () -> {
-                    for (int i = 0; i < chunks; i++) {
-                      ApiServerFixture.write(client, chunk);
-                    }
-                    ApiServerFixture.write(client, "0\r\n\r\n" + PING);
-                  });
+              .start(() -> {
+                for (int i = 0; i < chunks; i++) {
+                  ApiServerFixture.write(client, chunk);
+                }
+                ApiServerFixture.write(client, "0\r\n\r\n" + PING);
+              });
       try (FakeEngine.Call call = apiServerFixture.engine.next()) {
         for (int i = 0; i < chunks; i++) {
           assertEquals(chunk, call.read(chunk.length()));
@@ -248,13 +246,12 @@ class KeepAliveConnectionsTest {
       FakeEngine.Call call = apiServerFixture.engine.next();
       Thread engine =
           Thread.ofVirtual()
-              .start(
-                  () -> {
-                    call.write(head);
-                    for (int i = 0; i < parts; i++) {
-                      call.write(part);
-                    }
-                  });
+              .start(() -> {
+                call.write(head);
+                for (int i = 0; i < parts; i++) {
+                  call.write(part);
+                }
+              });
       assertEquals(head, FakeEngine.head(client));
       ApiServerFixture.write(client, PING);
       for (int i = 0; i < parts; i++) {

@@ -34,17 +34,16 @@ class LongLivedStreamsTest {
     try (ApiServerFixture apiServerFixture = new ApiServerFixture(directory)) {
       Thread slow =
           Thread.ofVirtual()
-              .start(
-                  () -> {
-                    try (FakeEngine.Call call = apiServerFixture.engine.next()) {
-                      apiServerFixture.engine.json.put("/info", "{}");
-                      assertEquals(200, apiServerFixture.client.get("/info").status());
-                      apiServerFixture.engine.closedIdleConnections.take();
-                      call.write("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n[]");
-                    } catch (Exception e) {
-                      throw new AssertionError(e);
-                    }
-                  });
+              .start(() -> {
+                try (FakeEngine.Call call = apiServerFixture.engine.next()) {
+                  apiServerFixture.engine.json.put("/info", "{}");
+                  assertEquals(200, apiServerFixture.client.get("/info").status());
+                  apiServerFixture.engine.closedIdleConnections.take();
+                  call.write("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n[]");
+                } catch (Exception e) {
+                  throw new AssertionError(e);
+                }
+              });
       assertEquals(200, apiServerFixture.client.get("/networks").status());
       slow.join();
     }
@@ -80,13 +79,12 @@ class LongLivedStreamsTest {
         FakeEngine.Call call = apiServerFixture.engine.next()) {
       Thread engine =
           Thread.ofVirtual()
-              .start(
-                  () -> {
-                    call.write("HTTP/1.1 200 OK\r\n\r\n");
-                    for (int i = 0; i < parts; i++) {
-                      call.write(part);
-                    }
-                  });
+              .start(() -> {
+                call.write("HTTP/1.1 200 OK\r\n\r\n");
+                for (int i = 0; i < parts; i++) {
+                  call.write(part);
+                }
+              });
       assertTrue(FakeEngine.head(client).contains("200"));
       for (int i = 0; i < parts; i++) {
         assertEquals(part, FakeEngine.read(client, part.length()));

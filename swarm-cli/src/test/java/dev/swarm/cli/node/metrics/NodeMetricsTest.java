@@ -131,11 +131,10 @@ class NodeMetricsTest {
       there.add("swarm_api_requests_seconds_count");
       Set<String> missing = found(NAMED, Files.readString(docs().resolve(file)));
       assertTrue(missing.size() > 5, missing::toString);
-      missing.removeIf(
-          name ->
-              there.contains(name)
-                  || there.contains(name + "_count")
-                  || there.contains(name + "_bucket"));
+      missing.removeIf(name ->
+          there.contains(name)
+              || there.contains(name + "_count")
+              || there.contains(name + "_bucket"));
       assertEquals(Set.of(), missing);
     }
   }

@@ -31,11 +31,10 @@ record AlertCheck(RunHistory history, Operation add) {
             && !add.line().has("heartbeat")
             && !Outage.isHindered(history)
             && commands()
-                .noneMatch(
-                    one ->
-                        one.is("swarm restore", "swarm init")
-                            || (one.is("swarm alert rm", "swarm alert silence")
-                                && one.mentions(add.line().target())));
+                .noneMatch(one ->
+                    one.is("swarm restore", "swarm init")
+                        || (one.is("swarm alert rm", "swarm alert silence")
+                            && one.mentions(add.line().target())));
     return listens
         ? Stream.of(
                 unfounded, faults().flatMap(this::missedOutages), missedCrashLoops(), missedEnds())
@@ -66,11 +65,9 @@ record AlertCheck(RunHistory history, Operation add) {
   private boolean hadOutage(Notification alert) {
     Duration faultTime =
         recentFaults(alert)
-            .filter(
-                one ->
-                    one.mentions(name(alert))
-                        || one.line().operands().stream()
-                            .anyMatch(name -> name.startsWith("manager")))
+            .filter(one ->
+                one.mentions(name(alert))
+                    || one.line().operands().stream().anyMatch(name -> name.startsWith("manager")))
             .map(one -> one.ended().minus(one.began()))
             .reduce(Duration.ZERO, Duration::plus);
     return Outage.isHindered(history)
@@ -100,10 +97,8 @@ record AlertCheck(RunHistory history, Operation add) {
   /** Only a named local volume on a host with the daemon never needs a decision. */
   private boolean mountedUnsavableData(Notification alert) {
     return before(alert)
-            .flatMap(
-                one ->
-                    Stream.of("mount", "mount-add")
-                        .flatMap(flag -> one.line().values(flag).stream()))
+            .flatMap(one ->
+                Stream.of("mount", "mount-add").flatMap(flag -> one.line().values(flag).stream()))
             .anyMatch(
                 mount -> mount.matches(".*type=(bind|cluster|nfs).*") || !mount.contains("source="))
         || history
@@ -118,9 +113,8 @@ record AlertCheck(RunHistory history, Operation add) {
             .anyMatch(one -> one.volumes().containsKey(name(alert)) && !history.hadDaemon(one))
         || follows(alert, "fault revert-disk", "fault copy-disk", "fault replace", "fault rejoin")
         || before(alert)
-            .anyMatch(
-                one ->
-                    one.is("swarm volume restore") && one.result() != Operation.Result.SUCCEEDED);
+            .anyMatch(one ->
+                one.is("swarm volume restore") && one.result() != Operation.Result.SUCCEEDED);
   }
 
   private boolean hadFault(Notification alert) {
@@ -137,10 +131,9 @@ record AlertCheck(RunHistory history, Operation add) {
         || history
             .containers()
             .filter(one -> services.test(one.service()) && one.ended().compareTo(alert.at()) <= 0)
-            .anyMatch(
-                one ->
-                    one.end() == Container.End.CRASHED
-                        || (one.end() == Container.End.COMPLETED && !one.isJob()));
+            .anyMatch(one ->
+                one.end() == Container.End.CRASHED
+                    || (one.end() == Container.End.COMPLETED && !one.isJob()));
   }
 
   /** The user's own requests can leave a task without a node, its data or its turn. */
@@ -191,11 +184,10 @@ record AlertCheck(RunHistory history, Operation add) {
     if (fault.began().compareTo(add.ended()) < 0
         || fault.ended().compareTo(due) < 0
         || faults()
-            .anyMatch(
-                other ->
-                    !other.equals(fault)
-                        && !other.is("fault election")
-                        && other.overlaps(fault.began(), due))) {
+            .anyMatch(other ->
+                !other.equals(fault)
+                    && !other.is("fault election")
+                    && other.overlaps(fault.began(), due))) {
       return Stream.empty();
     }
     long managers = machines.stream().filter(name -> name.startsWith("manager")).count();
@@ -212,10 +204,8 @@ record AlertCheck(RunHistory history, Operation add) {
                 .filter(name -> !mayBeOutOfService(name))
                 .map(name -> "node/" + (isAlsoHost(name) ? name.replace("manager", "host") : name));
     return objects
-        .filter(
-            object ->
-                received()
-                    .noneMatch(one -> opens(one, object, due) && OUTAGES.contains(one.kind())))
+        .filter(object ->
+            received().noneMatch(one -> opens(one, object, due) && OUTAGES.contains(one.kind())))
         .map(object -> "no alert about " + object + " after " + fault);
   }
 
@@ -230,30 +220,22 @@ record AlertCheck(RunHistory history, Operation add) {
   /** The downtime of a drained or removed node is planned. */
   private boolean mayBeOutOfService(String host) {
     return commands()
-        .anyMatch(
-            one ->
-                one.is("swarm node maintain")
-                    || (one.mentions(host)
-                        && (one.is(
-                                "swarm node drain",
-                                "swarm node rm",
-                                "fault replace",
-                                "fault rejoin")
-                            || one.line().values("availability").contains("drain"))));
+        .anyMatch(one ->
+            one.is("swarm node maintain")
+                || (one.mentions(host)
+                    && (one.is("swarm node drain", "swarm node rm", "fault replace", "fault rejoin")
+                        || one.line().values("availability").contains("drain"))));
   }
 
   private Stream<String> missedCrashLoops() {
     return commands()
         .filter(one -> one.is("swarm service create") && one.began().compareTo(add.ended()) >= 0)
-        .flatMap(
-            create ->
-                create.line().value("name").stream()
-                    .filter(name -> crashesUntilDue(create, name))
-                    .filter(
-                        name ->
-                            received()
-                                .noneMatch(
-                                    one -> opens(one, "service/" + name, due(create.began())))))
+        .flatMap(create ->
+            create.line().value("name").stream()
+                .filter(name -> crashesUntilDue(create, name))
+                .filter(name ->
+                    received()
+                        .noneMatch(one -> opens(one, "service/" + name, due(create.began())))))
         .map(name -> "no alert about the crash loop of " + name);
   }
 
@@ -261,17 +243,15 @@ record AlertCheck(RunHistory history, Operation add) {
     Duration due = due(create.began());
     return history
             .events(create.began(), due)
-            .allMatch(
-                one ->
-                    one.equals(create)
-                        || one.is("fault election")
-                        || !(one.line().isFault() || one.concerns(service)))
+            .allMatch(one ->
+                one.equals(create)
+                    || one.is("fault election")
+                    || !(one.line().isFault() || one.concerns(service)))
         && history
                 .containers(service)
-                .filter(
-                    one ->
-                        one.ended(
-                            Container.End.CRASHED, create.began(), create.began().plusSeconds(30)))
+                .filter(one ->
+                    one.ended(
+                        Container.End.CRASHED, create.began(), create.began().plusSeconds(30)))
                 .count()
             >= 3
         && history
@@ -293,10 +273,9 @@ record AlertCheck(RunHistory history, Operation add) {
     received().forEach(one -> latest.put(one.kind() + one.object(), one));
     return latest.values().stream()
         .filter(one -> !one.resolved())
-        .filter(
-            one ->
-                (OUTAGES.contains(one.kind()) && !isDisconnected(one.object(), calm))
-                    || wasRemoved(one.object().replace("service/", ""), calm))
+        .filter(one ->
+            (OUTAGES.contains(one.kind()) && !isDisconnected(one.object(), calm))
+                || wasRemoved(one.object().replace("service/", ""), calm))
         .map(one -> "no end of " + one);
   }
 
@@ -309,11 +288,10 @@ record AlertCheck(RunHistory history, Operation add) {
     return commands()
         .filter(one -> one.concerns(service))
         .reduce((_, last) -> last)
-        .filter(
-            one ->
-                one.is("swarm service rm")
-                    && one.result() != Operation.Result.UNKNOWN
-                    && one.ended().compareTo(by) <= 0)
+        .filter(one ->
+            one.is("swarm service rm")
+                && one.result() != Operation.Result.UNKNOWN
+                && one.ended().compareTo(by) <= 0)
         .isPresent();
   }
 

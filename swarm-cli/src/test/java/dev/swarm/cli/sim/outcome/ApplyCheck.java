@@ -33,12 +33,11 @@ record ApplyCheck(RunHistory history, String service) {
   private Stream<String> violations() {
     return Stream.concat(
         declarations()
-            .flatMap(
-                one ->
-                    falseSuccess(one)
-                        .or(() -> falseFailure(one))
-                        .or(() -> needlessRollout(one))
-                        .stream()),
+            .flatMap(one ->
+                falseSuccess(one)
+                    .or(() -> falseFailure(one))
+                    .or(() -> needlessRollout(one))
+                    .stream()),
         history
             .operations()
             .filter(one -> one.is("idle") && one.result() == Result.SUCCEEDED)
@@ -70,17 +69,14 @@ record ApplyCheck(RunHistory history, String service) {
         .filter(wanted.negate())
         .findFirst()
         .map(one -> "%s runs with %s".formatted(one, one.files()))
-        .or(
-            () ->
-                Optional.of("%d of %d replicas run it".formatted(found, declared.replicas()))
-                    .filter(_ -> !otherCount)
-                    .filter(
-                        _ ->
-                            found < declared.replicas()
-                                || (!otherSpec && slots(staying.stream()) > declared.replicas())))
-        .map(
-            what ->
-                "an apply succeeds, but something else runs: after %s, %s".formatted(call, what));
+        .or(() ->
+            Optional.of("%d of %d replicas run it".formatted(found, declared.replicas()))
+                .filter(_ -> !otherCount)
+                .filter(_ ->
+                    found < declared.replicas()
+                        || (!otherSpec && slots(staying.stream()) > declared.replicas())))
+        .map(what ->
+            "an apply succeeds, but something else runs: after %s, %s".formatted(call, what));
   }
 
   /** A copy without a version gets a warning, and no deferral, while a copy with one lives. */
@@ -158,15 +154,12 @@ record ApplyCheck(RunHistory history, String service) {
         .filter(one -> one.call().result() == Result.SUCCEEDED && !one.isForCustomer())
         .filter(one -> one.version() > declared.version() && !one.isJob())
         .filter(one -> one.call().ended().compareTo(call.began()) < 0)
-        .anyMatch(
-            newer ->
-                history.versions(call.began()).entrySet().stream()
-                    .filter(copy -> copy.getValue() == newer.version())
-                    .anyMatch(
-                        copy ->
-                            Outage.of(history, copy.getKey()).stream()
-                                .noneMatch(
-                                    out -> out.overlaps(newer.call().ended(), call.began()))));
+        .anyMatch(newer ->
+            history.versions(call.began()).entrySet().stream()
+                .filter(copy -> copy.getValue() == newer.version())
+                .anyMatch(copy ->
+                    Outage.of(history, copy.getKey()).stream()
+                        .noneMatch(out -> out.overlaps(newer.call().ended(), call.began()))));
   }
 
   /** An apply restores a removed service, its own secret, and a rollout that never completed. */
@@ -198,9 +191,8 @@ record ApplyCheck(RunHistory history, String service) {
     }
     ServiceSpec spec = command.specs().getFirst();
     return difference(Container.image(spec.getTask()), spec.getReplicated().getReplicas(), at)
-        .map(
-            what ->
-                "an unchanged declaration undoes a command: after %s, %s".formatted(command, what));
+        .map(what ->
+            "an unchanged declaration undoes a command: after %s, %s".formatted(command, what));
   }
 
   /**
@@ -223,15 +215,13 @@ record ApplyCheck(RunHistory history, String service) {
       return Optional.empty();
     }
     return difference(last.retires() ? "" : last.image(), last.replicas(), at)
-        .or(
-            () ->
-                running(at)
-                    .filter(one -> !one.files().equals(last.files()))
-                    .findFirst()
-                    .map(one -> "%s runs with %s".formatted(one, one.files())))
-        .map(
-            what ->
-                "a declaration is not in effect in the end: after %s, %s".formatted(last, what));
+        .or(() ->
+            running(at)
+                .filter(one -> !one.files().equals(last.files()))
+                .findFirst()
+                .map(one -> "%s runs with %s".formatted(one, one.files())))
+        .map(what ->
+            "a declaration is not in effect in the end: after %s, %s".formatted(last, what));
   }
 
   private Optional<String> difference(String image, long replicas, Duration at) {
@@ -262,10 +252,9 @@ record ApplyCheck(RunHistory history, String service) {
   private boolean changesBuild(Declaration declared, Duration from, Duration until) {
     return history.versions(until).entrySet().stream()
         .filter(copy -> copy.getValue() != declared.version())
-        .anyMatch(
-            copy ->
-                Outage.of(history, copy.getKey()).stream()
-                    .anyMatch(outage -> outage.overlaps(from, until)));
+        .anyMatch(copy ->
+            Outage.of(history, copy.getKey()).stream()
+                .anyMatch(outage -> outage.overlaps(from, until)));
   }
 
   /**
@@ -275,10 +264,9 @@ record ApplyCheck(RunHistory history, String service) {
   private Optional<Declaration> unchangedSince(Duration at, Predicate<Declaration> alike) {
     return declarationsBefore(at.minusNanos(1)).toList().reversed().stream()
         .takeWhile(alike)
-        .takeWhile(
-            one ->
-                one.isForCustomer()
-                    || history.hasOnlyVersion(one.version(), one.call().submitted(), at))
+        .takeWhile(one ->
+            one.isForCustomer()
+                || history.hasOnlyVersion(one.version(), one.call().submitted(), at))
         .filter(
             one -> one.call().result() != Result.UNKNOWN && !hasRival(one, one.call().submitted()))
         .reduce((_, earlier) -> earlier);
@@ -302,20 +290,18 @@ record ApplyCheck(RunHistory history, String service) {
         || history
             .containers(service)
             .filter(one -> one.end() == End.POWER_LOSS || one.end() == End.CRASHED)
-            .anyMatch(
-                one ->
-                    Outage.of(history, one.host()).stream()
-                        .filter(outage -> outage.overlaps(one.ended(), one.ended().plus(NEWS)))
-                        .anyMatch(outage -> outage.overlaps(from, until)));
+            .anyMatch(one ->
+                Outage.of(history, one.host()).stream()
+                    .filter(outage -> outage.overlaps(one.ended(), one.ended().plus(NEWS)))
+                    .anyMatch(outage -> outage.overlaps(from, until)));
   }
 
   private boolean hasCrash(Duration from, Duration until) {
     return history
             .containers(service)
-            .anyMatch(
-                one ->
-                    one.ended(End.CRASHED, from, until)
-                        || (!one.isJob() && one.ended(End.COMPLETED, from, until)))
+            .anyMatch(one ->
+                one.ended(End.CRASHED, from, until)
+                    || (!one.isJob() && one.ended(End.COMPLETED, from, until)))
         || history
             .failedStarts(from, until)
             .anyMatch(task -> task.getServiceAnnotations().getName().equals(service));
@@ -351,9 +337,8 @@ record ApplyCheck(RunHistory history, String service) {
     return history
         .events(Duration.ZERO, until)
         .filter(one -> one.line().name().startsWith("swarm"))
-        .filter(
-            one ->
-                Stream.of("", "-secret", "-config").anyMatch(end -> one.mentions(service + end)));
+        .filter(one ->
+            Stream.of("", "-secret", "-config").anyMatch(end -> one.mentions(service + end)));
   }
 
   private Stream<Container> running(Duration at) {

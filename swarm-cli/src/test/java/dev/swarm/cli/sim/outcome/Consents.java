@@ -44,10 +44,9 @@ public record Consents(RunHistory history) {
   boolean leftNode(Set<String> hosts, Duration from, Duration until) {
     return requests(from, until)
         .filter(one -> one.is("swarm node drain", "swarm node update"))
-        .filter(
-            one ->
-                one.line().has("leave-volumes")
-                    || one.line().values("label-add").contains(LEAVE + "=true"))
+        .filter(one ->
+            one.line().has("leave-volumes")
+                || one.line().values("label-add").contains(LEAVE + "=true"))
         .anyMatch(one -> hosts.stream().anyMatch(one::mentions));
   }
 
@@ -70,10 +69,9 @@ public record Consents(RunHistory history) {
   boolean drainedDownNode(Container container, Duration until) {
     return requests(container.created(), until)
         .filter(one -> one.mentions(container.host()))
-        .filter(
-            one ->
-                one.is("swarm node drain", "swarm node maintain")
-                    || one.line().values("availability").contains("drain"))
+        .filter(one ->
+            one.is("swarm node drain", "swarm node maintain")
+                || one.line().values("availability").contains("drain"))
         .anyMatch(one -> history.wasDown(container.task().getNodeId(), one.began(), one.ended()));
   }
 

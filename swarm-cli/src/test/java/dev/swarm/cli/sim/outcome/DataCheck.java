@@ -26,18 +26,15 @@ public record DataCheck(RunHistory history) {
   Stream<String> violations() {
     return history
         .containers()
-        .flatMap(
-            reader ->
-                Stream.concat(
-                    missedBy(reader).stream()
-                        .map(
-                            write ->
-                                "a task starts without its data: %s lacks what %s wrote to %s"
-                                    .formatted(reader, write.by(), write.volume())),
-                    replacementOfRevived(reader).stream()
-                        .map(
-                            other ->
-                                "both write: %s starts again beside %s".formatted(reader, other))));
+        .flatMap(reader ->
+            Stream.concat(
+                missedBy(reader).stream()
+                    .map(write ->
+                        "a task starts without its data: %s lacks what %s wrote to %s"
+                            .formatted(reader, write.by(), write.volume())),
+                replacementOfRevived(reader).stream()
+                    .map(other ->
+                        "both write: %s starts again beside %s".formatted(reader, other))));
   }
 
   Optional<Write> missedBy(Container reader) {
@@ -57,39 +54,35 @@ public record DataCheck(RunHistory history) {
   private Stream<Write> lacking(Container reader) {
     return history
         .writes()
-        .filter(
-            write ->
-                write.at().compareTo(reader.started()) < 0
-                    && reader.volumes().containsKey(write.volume()))
+        .filter(write ->
+            write.at().compareTo(reader.started()) < 0
+                && reader.volumes().containsKey(write.volume()))
         .filter(write -> !reader.volumes().get(write.volume()).contains(write));
   }
 
   private Optional<DataExcuse> excuse(Write write, Container reader) {
     return Arrays.stream(DataExcuse.values())
-        .filter(
-            excuse ->
-                switch (excuse) {
-                  case PER_NODE ->
-                      !history.isSameReplica(write.by(), reader)
-                          && asksForCopies(write.volume(), reader.started());
-                  case LEFT -> wasLeft(write, reader);
-                  case RESOLVED -> wasResolved(write, reader);
-                  case RESTORED -> wasRolledBack(write, reader);
-                  case WAIT_RAN_OUT ->
-                      tookOver(write, reader).anyMatch(next -> outwaited(write, next));
-                  case NO_ROOM ->
-                      tookOver(write, reader).anyMatch(next -> foundNoRoom(write, next));
-                  case WAIT_SKIPPED ->
-                      tookOver(write, reader).anyMatch(next -> skippedWait(write, next));
-                  case NEVER_TOOK_OVER -> neverTookOver(write, reader);
-                  case WARNED_BELOW_LEVEL_12 -> wasWarnedBelowLevel12(write, reader);
-                  case READER_CAME_FIRST -> cameFirstAndWasReplaced(reader, write);
-                  case REVERTED_UNNOTICED ->
-                      wasRevertedUnnoticed(write) || wasClonedDuringItsRun(write, reader);
-                  case OLD_LEVEL -> isBelowLevel8(write, reader);
-                  case RECORDS_LOST -> wasForgotten(write, reader);
-                  case LOST_WHILE_UNUSED -> history.wasLostWhileUnused(write);
-                })
+        .filter(excuse ->
+            switch (excuse) {
+              case PER_NODE ->
+                  !history.isSameReplica(write.by(), reader)
+                      && asksForCopies(write.volume(), reader.started());
+              case LEFT -> wasLeft(write, reader);
+              case RESOLVED -> wasResolved(write, reader);
+              case RESTORED -> wasRolledBack(write, reader);
+              case WAIT_RAN_OUT -> tookOver(write, reader).anyMatch(next -> outwaited(write, next));
+              case NO_ROOM -> tookOver(write, reader).anyMatch(next -> foundNoRoom(write, next));
+              case WAIT_SKIPPED ->
+                  tookOver(write, reader).anyMatch(next -> skippedWait(write, next));
+              case NEVER_TOOK_OVER -> neverTookOver(write, reader);
+              case WARNED_BELOW_LEVEL_12 -> wasWarnedBelowLevel12(write, reader);
+              case READER_CAME_FIRST -> cameFirstAndWasReplaced(reader, write);
+              case REVERTED_UNNOTICED ->
+                  wasRevertedUnnoticed(write) || wasClonedDuringItsRun(write, reader);
+              case OLD_LEVEL -> isBelowLevel8(write, reader);
+              case RECORDS_LOST -> wasForgotten(write, reader);
+              case LOST_WHILE_UNUSED -> history.wasLostWhileUnused(write);
+            })
         .findFirst();
   }
 
@@ -97,10 +90,8 @@ public record DataCheck(RunHistory history) {
     boolean shared =
         again.task().getSpec().getContainer().getMountsList().stream()
             .filter(mount -> !mount.getReadonly() && !mount.getSource().endsWith(".sock"))
-            .anyMatch(
-                mount ->
-                    mount.getType() == Mount.Type.BIND
-                        || mount.getVolumeOptions().hasDriverConfig());
+            .anyMatch(mount ->
+                mount.getType() == Mount.Type.BIND || mount.getVolumeOptions().hasDriverConfig());
     List<Container> replica =
         shared
             ? history
@@ -128,10 +119,9 @@ public record DataCheck(RunHistory history) {
             .orElse(restore.ended());
     return history.hadDaemon(writer)
         && Outage.of(history, writer.host()).stream()
-            .noneMatch(
-                outage ->
-                    outage.overlaps(finished, finished)
-                        && outage.from().compareTo(restore.ended().plus(REPORTED_WITHIN)) < 0);
+            .noneMatch(outage ->
+                outage.overlaps(finished, finished)
+                    && outage.from().compareTo(restore.ended().plus(REPORTED_WITHIN)) < 0);
   }
 
   private boolean isBelowLevel8(Write write, Container reader) {
@@ -147,17 +137,16 @@ public record DataCheck(RunHistory history) {
   private boolean wasForgotten(Write write, Container reader) {
     return history
         .events(write.by().created().minus(REPORTED_WITHIN), reader.started())
-        .anyMatch(
-            event ->
-                history.forgets(event)
-                    || (event.is("swarm restore")
-                        && !event.line().has("finish")
-                        && !(couldReport(write.by(), event)
-                            && history.hadDaemon(reader)
-                            && !followsUnmarkedCopy(write)
-                            && (write.by().host().equals(reader.host())
-                                || startsEmptyUnannounced(reader, write.volume(), event)
-                                || !isPerNode(write.volume(), reader.started())))));
+        .anyMatch(event ->
+            history.forgets(event)
+                || (event.is("swarm restore")
+                    && !event.line().has("finish")
+                    && !(couldReport(write.by(), event)
+                        && history.hadDaemon(reader)
+                        && !followsUnmarkedCopy(write)
+                        && (write.by().host().equals(reader.host())
+                            || startsEmptyUnannounced(reader, write.volume(), event)
+                            || !isPerNode(write.volume(), reader.started())))));
   }
 
   /** After a restore, the removal of the replica's recorded node names the volume that it loses. */
@@ -177,10 +166,9 @@ public record DataCheck(RunHistory history) {
   /** A copy that replaced one on a Docker Engine node has no data ID that links the two. */
   private boolean followsUnmarkedCopy(Write write) {
     return lacking(write.by())
-        .filter(
-            old ->
-                history.isSameReplica(old.by(), write.by())
-                    || !isPerNode(old.volume(), write.by().started()))
+        .filter(old ->
+            history.isSameReplica(old.by(), write.by())
+                || !isPerNode(old.volume(), write.by().started()))
         .anyMatch(old -> old.volume().equals(write.volume()) && !history.hadDaemon(old.by()));
   }
 
@@ -198,15 +186,13 @@ public record DataCheck(RunHistory history) {
     Container by = write.by();
     return history
         .snapshotBefore(write)
-        .filter(
-            snapshot ->
-                by.created().compareTo(snapshot) <= 0
-                    || !history.hadDaemon(by)
-                    || isPerNode(write.volume(), RunHistory.NEVER)
-                    || Outage.of(history, by.host()).stream()
-                        .anyMatch(
-                            outage ->
-                                outage.overlaps(by.started(), by.started().plus(REPORTED_WITHIN))))
+        .filter(snapshot ->
+            by.created().compareTo(snapshot) <= 0
+                || !history.hadDaemon(by)
+                || isPerNode(write.volume(), RunHistory.NEVER)
+                || Outage.of(history, by.host()).stream()
+                    .anyMatch(outage ->
+                        outage.overlaps(by.started(), by.started().plus(REPORTED_WITHIN))))
         .isPresent();
   }
 
@@ -218,21 +204,19 @@ public record DataCheck(RunHistory history) {
         && history
             .writes()
             .filter(other -> other.volume().equals(write.volume()))
-            .filter(
-                other ->
-                    !wasLeft(other, reader)
-                        && !wasResolved(other, reader)
-                        && !wasWarnedBelowLevel12(other, reader)
-                        && tookOver(other, reader).noneMatch(next -> outwaited(other, next)))
-            .allMatch(
-                other ->
-                    other.by() != reader
-                        && (!createdAt(other.by()).isBefore(createdAt(reader))
-                            || (other.at().compareTo(reader.created()) > 0
-                                && reader.ended(
-                                    Container.End.STOPPED,
-                                    reader.started(),
-                                    reader.started().plus(REPORTED_WITHIN)))));
+            .filter(other ->
+                !wasLeft(other, reader)
+                    && !wasResolved(other, reader)
+                    && !wasWarnedBelowLevel12(other, reader)
+                    && tookOver(other, reader).noneMatch(next -> outwaited(other, next)))
+            .allMatch(other ->
+                other.by() != reader
+                    && (!createdAt(other.by()).isBefore(createdAt(reader))
+                        || (other.at().compareTo(reader.created()) > 0
+                            && reader.ended(
+                                Container.End.STOPPED,
+                                reader.started(),
+                                reader.started().plus(REPORTED_WITHIN)))));
   }
 
   /** A start without the earlier data that fails or is cancelled must not displace that data. */
@@ -246,21 +230,19 @@ public record DataCheck(RunHistory history) {
     }
     return history
             .writes()
-            .anyMatch(
-                earlier ->
-                    earlier.volume().equals(write.volume())
-                        && !earlier.by().host().equals(by.host())
-                        && earlier.at().compareTo(by.started()) < 0
-                        && !by.volumes().get(write.volume()).contains(earlier))
+            .anyMatch(earlier ->
+                earlier.volume().equals(write.volume())
+                    && !earlier.by().host().equals(by.host())
+                    && earlier.at().compareTo(by.started()) < 0
+                    && !by.volumes().get(write.volume()).contains(earlier))
         && history
             .containers()
-            .filter(
-                one ->
-                    one.host().equals(by.host())
-                        && one.volumes().containsKey(write.volume())
-                        && one.created().compareTo(by.created()) >= 0
-                        && one.started().compareTo(reader.started()) < 0
-                        && one.service().equals(by.service()))
+            .filter(one ->
+                one.host().equals(by.host())
+                    && one.volumes().containsKey(write.volume())
+                    && one.created().compareTo(by.created()) >= 0
+                    && one.started().compareTo(reader.started()) < 0
+                    && one.service().equals(by.service()))
             .allMatch(this::wasNeverSeenRunning);
   }
 
@@ -296,22 +278,17 @@ public record DataCheck(RunHistory history) {
     return history
         .events(Duration.ZERO, at)
         .flatMap(one -> one.specs().stream())
-        .anyMatch(
-            spec ->
-                spec.getTask().getContainer().getMountsList().stream()
-                    .filter(mount -> mount.getSource().equals(volume))
-                    .anyMatch(
-                        mount ->
-                            spec.hasGlobal()
-                                || spec.hasGlobalJob()
-                                || spreadsReaders(spec, mount)
-                                || (!mount.getReadonly()
-                                    && !mount
-                                        .getVolumeOptions()
-                                        .getLabelsMap()
-                                        .containsValue("single")
-                                    && (spec.getReplicated().getReplicas() > 1
-                                        || spec.getReplicatedJob().getMaxConcurrent() > 1))));
+        .anyMatch(spec ->
+            spec.getTask().getContainer().getMountsList().stream()
+                .filter(mount -> mount.getSource().equals(volume))
+                .anyMatch(mount ->
+                    spec.hasGlobal()
+                        || spec.hasGlobalJob()
+                        || spreadsReaders(spec, mount)
+                        || (!mount.getReadonly()
+                            && !mount.getVolumeOptions().getLabelsMap().containsValue("single")
+                            && (spec.getReplicated().getReplicas() > 1
+                                || spec.getReplicatedJob().getMaxConcurrent() > 1))));
   }
 
   private static boolean spreadsReaders(ServiceSpec spec, Mount mount) {
@@ -356,12 +333,11 @@ public record DataCheck(RunHistory history) {
             .map(Container::service)
             .distinct()
             // A constraint that keeps two services apart also holds for later writes.
-            .anyMatch(
-                service ->
-                    consents.leftData(
-                        service,
-                        reader.service().equals(write.by().service()) ? written : Duration.ZERO,
-                        reader.started()));
+            .anyMatch(service ->
+                consents.leftData(
+                    service,
+                    reader.service().equals(write.by().service()) ? written : Duration.ZERO,
+                    reader.started()));
   }
 
   private boolean wasResolved(Write write, Container reader) {
@@ -398,11 +374,9 @@ public record DataCheck(RunHistory history) {
             .filter(this::isBelowLevel12)
             .flatMap(Operation::warnings)
             .filter(_ -> !reader.service().equals(write.by().service()))
-            .filter(
-                warning ->
-                    Stream.of(reader, write.by())
-                        .anyMatch(
-                            one -> warning.contains("service " + one.service() + " exclude")));
+            .filter(warning ->
+                Stream.of(reader, write.by())
+                    .anyMatch(one -> warning.contains("service " + one.service() + " exclude")));
     return since.anyMatch(
             warning -> namesVolume.test(warning) && holders.stream().anyMatch(warning::contains))
         || standing.anyMatch(namesVolume);
@@ -412,25 +386,21 @@ public record DataCheck(RunHistory history) {
   private boolean wasRolledBack(Write write, Container reader) {
     return history
         .restores()
-        .filter(
-            restore ->
-                restore.volume().equals(write.volume())
-                    && restore.at().compareTo(reader.started()) <= 0)
-        .anyMatch(
-            restore ->
-                !restore.writes().contains(write)
-                    && write.by().created().compareTo(restore.at()) <= 0);
+        .filter(restore ->
+            restore.volume().equals(write.volume())
+                && restore.at().compareTo(reader.started()) <= 0)
+        .anyMatch(restore ->
+            !restore.writes().contains(write) && write.by().created().compareTo(restore.at()) <= 0);
   }
 
   private boolean mayHaveBeenNamed(Write write, Container reader) {
     Set<String> holders = holders(write);
     return history
         .events(write.by().created(), reader.started())
-        .filter(
-            event ->
-                event.result() == Operation.Result.UNKNOWN
-                    && !event.line().has("move-volumes")
-                    && isBelowLevel12(event))
+        .filter(event ->
+            event.result() == Operation.Result.UNKNOWN
+                && !event.line().has("move-volumes")
+                && isBelowLevel12(event))
         .anyMatch(event -> holders.stream().anyMatch(host -> leaves(event, write, host)));
   }
 
@@ -451,29 +421,25 @@ public record DataCheck(RunHistory history) {
   private Stream<Container> tookOver(Write write, Container reader) {
     return history
         .containers()
-        .filter(
-            one ->
-                one.started().compareTo(reader.started()) <= 0
-                    // A node can restart the writer's task while its replacement starts.
-                    && (one.created().compareTo(write.by().created()) >= 0
-                        || createdAt(one).isAfter(createdAt(write.by()))))
-        .filter(
-            one ->
-                one != write.by()
-                    && !one.volumes().getOrDefault(write.volume(), Set.of(write)).contains(write))
+        .filter(one ->
+            one.started().compareTo(reader.started()) <= 0
+                // A node can restart the writer's task while its replacement starts.
+                && (one.created().compareTo(write.by().created()) >= 0
+                    || createdAt(one).isAfter(createdAt(write.by()))))
+        .filter(one ->
+            one != write.by()
+                && !one.volumes().getOrDefault(write.volume(), Set.of(write)).contains(write))
         .filter(one -> one == reader || one.healthy().compareTo(reader.started()) <= 0);
   }
 
   private boolean outwaited(Write write, Container next) {
     return history.assignment(next).stream()
-        .anyMatch(
-            assigned ->
-                holders(write).stream()
-                    .flatMap(host -> Outage.own(history, host).stream())
-                    .anyMatch(
-                        outage ->
-                            outage.from().plus(assigned.timeout()).compareTo(assigned.at()) <= 0
-                                && outage.overlaps(assigned.at(), assigned.at())));
+        .anyMatch(assigned ->
+            holders(write).stream()
+                .flatMap(host -> Outage.own(history, host).stream())
+                .anyMatch(outage ->
+                    outage.from().plus(assigned.timeout()).compareTo(assigned.at()) <= 0
+                        && outage.overlaps(assigned.at(), assigned.at())));
   }
 
   /** A finite wait ends with the node's removal, and a constraint ends a wait of no length. */
@@ -489,9 +455,8 @@ public record DataCheck(RunHistory history) {
     return (finite
             && history
                 .events(written, next.started())
-                .anyMatch(
-                    event ->
-                        event.is("swarm node rm") && holders.stream().anyMatch(event::mentions)))
+                .anyMatch(event ->
+                    event.is("swarm node rm") && holders.stream().anyMatch(event::mentions)))
         || (consents.hasNoDelay(next.service(), written, next.started())
             && consents.constrained(next.service(), written, next.started()));
   }

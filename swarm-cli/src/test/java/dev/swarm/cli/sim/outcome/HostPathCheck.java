@@ -9,30 +9,25 @@ record HostPathCheck(RunHistory history) {
   Stream<String> violations() {
     return history
         .containers()
-        .filter(
-            reader ->
-                !reader.task().getServiceAnnotations().containsLabels("swarm.compose.project"))
-        .flatMap(
-            reader ->
-                WrittenData.of(reader)
-                    .filter(data -> reader.paths().containsKey(data.name()) && !data.isShared())
-                    .flatMap(data -> missedBy(reader, data.name())));
+        .filter(reader ->
+            !reader.task().getServiceAnnotations().containsLabels("swarm.compose.project"))
+        .flatMap(reader ->
+            WrittenData.of(reader)
+                .filter(data -> reader.paths().containsKey(data.name()) && !data.isShared())
+                .flatMap(data -> missedBy(reader, data.name())));
   }
 
   private Stream<String> missedBy(Container reader, String path) {
     Set<Container> found = reader.paths().getOrDefault(path, Set.of());
     return history
         .containers(reader.service())
-        .filter(
-            writer ->
-                writer.paths().containsKey(path)
-                    && writer.started().compareTo(reader.started()) < 0)
+        .filter(writer ->
+            writer.paths().containsKey(path) && writer.started().compareTo(reader.started()) < 0)
         .filter(writer -> !found.contains(writer) && isProtected(writer, reader, path))
         .filter(writer -> !hasConsent(writer, reader, path))
-        .map(
-            writer ->
-                "a task starts without its host path: %s lacks what %s wrote to %s"
-                    .formatted(reader, writer, path));
+        .map(writer ->
+            "a task starts without its host path: %s lacks what %s wrote to %s"
+                .formatted(reader, writer, path));
   }
 
   /** A host path has no mark, so only the managers' record of a reported task protects it. */
@@ -41,11 +36,10 @@ record HostPathCheck(RunHistory history) {
     Duration until = reader.started();
     return !history.mayBeUnsafe(from, until)
         && history.specsInForce(reader.service(), from, until).stream()
-            .allMatch(
-                spec ->
-                    WrittenData.isSingleReplica(spec)
-                        && WrittenData.mounts(spec.getTask())
-                            .anyMatch(mount -> mount.getSource().equals(path)))
+            .allMatch(spec ->
+                WrittenData.isSingleReplica(spec)
+                    && WrittenData.mounts(spec.getTask())
+                        .anyMatch(mount -> mount.getSource().equals(path)))
         && !new DataCheck(history).wasNeverSeenRunning(writer)
         && !history.wasRewound(from, until)
         && history

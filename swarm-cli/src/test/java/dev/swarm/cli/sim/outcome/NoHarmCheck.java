@@ -40,22 +40,19 @@ record NoHarmCheck(RunHistory history) {
     Stream<Container> stopped =
         history
             .containers()
-            .filter(
-                one ->
-                    !one.isJob()
-                        && !isDrained(one)
-                        && one.runsAt(command.began())
-                        && one.ended(End.STOPPED, command.began(), until));
+            .filter(one ->
+                !one.isJob()
+                    && !isDrained(one)
+                    && one.runsAt(command.began())
+                    && one.ended(End.STOPPED, command.began(), until));
     if (command.result() == Result.REFUSED) {
       return stopped.map(
           one -> "a refused command stops a task: %s stops %s".formatted(command, one));
     }
     return stopped
         .filter(one -> !isRestored(one, command, until))
-        .map(
-            one ->
-                "a failed command loses a task: nothing replaces %s after %s"
-                    .formatted(one, command));
+        .map(one ->
+            "a failed command loses a task: nothing replaces %s after %s".formatted(one, command));
   }
 
   private boolean isRestored(Container stopped, Operation command, Duration until) {
@@ -71,10 +68,9 @@ record NoHarmCheck(RunHistory history) {
     if (mixed) {
       long canaries =
           before.stream()
-              .mapToLong(
-                  one ->
-                      Long.parseLong(
-                          one.task().getServiceAnnotations().getLabelsOrDefault(CANARIES, "0")))
+              .mapToLong(one ->
+                  Long.parseLong(
+                      one.task().getServiceAnnotations().getLabelsOrDefault(CANARIES, "0")))
               .max()
               .orElse(0);
       wanted = Math.min(wanted, Math.max(1, before.size() - canaries));
@@ -90,19 +86,16 @@ record NoHarmCheck(RunHistory history) {
     long after =
         history
             .containers(name)
-            .filter(
-                one ->
-                    !rollsBack
-                        || one.image().equals(stopped.image())
-                        || (mixed
-                            && !submitters(name, one.image(), command.began().minusNanos(1))
-                                .isEmpty()))
-            .filter(
-                one ->
-                    one.runsAt(until)
-                        || (one.ended(End.CRASHED, command.began(), until)
-                            && (one.image().equals(stopped.image())
-                                || asked.stream().anyMatch(spec -> wasAccepted(one, spec)))))
+            .filter(one ->
+                !rollsBack
+                    || one.image().equals(stopped.image())
+                    || (mixed
+                        && !submitters(name, one.image(), command.began().minusNanos(1)).isEmpty()))
+            .filter(one ->
+                one.runsAt(until)
+                    || (one.ended(End.CRASHED, command.began(), until)
+                        && (one.image().equals(stopped.image())
+                            || asked.stream().anyMatch(spec -> wasAccepted(one, spec)))))
             .count();
     // A task of the old version that fails by itself can pause the rollback.
     return after >= wanted
@@ -110,17 +103,15 @@ record NoHarmCheck(RunHistory history) {
                 history.failedStarts(command.began(), until),
                 history
                     .containers(name)
-                    .filter(
-                        one ->
-                            one.ended(End.CRASHED, command.began(), until)
-                                || one.ended(End.COMPLETED, command.began(), until))
+                    .filter(one ->
+                        one.ended(End.CRASHED, command.began(), until)
+                            || one.ended(End.COMPLETED, command.began(), until))
                     .map(Container::task))
-            .anyMatch(
-                task ->
-                    task.getServiceId().equals(stopped.task().getServiceId())
-                        && task.getSpec()
-                            .getContainer()
-                            .equals(stopped.task().getSpec().getContainer()));
+            .anyMatch(task ->
+                task.getServiceId().equals(stopped.task().getServiceId())
+                    && task.getSpec()
+                        .getContainer()
+                        .equals(stopped.task().getSpec().getContainer()));
   }
 
   /** Returns the specs that the command rolls out. Some commands continue an earlier update. */
@@ -169,15 +160,14 @@ record NoHarmCheck(RunHistory history) {
   private boolean isDrained(Container container) {
     return history
         .events(container.created(), container.ended())
-        .anyMatch(
-            one ->
-                one.is("swarm node drain")
-                    && one.mentions(container.host())
-                    && (one.result() == Result.UNKNOWN
-                        || one.result() == Result.ACCEPTED
-                        || (one.line().has("move-volumes")
-                            && one.line().has("allow-pending")
-                            && container.volumes().isEmpty())));
+        .anyMatch(one ->
+            one.is("swarm node drain")
+                && one.mentions(container.host())
+                && (one.result() == Result.UNKNOWN
+                    || one.result() == Result.ACCEPTED
+                    || (one.line().has("move-volumes")
+                        && one.line().has("allow-pending")
+                        && container.volumes().isEmpty())));
   }
 
   /** Counts the replicas that run the same version of the same service. */
@@ -268,10 +258,9 @@ record NoHarmCheck(RunHistory history) {
             .map(Dependency::getService)
             .toList();
     return deploy.specs().stream()
-        .filter(
-            spec ->
-                dependencies.contains(name(spec))
-                    && submitters(name(spec), image(spec), at).equals(submitters))
+        .filter(spec ->
+            dependencies.contains(name(spec))
+                && submitters(name(spec), image(spec), at).equals(submitters))
         .filter(spec -> limit(spec, deploy, one -> isUpdatedTo(one, spec)) < Long.MAX_VALUE)
         .findFirst()
         .map(spec -> "%s starts, although it depends on %s".formatted(container, image(spec)));
@@ -299,10 +288,9 @@ record NoHarmCheck(RunHistory history) {
   private List<Operation> submitters(String service, String image, Duration until) {
     return history
         .events(Duration.ZERO, until)
-        .filter(
-            one ->
-                one.specs().stream()
-                    .anyMatch(spec -> name(spec).equals(service) && image(spec).equals(image)))
+        .filter(one ->
+            one.specs().stream()
+                .anyMatch(spec -> name(spec).equals(service) && image(spec).equals(image)))
         .toList();
   }
 

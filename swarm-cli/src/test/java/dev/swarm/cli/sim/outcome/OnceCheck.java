@@ -27,15 +27,13 @@ record OnceCheck(RunHistory history) {
         .containers()
         .dropWhile(one -> one != first)
         .skip(1)
-        .filter(
-            one ->
-                one.task().getServiceId().equals(first.task().getServiceId())
-                    && history.isSameReplica(first, one))
-        .filter(
-            one ->
-                first.isJob()
-                    ? one.task().getJobIteration().equals(first.task().getJobIteration())
-                    : one.ended().compareTo(first.ended()) > 0)
+        .filter(one ->
+            one.task().getServiceId().equals(first.task().getServiceId())
+                && history.isSameReplica(first, one))
+        .filter(one ->
+            first.isJob()
+                ? one.task().getJobIteration().equals(first.task().getJobIteration())
+                : one.ended().compareTo(first.ended()) > 0)
         .findFirst()
         .filter(one -> one.task().getSpec().equals(first.task().getSpec()));
   }
@@ -93,10 +91,9 @@ record OnceCheck(RunHistory history) {
         && history
             .containers()
             .filter(writer -> writer.host().equals(second.host()))
-            .filter(
-                writer ->
-                    writer.started().compareTo(first.ended().minus(IN_TRANSIT)) >= 0
-                        && writer.created().compareTo(second.created().plus(IN_TRANSIT)) <= 0)
+            .filter(writer ->
+                writer.started().compareTo(first.ended().minus(IN_TRANSIT)) >= 0
+                    && writer.created().compareTo(second.created().plus(IN_TRANSIT)) <= 0)
             .flatMap(writer -> volumes(writer, false))
             .anyMatch(written -> volumes(first, true).anyMatch(written::equals));
   }
@@ -113,16 +110,12 @@ record OnceCheck(RunHistory history) {
     return stopped.healthy().compareTo(outage.from()) > 0
         && history
             .containers()
-            .filter(
-                old ->
-                    old != stopped
-                        && history.isSameReplica(stopped, old)
-                        && old.runsAt(outage.from()))
-            .anyMatch(
-                old ->
-                    history
-                        .events(outage.from(), outage.from())
-                        .anyMatch(one -> one.is("swarm node drain") && one.mentions(old.host())));
+            .filter(old ->
+                old != stopped && history.isSameReplica(stopped, old) && old.runsAt(outage.from()))
+            .anyMatch(old ->
+                history
+                    .events(outage.from(), outage.from())
+                    .anyMatch(one -> one.is("swarm node drain") && one.mentions(old.host())));
   }
 
   /**
@@ -151,9 +144,8 @@ record OnceCheck(RunHistory history) {
     return stopped.ended().compareTo(reported.plus(IN_TRANSIT)) < 0
         && history
             .containers()
-            .filter(
-                other ->
-                    history.isSameReplica(stopped, other) && !other.host().equals(stopped.host()))
+            .filter(other ->
+                history.isSameReplica(stopped, other) && !other.host().equals(stopped.host()))
             .flatMap(other -> Outage.of(history, other.host()).stream())
             .anyMatch(outage -> outage.overlaps(stopped.created(), stopped.created()));
   }
@@ -195,35 +187,31 @@ record OnceCheck(RunHistory history) {
             .filter(one -> !one.is("swarm service create", "swarm service run"))
             // The command that started a job explains nothing. Neither does one that was over
             // before the outage, except a restore: it can erase a job's run.
-            .filter(
-                one ->
-                    !(first.isJob()
-                        && !interruptsForMove(one, first)
-                        && !one.specs().isEmpty()
-                        && one.began().compareTo(first.created()) < 0))
-            .filter(
-                one ->
-                    one.result() != Operation.Result.SUCCEEDED
-                        || outages.isEmpty()
-                        || one.ended().compareTo(outages.getFirst().from()) >= 0
-                        || (first.isJob() && one.is("swarm restore")))
-            .anyMatch(
-                one ->
-                    one.concerns(first)
-                        && (one.is("swarm restore", "swarm init", "client task rm")
-                            || one.began().compareTo(known) <= 0));
+            .filter(one ->
+                !(first.isJob()
+                    && !interruptsForMove(one, first)
+                    && !one.specs().isEmpty()
+                    && one.began().compareTo(first.created()) < 0))
+            .filter(one ->
+                one.result() != Operation.Result.SUCCEEDED
+                    || outages.isEmpty()
+                    || one.ended().compareTo(outages.getFirst().from()) >= 0
+                    || (first.isJob() && one.is("swarm restore")))
+            .anyMatch(one ->
+                one.concerns(first)
+                    && (one.is("swarm restore", "swarm init", "client task rm")
+                        || one.began().compareTo(known) <= 0));
     return commanded
         || history
             .specs(first.service(), decided)
             .map(spec -> spec.getAnnotations().getLabelsMap())
-            .anyMatch(
-                labels ->
-                    labels.containsKey("dev.swarm.on-disconnect")
-                        || labels.containsKey("dev.swarm.with")
-                        || (Set.of("0s", "10s")
-                                .contains(labels.getOrDefault("dev.swarm.reschedule-after", ""))
-                            && (first.isJob()
-                                || first.task().getSpec().getContainer().getMountsCount() > 0)));
+            .anyMatch(labels ->
+                labels.containsKey("dev.swarm.on-disconnect")
+                    || labels.containsKey("dev.swarm.with")
+                    || (Set.of("0s", "10s")
+                            .contains(labels.getOrDefault("dev.swarm.reschedule-after", ""))
+                        && (first.isJob()
+                            || first.task().getSpec().getContainer().getMountsCount() > 0)));
   }
 
   /** A move stops all users of a volume, also a job that started after the command began. */

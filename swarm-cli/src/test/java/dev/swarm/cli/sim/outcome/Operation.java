@@ -144,25 +144,22 @@ public final class Operation {
       return List.of(declared.get());
     }
     return messages.stream()
-        .flatMap(
-            message ->
-                switch (message) {
-                  case CreateServiceRequest create -> Stream.of(create.getSpec());
-                  case UpdateServiceRequest update when update.hasSpec() ->
-                      Stream.of(update.getSpec());
-                  case UpdateServiceResponse reply when is("swarm service rollback") ->
-                      Stream.of(reply.getService().getSpec());
-                  case DeployRequest deploy when !is("swarm stack plan") ->
-                      deploy.getSpec().getServicesList().stream().map(StackService::getSpec);
-                  case RollBackStackResponse reply ->
-                      reply.getServicesList().stream()
-                          .filter(
-                              one ->
-                                  one.getAction() == ServiceOutcome.Action.UPDATED
-                                      || one.getAction() == ServiceOutcome.Action.CREATED)
-                          .map(one -> one.getService().getSpec());
-                  default -> Stream.<ServiceSpec>empty();
-                })
+        .flatMap(message ->
+            switch (message) {
+              case CreateServiceRequest create -> Stream.of(create.getSpec());
+              case UpdateServiceRequest update when update.hasSpec() -> Stream.of(update.getSpec());
+              case UpdateServiceResponse reply when is("swarm service rollback") ->
+                  Stream.of(reply.getService().getSpec());
+              case DeployRequest deploy when !is("swarm stack plan") ->
+                  deploy.getSpec().getServicesList().stream().map(StackService::getSpec);
+              case RollBackStackResponse reply ->
+                  reply.getServicesList().stream()
+                      .filter(one ->
+                          one.getAction() == ServiceOutcome.Action.UPDATED
+                              || one.getAction() == ServiceOutcome.Action.CREATED)
+                      .map(one -> one.getService().getSpec());
+              default -> Stream.<ServiceSpec>empty();
+            })
         .toList();
   }
 

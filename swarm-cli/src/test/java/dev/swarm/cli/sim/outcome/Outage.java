@@ -27,15 +27,13 @@ record Outage(Duration from, Duration until) {
         history
             .operations()
             .filter(one -> one.line().isFault() && one.mayHaveEffect())
-            .filter(
-                fault ->
-                    fault.mentions(host)
-                        || fault.line().operands().stream()
-                            .anyMatch(name -> name.startsWith("manager")))
-            .map(
-                fault ->
-                    new Outage(
-                        fault.began(), hindered ? fault.ended().plus(HINDERED) : fault.ended())));
+            .filter(fault ->
+                fault.mentions(host)
+                    || fault.line().operands().stream()
+                        .anyMatch(name -> name.startsWith("manager")))
+            .map(fault ->
+                new Outage(
+                    fault.began(), hindered ? fault.ended().plus(HINDERED) : fault.ended())));
   }
 
   /** Returns the periods in which the host itself had a fault, or really had no session. */
@@ -68,11 +66,10 @@ record Outage(Duration from, Duration until) {
   static boolean isHindered(RunHistory history) {
     return history
         .operations()
-        .anyMatch(
-            one ->
-                one.is("cluster")
-                    && Stream.of("no-forwarding", "unknown-outcomes", "slow-disks")
-                        .anyMatch(one.line()::has));
+        .anyMatch(one ->
+            one.is("cluster")
+                && Stream.of("no-forwarding", "unknown-outcomes", "slow-disks")
+                    .anyMatch(one.line()::has));
   }
 
   Duration reconnected() {

@@ -20,16 +20,14 @@ record RestoreCheck(RunHistory history) {
         .containers()
         .filter(reader -> history.joinedDuring(restore, reader) && history.hadDaemon(reader))
         .filter(reader -> isStartedBy(restore, reader))
-        .flatMap(
-            reader ->
-                reader.volumes().values().stream()
-                    .flatMap(Set::stream)
-                    .filter(write -> isLeftover(write, restore))
-                    .map(
-                        write ->
-                            "a restored task uses its machine's old data: %s sees what %s wrote to %s"
-                                .formatted(reader, write.by(), write.volume()))
-                    .sorted());
+        .flatMap(reader ->
+            reader.volumes().values().stream()
+                .flatMap(Set::stream)
+                .filter(write -> isLeftover(write, restore))
+                .map(write ->
+                    "a restored task uses its machine's old data: %s sees what %s wrote to %s"
+                        .formatted(reader, write.by(), write.volume()))
+                .sorted());
   }
 
   /** A later command may ask for other data, such as a volume that no restored service mounts. */

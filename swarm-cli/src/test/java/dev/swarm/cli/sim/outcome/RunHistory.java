@@ -313,12 +313,11 @@ public final class RunHistory {
     return idle.stream()
         .filter(from -> from.compareTo(command.began()) <= 0)
         .findFirst()
-        .flatMap(
-            from ->
-                idle.stream()
-                    .filter(until -> until.compareTo(command.ended()) >= 0)
-                    .filter(until -> events(from, until.minusNanos(1)).allMatch(command::equals))
-                    .findFirst());
+        .flatMap(from ->
+            idle.stream()
+                .filter(until -> until.compareTo(command.ended()) >= 0)
+                .filter(until -> events(from, until.minusNanos(1)).allMatch(command::equals))
+                .findFirst());
   }
 
   /** Whether the swarm began below a feature level, and has not certainly been upgraded. */
@@ -327,13 +326,12 @@ public final class RunHistory {
             .flatMap(one -> one.line().value("feature-level").stream())
             .anyMatch(level -> Integer.parseInt(level) < wanted)
         && operations()
-            .noneMatch(
-                one ->
-                    one.is("upgrade")
-                        && one.result() == Operation.Result.ACCEPTED
-                        && one.ended().compareTo(at) < 0
-                        && events(one.ended(), at)
-                            .noneMatch(later -> later.is("swarm restore", "swarm init")));
+            .noneMatch(one ->
+                one.is("upgrade")
+                    && one.result() == Operation.Result.ACCEPTED
+                    && one.ended().compareTo(at) < 0
+                    && events(one.ended(), at)
+                        .noneMatch(later -> later.is("swarm restore", "swarm init")));
   }
 
   /** Notes that a container's host runs Docker Engine without the Swarm daemon. */

@@ -11,19 +11,16 @@ record SecondWriterCheck(RunHistory history) {
     return history
         .containers()
         .filter(one -> !history.isGlobal(one))
-        .flatMap(
-            next ->
-                WrittenData.of(next)
-                    .flatMap(
-                        data ->
-                            history
-                                .containers(next.service())
-                                .filter(old -> writesBeside(old, next, data))
-                                .filter(
-                                    old ->
-                                        !history.mayBeUnsafe(old.created(), next.started())
-                                            && !history.wasRewound(old.created(), next.started()))
-                                .flatMap(old -> judge(old, next, data).stream())));
+        .flatMap(next ->
+            WrittenData.of(next)
+                .flatMap(data ->
+                    history
+                        .containers(next.service())
+                        .filter(old -> writesBeside(old, next, data))
+                        .filter(old ->
+                            !history.mayBeUnsafe(old.created(), next.started())
+                                && !history.wasRewound(old.created(), next.started()))
+                        .flatMap(old -> judge(old, next, data).stream())));
   }
 
   private static boolean writesBeside(Container old, Container next, WrittenData data) {
@@ -68,25 +65,22 @@ record SecondWriterCheck(RunHistory history) {
         .filter(shown -> !WrittenData.isSingleReplica(shown.spec()))
         .limit(1)
         .filter(shown -> shown.spec().hasReplicated() && !keepsReplicasApart(shown.spec()))
-        .anyMatch(
-            shown ->
-                old.runsAt(shown.from())
-                    && old.task().getServiceId().equals(next.task().getServiceId())
-                    && WrittenData.mounts(shown.spec().getTask()).anyMatch(data.mount()::equals)
-                    && history
-                        .specsInForce(next.service(), old.created(), shown.from().minusNanos(1))
-                        .stream()
-                        .allMatch(
-                            spec ->
-                                WrittenData.mounts(spec.getTask()).anyMatch(data.mount()::equals)));
+        .anyMatch(shown ->
+            old.runsAt(shown.from())
+                && old.task().getServiceId().equals(next.task().getServiceId())
+                && WrittenData.mounts(shown.spec().getTask()).anyMatch(data.mount()::equals)
+                && history
+                    .specsInForce(next.service(), old.created(), shown.from().minusNanos(1))
+                    .stream()
+                    .allMatch(
+                        spec -> WrittenData.mounts(spec.getTask()).anyMatch(data.mount()::equals)));
   }
 
   static boolean keepsReplicasApart(ServiceSpec spec) {
     return spec.getTask().getPlacement().getMaxReplicas() == 1
         || spec.getEndpoint().getPortsList().stream()
-            .anyMatch(
-                port ->
-                    port.getPublishMode() == PortConfig.PublishMode.HOST
-                        && port.getPublishedPort() != 0);
+            .anyMatch(port ->
+                port.getPublishMode() == PortConfig.PublishMode.HOST
+                    && port.getPublishedPort() != 0);
   }
 }

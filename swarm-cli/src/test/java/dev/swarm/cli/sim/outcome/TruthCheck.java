@@ -29,21 +29,18 @@ record TruthCheck(RunHistory history) {
     return history
         .operations()
         .filter(one -> one.result() == Result.SUCCEEDED)
-        .flatMap(
-            one ->
-                switch (one.line().name()) {
-                  case "swarm health" -> health(one);
-                  case "swarm stack plan", "swarm whatif" -> prediction(one);
-                  case "swarm node drain" -> drain(one);
-                  case "client declare" -> Stream.empty(); // see ApplyCheck
-                  default ->
-                      one.specs().stream()
-                          .flatMap(spec -> shortfall(spec, one).stream())
-                          .map(
-                              what ->
-                                  "a reported success is false: %s succeeded, but %s"
-                                      .formatted(one, what));
-                });
+        .flatMap(one ->
+            switch (one.line().name()) {
+              case "swarm health" -> health(one);
+              case "swarm stack plan", "swarm whatif" -> prediction(one);
+              case "swarm node drain" -> drain(one);
+              case "client declare" -> Stream.empty(); // see ApplyCheck
+              default ->
+                  one.specs().stream()
+                      .flatMap(spec -> shortfall(spec, one).stream())
+                      .map(what ->
+                          "a reported success is false: %s succeeded, but %s".formatted(one, what));
+            });
   }
 
   /** Compares the containers with a spec, at the time at which the command reported. */
@@ -54,12 +51,11 @@ record TruthCheck(RunHistory history) {
     // The client polls, so a later command can overtake a true report.
     if (history
         .events(at.minusSeconds(2), at)
-        .anyMatch(
-            other ->
-                other != report
-                    && !other.line().isFault()
-                    && (other.concerns(name) || history.containers(name).anyMatch(other::concerns))
-                    && other.began().compareTo(at.minusSeconds(2)) > 0)) {
+        .anyMatch(other ->
+            other != report
+                && !other.line().isFault()
+                && (other.concerns(name) || history.containers(name).anyMatch(other::concerns))
+                && other.began().compareTo(at.minusSeconds(2)) > 0)) {
       return Optional.empty();
     }
     if (spec.getAnnotations().containsLabels(SCHEDULE)) {
@@ -88,13 +84,12 @@ record TruthCheck(RunHistory history) {
     return history
         .containers(name)
         .filter(one -> one.healthy().compareTo(at) <= 0)
-        .filter(
-            one ->
-                (one.runsAt(at) && !one.isJob())
-                    || one.ended(End.COMPLETED, Duration.ZERO, at)
-                    || endedUnreported(one, report)
-                    || wasJustMoved(one, at)
-                    || one.ended(End.CRASHED, at.minus(reportDelay()), at))
+        .filter(one ->
+            (one.runsAt(at) && !one.isJob())
+                || one.ended(End.COMPLETED, Duration.ZERO, at)
+                || endedUnreported(one, report)
+                || wasJustMoved(one, at)
+                || one.ended(End.CRASHED, at.minus(reportDelay()), at))
         .toList();
   }
 
@@ -108,35 +103,26 @@ record TruthCheck(RunHistory history) {
     return history
         .containers(job)
         .filter(one -> one.created().compareTo(report.ended()) > 0 && !one.image().equals(image))
-        .filter(
-            one ->
-                history
-                    .containers(job)
-                    .noneMatch(
-                        earlier ->
-                            earlier.task().getJobIteration().equals(one.task().getJobIteration())
-                                && earlier.image().equals(one.image())
-                                && earlier.created().compareTo(report.ended()) <= 0))
-        .filter(
-            one ->
-                history
-                    .assignment(one)
-                    .filter(
-                        assigned ->
-                            assigned.at().minus(assigned.waited()).compareTo(report.ended()) > 0)
-                    .isPresent())
-        .filter(
-            one ->
-                history
-                    .events(Duration.ZERO, one.created())
-                    .filter(
-                        other ->
-                            other != report
-                                && other.concerns(job)
-                                && !other.is("swarm service run"))
-                    .noneMatch(
-                        other ->
-                            other.mayContinue() || other.overlaps(report.began(), one.created())))
+        .filter(one ->
+            history
+                .containers(job)
+                .noneMatch(earlier ->
+                    earlier.task().getJobIteration().equals(one.task().getJobIteration())
+                        && earlier.image().equals(one.image())
+                        && earlier.created().compareTo(report.ended()) <= 0))
+        .filter(one ->
+            history
+                .assignment(one)
+                .filter(assigned ->
+                    assigned.at().minus(assigned.waited()).compareTo(report.ended()) > 0)
+                .isPresent())
+        .filter(one ->
+            history
+                .events(Duration.ZERO, one.created())
+                .filter(other ->
+                    other != report && other.concerns(job) && !other.is("swarm service run"))
+                .noneMatch(
+                    other -> other.mayContinue() || other.overlaps(report.began(), one.created())))
         .findFirst()
         .map(one -> "a later run starts " + one);
   }
@@ -165,16 +151,13 @@ record TruthCheck(RunHistory history) {
     return history
         .events(Duration.ZERO, report.ended())
         .filter(other -> other != report && other.concerns(name))
-        .filter(
-            other ->
-                other.overlaps(report.began(), report.ended())
-                    || (other.mayContinue() && !report.is("swarm stack deploy")))
-        .flatMap(
-            other ->
-                other.mayRestore()
-                    ? history.specs(name, report.ended())
-                    : other.specs().stream()
-                        .filter(one -> one.getAnnotations().getName().equals(name)))
+        .filter(other ->
+            other.overlaps(report.began(), report.ended())
+                || (other.mayContinue() && !report.is("swarm stack deploy")))
+        .flatMap(other ->
+            other.mayRestore()
+                ? history.specs(name, report.ended())
+                : other.specs().stream().filter(one -> one.getAnnotations().getName().equals(name)))
         .mapToLong(TruthCheck::replicas)
         .reduce(replicas(spec), Math::min);
   }
@@ -201,10 +184,9 @@ record TruthCheck(RunHistory history) {
         && container.ended(End.STOPPED, at.minusSeconds(2), at)
         && history
             .events(container.ended(), at)
-            .anyMatch(
-                other ->
-                    other.is("swarm volume move")
-                        || (other.is("swarm node drain") && other.mentions(container.host())));
+            .anyMatch(other ->
+                other.is("swarm volume move")
+                    || (other.is("swarm node drain") && other.mentions(container.host())));
   }
 
   private static long replicas(ServiceSpec spec) {
@@ -229,16 +211,13 @@ record TruthCheck(RunHistory history) {
   private Stream<String> drain(Operation drain) {
     return history
         .containers()
-        .filter(
-            one ->
-                drain.mentions(one.host())
-                    && one.runsAt(drain.ended())
-                    && !history.isGlobal(one)
-                    && !isDisturbed(one, drain))
-        .map(
-            one ->
-                "a drain is reported complete too early: %s still runs after %s"
-                    .formatted(one, drain));
+        .filter(one ->
+            drain.mentions(one.host())
+                && one.runsAt(drain.ended())
+                && !history.isGlobal(one)
+                && !isDisturbed(one, drain))
+        .map(one ->
+            "a drain is reported complete too early: %s still runs after %s".formatted(one, drain));
   }
 
   private Stream<String> health(Operation health) {
@@ -258,10 +237,8 @@ record TruthCheck(RunHistory history) {
             .flatMap(list -> list.getServicesList().stream())
             .map(Service::getSpec)
             .filter(spec -> spec.hasReplicated() || spec.getAnnotations().containsLabels(SCHEDULE))
-            .flatMap(
-                spec ->
-                    (spec.hasReplicated() ? vacancy(spec, at) : scatteredVolumes(spec, at))
-                        .stream());
+            .flatMap(spec ->
+                (spec.hasReplicated() ? vacancy(spec, at) : scatteredVolumes(spec, at)).stream());
     return Stream.concat(broken, missing).map(what -> "health is green: " + what);
   }
 
@@ -299,13 +276,12 @@ record TruthCheck(RunHistory history) {
         .skip(1)
         .limit(1)
         .filter(done -> carriesOut(done.line(), asked.line()) && !predicted.getIncomplete())
-        .flatMap(
-            done ->
-                history
-                    .aloneUntil(done)
-                    // The next fault can begin at the same instant.
-                    .flatMap(until -> difference(predicted, done, until.minusNanos(1)))
-                    .stream())
+        .flatMap(done ->
+            history
+                .aloneUntil(done)
+                // The next fault can begin at the same instant.
+                .flatMap(until -> difference(predicted, done, until.minusNanos(1)))
+                .stream())
         .map(what -> "a prediction is wrong: after %s, %s".formatted(asked, what));
   }
 
@@ -362,11 +338,10 @@ record TruthCheck(RunHistory history) {
             && !done.mentions(stopped.host())
             && history
                 .containers()
-                .anyMatch(
-                    next ->
-                        history.isSameReplica(stopped, next)
-                            && next.created().compareTo(done.began()) > 0
-                            && !next.image().equals(stopped.image()));
+                .anyMatch(next ->
+                    history.isSameReplica(stopped, next)
+                        && next.created().compareTo(done.began()) > 0
+                        && !next.image().equals(stopped.image()));
     return updated
         || (Outage.isHindered(history)
             && history.hadNoSession(stopped.host(), stopped.ended().minusSeconds(3)));

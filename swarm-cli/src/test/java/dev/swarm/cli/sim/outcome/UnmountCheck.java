@@ -12,11 +12,8 @@ record UnmountCheck(RunHistory history) {
   Stream<String> violations() {
     return history
         .operations()
-        .filter(
-            one ->
-                one.is("swarm service update")
-                    && one.line().has("mount-rm")
-                    && !one.line().has("yes"))
+        .filter(one ->
+            one.is("swarm service update") && one.line().has("mount-rm") && !one.line().has("yes"))
         .filter(one -> one.messages(UpdateServiceResponse.class).findAny().isPresent())
         .flatMap(this::unmountedBy);
   }
@@ -27,27 +24,21 @@ record UnmountCheck(RunHistory history) {
     return history
         .containers(service)
         .filter(writer -> writer.runsAt(update.began()) && !history.isGlobal(writer))
-        .filter(
-            writer ->
-                writer.healthy().plus(DataCheck.REPORTED_WITHIN).compareTo(update.began()) < 0
-                    && !new DataCheck(history).wasNeverSeenRunning(writer))
-        .filter(
-            writer ->
-                !history.mayBeUnsafe(writer.created(), update.ended())
-                    && !history.wasRewound(writer.created(), update.ended()))
-        .filter(
-            writer ->
-                history.specsInForce(service, writer.created(), update.began()).stream()
-                    .allMatch(spec -> spec.getTask().equals(writer.task().getSpec())))
+        .filter(writer ->
+            writer.healthy().plus(DataCheck.REPORTED_WITHIN).compareTo(update.began()) < 0
+                && !new DataCheck(history).wasNeverSeenRunning(writer))
+        .filter(writer ->
+            !history.mayBeUnsafe(writer.created(), update.ended())
+                && !history.wasRewound(writer.created(), update.ended()))
+        .filter(writer ->
+            history.specsInForce(service, writer.created(), update.began()).stream()
+                .allMatch(spec -> spec.getTask().equals(writer.task().getSpec())))
         .flatMap(WrittenData::of)
         .filter(WrittenData::isLocalVolume)
-        .filter(
-            data ->
-                requested.getTask().getContainer().getMountsList().stream()
-                    .noneMatch(kept -> kept.getSource().equals(data.mount().getSource())))
-        .map(
-            data ->
-                "a volume is unmounted without consent: %s takes %s"
-                    .formatted(update, data.name()));
+        .filter(data ->
+            requested.getTask().getContainer().getMountsList().stream()
+                .noneMatch(kept -> kept.getSource().equals(data.mount().getSource())))
+        .map(data ->
+            "a volume is unmounted without consent: %s takes %s".formatted(update, data.name()));
   }
 }

@@ -21,22 +21,20 @@ public record WrittenData(Mount mount, String name) {
     return mounts(container.task().getSpec())
         // A replica's choice within a group of cluster volumes is not in its spec.
         .filter(mount -> !mount.getSource().startsWith("group:"))
-        .map(
-            mount ->
-                new WrittenData(
-                    mount,
-                    mount
-                        .getSource()
-                        .replace("{{.Task.Slot}}", Long.toString(container.task().getSlot()))));
+        .map(mount ->
+            new WrittenData(
+                mount,
+                mount
+                    .getSource()
+                    .replace("{{.Task.Slot}}", Long.toString(container.task().getSlot()))));
   }
 
   static Stream<Mount> mounts(TaskSpec task) {
     return task.getContainer().getMountsList().stream()
-        .filter(
-            mount ->
-                !mount.getReadonly()
-                    && !mount.getSource().isEmpty()
-                    && !mount.getSource().endsWith(".sock"));
+        .filter(mount ->
+            !mount.getReadonly()
+                && !mount.getSource().isEmpty()
+                && !mount.getSource().endsWith(".sock"));
   }
 
   public static boolean isOnSharedMount(Mount mount) {

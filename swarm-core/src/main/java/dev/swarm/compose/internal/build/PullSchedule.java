@@ -49,10 +49,9 @@ public final class PullSchedule {
         yield AMOUNT
             .matcher(policy)
             .results()
-            .map(
-                amount ->
-                    Objects.requireNonNull(UNITS.get(amount.group(2)))
-                        .multipliedBy(Long.parseLong(amount.group(1))))
+            .map(amount ->
+                Objects.requireNonNull(UNITS.get(amount.group(2)))
+                    .multipliedBy(Long.parseLong(amount.group(1))))
             .reduce(Duration::plus);
       }
     };
@@ -61,19 +60,16 @@ public final class PullSchedule {
   /** Whether a deploy looks up the service's tag. Without a record of the last lookup, it does. */
   public static boolean isDue(String policy, String service, ListVolumesResponse listing) {
     return interval(policy)
-        .filter(
-            interval ->
-                interval.isZero()
-                    || listing.getProject().getCheckoutsList().stream()
-                        .flatMap(checkout -> checkout.getPartsList().stream())
-                        .filter(
-                            part ->
-                                part.getService().equals(service) && part.getName().equals(PART))
-                        .noneMatch(
-                            part ->
-                                Durations.toJava(part.getDeployedAt())
-                                    .plus(interval)
-                                    .isAfter(Durations.toJava(listing.getNow()))))
+        .filter(interval ->
+            interval.isZero()
+                || listing.getProject().getCheckoutsList().stream()
+                    .flatMap(checkout -> checkout.getPartsList().stream())
+                    .filter(
+                        part -> part.getService().equals(service) && part.getName().equals(PART))
+                    .noneMatch(part ->
+                        Durations.toJava(part.getDeployedAt())
+                            .plus(interval)
+                            .isAfter(Durations.toJava(listing.getNow()))))
         .isPresent();
   }
 }

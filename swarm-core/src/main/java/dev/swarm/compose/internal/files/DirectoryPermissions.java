@@ -115,11 +115,10 @@ public final class DirectoryPermissions {
           List<Path> children = list.limit(ENTRIES_MAX - entries).sorted().toList();
           entries += children.size();
           children.stream()
-              .filter(
-                  child ->
-                      !others.contains(child)
-                          && !child.endsWith(".git")
-                          && Files.isDirectory(child, LinkOption.NOFOLLOW_LINKS))
+              .filter(child ->
+                  !others.contains(child)
+                      && !child.endsWith(".git")
+                      && Files.isDirectory(child, LinkOption.NOFOLLOW_LINKS))
               .forEach(open::add);
         }
       } catch (IOException | UncheckedIOException unreadable) {

@@ -55,9 +55,8 @@ public final class LocalEdits {
     held = ownership.withheld(edits);
     outdated =
         edits.stream()
-            .filter(
-                path ->
-                    !held.contains(path) && !VolumePaths.isIn(path, skip) && isOutdated.test(path))
+            .filter(path ->
+                !held.contains(path) && !VolumePaths.isIn(path, skip) && isOutdated.test(path))
             .collect(Collectors.toCollection(LinkedHashSet::new));
     keptOutdated = sendsOutdated ? Set.of() : outdated;
     for (String path : volume.paths()) {
@@ -107,14 +106,13 @@ public final class LocalEdits {
   /** Returns the changes in the order in which a node can make them. */
   public List<FileChange> changes() {
     return Stream.concat(deleted().reversed().stream(), written().stream())
-        .map(
-            path ->
-                FileChange.newBuilder()
-                    .setPath(VolumePaths.encode(path))
-                    .setBefore(volume.sent(path).getState())
-                    .setAfter(local.state(path))
-                    .setOverwrite(isForced(path))
-                    .build())
+        .map(path ->
+            FileChange.newBuilder()
+                .setPath(VolumePaths.encode(path))
+                .setBefore(volume.sent(path).getState())
+                .setAfter(local.state(path))
+                .setOverwrite(isForced(path))
+                .build())
         .toList();
   }
 

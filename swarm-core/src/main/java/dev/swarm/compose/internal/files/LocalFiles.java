@@ -66,10 +66,9 @@ public final class LocalFiles implements LocalTree.Visitor {
     Set<String> paths = new HashSet<>(sent.keySet());
     paths.addAll(VolumeFiles.byPath(record.getPendingList()).keySet());
     // Git rejects a path that leads through a link.
-    paths.removeIf(
-        path ->
-            VolumePaths.parents(path).stream()
-                .anyMatch(parent -> state(parent).getKind() == Kind.SYMLINK));
+    paths.removeIf(path ->
+        VolumePaths.parents(path).stream()
+            .anyMatch(parent -> state(parent).getKind() == Kind.SYMLINK));
     paths.addAll(local.keySet());
     git =
         digests && count > 0

@@ -62,12 +62,11 @@ public final class VolumeFiles {
     }
     others =
         result.getOthersList().stream().map(VolumePaths::decode).filter(local::covers).toList();
-    pending.forEach(
-        (path, file) -> {
-          if (local.covers(path) && !differs(file.getState(), state(path))) {
-            sent.put(path, file);
-          }
-        });
+    pending.forEach((path, file) -> {
+      if (local.covers(path) && !differs(file.getState(), state(path))) {
+        sent.put(path, file);
+      }
+    });
     sent.values().removeIf(file -> file.getState().equals(ABSENT));
   }
 

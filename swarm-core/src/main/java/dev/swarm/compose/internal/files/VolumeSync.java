@@ -47,11 +47,10 @@ public record VolumeSync(Sender cluster, String name) {
     SyncVolumeRequest.Builder request = SyncVolumeRequest.newBuilder().setCreate(!node.isEmpty());
     request.getVolumeBuilder().setName(name).setNode(node);
     try (InputStream data =
-        PipedContent.of(
-            out -> {
-              header.writeDelimitedTo(out);
-              rest.write(out);
-            })) {
+        PipedContent.of(out -> {
+          header.writeDelimitedTo(out);
+          rest.write(out);
+        })) {
       return FileSyncResult.parseFrom(cluster.sync(request.build(), data));
     }
   }

@@ -151,15 +151,14 @@ public final class ClusterControl {
     ListClustersResponse.Builder response = ListClustersResponse.newBuilder();
     snapshot
         .cluster()
-        .filter(
-            cluster ->
-                ListFilters.all(
-                    filters.getNamesList(),
-                    filters.getNamePrefixesList(),
-                    filters.getIdPrefixesList(),
-                    filters.getLabelsMap(),
-                    cluster.id(),
-                    cluster.object().getSpec().getAnnotations()))
+        .filter(cluster ->
+            ListFilters.all(
+                filters.getNamesList(),
+                filters.getNamePrefixesList(),
+                filters.getIdPrefixesList(),
+                filters.getLabelsMap(),
+                cluster.id(),
+                cluster.object().getSpec().getAnnotations()))
         .ifPresent(cluster -> response.addClusters(redacted(cluster)));
     if (request.getOmitJoinTokens()) {
       response

@@ -37,33 +37,28 @@ final class ClusterSpecValidator {
   static Optional<Rejection> check(boolean present, ClusterSpec spec) {
     return Checks.refuseIf(!present, "the spec of the cluster is missing")
         .or(() -> Checks.size(spec, SPEC_BYTES_MAX, "spec of the cluster"))
-        .or(
-            () ->
-                Checks.durationAtLeast(
-                    spec.getDispatcher().getHeartbeatPeriod(),
-                    Defaults.HEARTBEAT_MIN,
-                    "1s (or 0 to let the manager choose)",
-                    "dispatcher-heartbeat"))
+        .or(() ->
+            Checks.durationAtLeast(
+                spec.getDispatcher().getHeartbeatPeriod(),
+                Defaults.HEARTBEAT_MIN,
+                "1s (or 0 to let the manager choose)",
+                "dispatcher-heartbeat"))
         .or(() -> certificates(spec.getCaConfig()))
-        .or(
-            () ->
-                Checks.range(
-                    Math.max(0, spec.getOrchestration().getTaskHistoryRetentionLimit()),
-                    0,
-                    TASK_HISTORY_MAX,
-                    "task-history-limit"))
+        .or(() ->
+            Checks.range(
+                Math.max(0, spec.getOrchestration().getTaskHistoryRetentionLimit()),
+                0,
+                TASK_HISTORY_MAX,
+                "task-history-limit"))
         .or(() -> raft(spec.getRaft()))
         .or(() -> dataPathEncryption(spec))
         .or(() -> Checks.each(policies(spec), ClusterSpecValidator::admission))
-        .or(
-            () ->
-                Checks.refuseIf(
-                    spec.getCaConfig().getExternalCasCount() > EXTERNAL_MAX,
-                    "a cluster can have at most " + EXTERNAL_MAX + " external CAs"))
-        .or(
-            () ->
-                Checks.each(
-                    spec.getCaConfig().getExternalCasList(), ClusterSpecValidator::external));
+        .or(() ->
+            Checks.refuseIf(
+                spec.getCaConfig().getExternalCasCount() > EXTERNAL_MAX,
+                "a cluster can have at most " + EXTERNAL_MAX + " external CAs"))
+        .or(() ->
+            Checks.each(spec.getCaConfig().getExternalCasList(), ClusterSpecValidator::external));
   }
 
   private static Optional<Rejection> dataPathEncryption(ClusterSpec spec) {
@@ -79,11 +74,10 @@ final class ClusterSpecValidator {
       return Checks.OK;
     }
     return Checks.duration(ca.getNodeCertExpiry(), "cert-expiry")
-        .or(
-            () ->
-                Checks.refuseIf(
-                    ca.getNodeCertExpiry().getSeconds() < CERT_EXPIRY_MIN.toSeconds(),
-                    "minimum certificate expiry time is: 1h0m0s"));
+        .or(() ->
+            Checks.refuseIf(
+                ca.getNodeCertExpiry().getSeconds() < CERT_EXPIRY_MIN.toSeconds(),
+                "minimum certificate expiry time is: 1h0m0s"));
   }
 
   private static Optional<Rejection> raft(RaftConfig raft) {
@@ -94,11 +88,9 @@ final class ClusterSpecValidator {
             "the Raft election tick must be greater than the heartbeat tick")
         .or(() -> count(raft.getSnapshotInterval(), "snapshot interval"))
         .or(() -> count(raft.getKeepOldSnapshots(), "number of old snapshots to keep"))
-        .or(
-            () ->
-                count(
-                    raft.getLogEntriesForSlowFollowers(),
-                    "number of log entries for slow followers"));
+        .or(() ->
+            count(
+                raft.getLogEntriesForSlowFollowers(), "number of log entries for slow followers"));
   }
 
   private static Optional<Rejection> count(long value, String what) {
@@ -124,11 +116,10 @@ final class ClusterSpecValidator {
     return Checks.refuseIf(
             authority.getProtocol() != ExternalCA.CAProtocol.CFSSL,
             "the protocol of an external CA must be cfssl")
-        .or(
-            () ->
-                Checks.refuseIf(
-                    !isHttps(authority.getUrl()),
-                    "an external CA needs a URL that begins with https://"));
+        .or(() ->
+            Checks.refuseIf(
+                !isHttps(authority.getUrl()),
+                "an external CA needs a URL that begins with https://"));
   }
 
   private static boolean isHttps(String url) {
@@ -145,35 +136,27 @@ final class ClusterSpecValidator {
             !old.name().equals(spec.getAnnotations().getName()),
             "modification of cluster name is not allowed: it is '" + old.name() + "'")
         .or(() -> rescheduleDelay(old, spec.getAnnotations()))
-        .or(
-            () ->
-                Checks.each(
-                    List.of(Setting.values()), setting -> imagePruning(old, spec, setting)));
+        .or(() ->
+            Checks.each(List.of(Setting.values()), setting -> imagePruning(old, spec, setting)));
   }
 
   private static Optional<Rejection> imagePruning(Cluster old, ClusterSpec spec, Setting setting) {
     return changed(old, spec.getAnnotations(), setting.label())
-        .flatMap(
-            value ->
-                require(old, ClusterFeature.IMAGE_PRUNING)
-                    .or(
-                        () ->
-                            Checks.refuseIf(
-                                !setting.accepts(value),
-                                "--%s (the label %s) must be %s"
-                                    .formatted(
-                                        setting.flag(), setting.label(), setting.expected()))));
+        .flatMap(value ->
+            require(old, ClusterFeature.IMAGE_PRUNING)
+                .or(() ->
+                    Checks.refuseIf(
+                        !setting.accepts(value),
+                        "--%s (the label %s) must be %s"
+                            .formatted(setting.flag(), setting.label(), setting.expected()))));
   }
 
   private static Optional<Rejection> rescheduleDelay(Cluster old, Annotations labels) {
     return changed(old, labels, RescheduleDelay.LABEL)
-        .flatMap(
-            unused ->
-                require(old, ClusterFeature.DEFAULT_RESCHEDULE_DELAY)
-                    .or(
-                        () ->
-                            Checks.refuseIf(
-                                !RescheduleDelay.isValid(labels), RescheduleDelay.REFUSAL)));
+        .flatMap(unused ->
+            require(old, ClusterFeature.DEFAULT_RESCHEDULE_DELAY)
+                .or(() ->
+                    Checks.refuseIf(!RescheduleDelay.isValid(labels), RescheduleDelay.REFUSAL)));
   }
 
   /** Returns a label's value, if the update sets or changes it. */

@@ -55,15 +55,14 @@ final class DataPathSetting {
         .filter(
             node -> !ClusterFeature.DATA_PATH_ENCRYPTION.isIn(node.description().getFeatureLevel()))
         .min(Comparator.comparing(Node::id))
-        .map(
-            node ->
-                "node %s cannot change the encryption of its networks, because it runs %s"
-                    .formatted(
-                        state.nodeName(node.id()),
-                        node.carriesOverlaysByGossip()
-                            ? "Docker Engine's swarm mode; convert the node, or remove it and join"
-                                + " it again afterward"
-                            : "an older version; upgrade or remove the node"));
+        .map(node ->
+            "node %s cannot change the encryption of its networks, because it runs %s"
+                .formatted(
+                    state.nodeName(node.id()),
+                    node.carriesOverlaysByGossip()
+                        ? "Docker Engine's swarm mode; convert the node, or remove it and join"
+                            + " it again afterward"
+                        : "an older version; upgrade or remove the node"));
   }
 
   private static String excluded(DataPathRule next, Node node) {
@@ -79,9 +78,8 @@ final class DataPathSetting {
         .filter(network -> network.spansNodes() && !network.isEncrypted())
         .filter(network -> network.isEncryptedBySwarm() != cluster.encryptsDataPath())
         .sorted(Comparator.comparing(Network::id))
-        .<Change>map(
-            network ->
-                new Change.PutNetwork(network.withSwarmEncryption(cluster.encryptsDataPath())))
+        .<Change>map(network ->
+            new Change.PutNetwork(network.withSwarmEncryption(cluster.encryptsDataPath())))
         .toList();
   }
 }

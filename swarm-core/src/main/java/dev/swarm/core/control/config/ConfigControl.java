@@ -75,22 +75,20 @@ public final class ConfigControl {
     ListConfigsResponse.Builder response = ListConfigsResponse.newBuilder();
     CONTROL
         .list(snapshot)
-        .filter(
-            config ->
-                ListFilters.isListed(
-                    config,
-                    filters.getNamesList(),
-                    filters.getNamePrefixesList(),
-                    filters.getIdPrefixesList()))
-        .filter(
-            config ->
-                ListFilters.any(
-                    filters.getNamesList(),
-                    filters.getNamePrefixesList(),
-                    filters.getIdPrefixesList(),
-                    filters.getLabelsMap(),
-                    config.id(),
-                    config.annotations()))
+        .filter(config ->
+            ListFilters.isListed(
+                config,
+                filters.getNamesList(),
+                filters.getNamePrefixesList(),
+                filters.getIdPrefixesList()))
+        .filter(config ->
+            ListFilters.any(
+                filters.getNamesList(),
+                filters.getNamePrefixesList(),
+                filters.getIdPrefixesList(),
+                filters.getLabelsMap(),
+                config.id(),
+                config.annotations()))
         .forEach(config -> response.addConfigs(ToWire.config(config)));
     if (request.getOmitData()) {
       response.getConfigsBuilderList().forEach(config -> config.getSpecBuilder().clearData());

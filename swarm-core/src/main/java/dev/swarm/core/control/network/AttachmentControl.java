@@ -51,9 +51,8 @@ public final class AttachmentControl {
                 request.getContainerId().isBlank()
                     || request.getContainerId().length() > ID_CHARS_MAX,
                 "the attach request has no container ID")
-            .or(
-                () ->
-                    Checks.refuseIf(target.isBlank(), "the attach request does not name a network"))
+            .or(() ->
+                Checks.refuseIf(target.isBlank(), "the attach request does not name a network"))
             .or(() -> Checks.size(request.getConfig(), 64 << 10, "attachment"));
     return Refuse.unless(
         wrong,

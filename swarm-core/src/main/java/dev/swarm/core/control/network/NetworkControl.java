@@ -78,11 +78,10 @@ public final class NetworkControl {
       return Optional.of(Refuse.exists("network %s already exists".formatted(name)));
     }
     Optional<Network> ingress = spec.getIngress() ? Networks.ingress(draft) : Optional.empty();
-    return ingress.map(
-        other ->
-            Refuse.exists(
-                "ingress network %s (%s) is already present: remove it first"
-                    .formatted(other.name(), other.id())));
+    return ingress.map(other ->
+        Refuse.exists(
+            "ingress network %s (%s) is already present: remove it first"
+                .formatted(other.name(), other.id())));
   }
 
   /** Looks up a network by ID, or by name if the request has no ID. */
@@ -99,11 +98,10 @@ public final class NetworkControl {
         GetNetworkResponse.newBuilder().setNetwork(ToWire.network(network));
     network.object().getIpam().getConfigsList().stream()
         .flatMap(config -> SubnetUsage.of(config, snapshot.addressesOf(network.id())).stream())
-        .forEach(
-            usage ->
-                response
-                    .putAddressesInUse(usage.subnet(), usage.inUse())
-                    .putAddressesAvailable(usage.subnet(), usage.available()));
+        .forEach(usage ->
+            response
+                .putAddressesInUse(usage.subnet(), usage.inUse())
+                .putAddressesAvailable(usage.subnet(), usage.available()));
     return response.build();
   }
 
@@ -112,15 +110,14 @@ public final class NetworkControl {
     ListNetworksRequest.Filters filters = request.getFilters();
     ListNetworksResponse.Builder response = ListNetworksResponse.newBuilder();
     snapshot.networks().stream()
-        .filter(
-            network ->
-                ListFilters.all(
-                    filters.getNamesList(),
-                    filters.getNamePrefixesList(),
-                    filters.getIdPrefixesList(),
-                    filters.getLabelsMap(),
-                    network.id(),
-                    network.object().getSpec().getAnnotations()))
+        .filter(network ->
+            ListFilters.all(
+                filters.getNamesList(),
+                filters.getNamePrefixesList(),
+                filters.getIdPrefixesList(),
+                filters.getLabelsMap(),
+                network.id(),
+                network.object().getSpec().getAnnotations()))
         .sorted(Comparator.comparing(Network::id))
         .forEach(network -> response.addNetworks(ToWire.network(network)));
     return response.build();
@@ -145,11 +142,10 @@ public final class NetworkControl {
               ? ingressInUse(network, draft)
               : inUse(network, draft))
           .map(why -> Verdict.<RemoveNetworkResponse>reject(Refuse.precondition(why)))
-          .orElseGet(
-              () ->
-                  Verdict.accept(
-                      List.of(new Change.RemoveNetwork(network.id())),
-                      snapshot -> RemoveNetworkResponse.getDefaultInstance()));
+          .orElseGet(() ->
+              Verdict.accept(
+                  List.of(new Change.RemoveNetwork(network.id())),
+                  snapshot -> RemoveNetworkResponse.getDefaultInstance()));
     };
   }
 
@@ -159,20 +155,18 @@ public final class NetworkControl {
             network.name(),
             draft,
             spec -> References.networks(spec).anyMatch(target -> names(target, network)))
-        .or(
-            () ->
-                draft.tasks().stream()
-                    .filter(task -> isLive(task) && uses(task, network))
-                    .filter(task -> !TaskNetworks.survivesRemoval(draft, task))
-                    .min(Comparator.comparing(Task::id))
-                    .map(
-                        task ->
-                            "network '%s' is %s %s%s"
-                                .formatted(
-                                    network.name(),
-                                    WireMarker.NETWORK_USED_BY_TASK.text(),
-                                    task.id(),
-                                    locationSuffix(task, draft))));
+        .or(() ->
+            draft.tasks().stream()
+                .filter(task -> isLive(task) && uses(task, network))
+                .filter(task -> !TaskNetworks.survivesRemoval(draft, task))
+                .min(Comparator.comparing(Task::id))
+                .map(task ->
+                    "network '%s' is %s %s%s"
+                        .formatted(
+                            network.name(),
+                            WireMarker.NETWORK_USED_BY_TASK.text(),
+                            task.id(),
+                            locationSuffix(task, draft))));
   }
 
   /**
@@ -208,10 +202,9 @@ public final class NetworkControl {
         .filter(service -> Networks.publishesToIngress(service.spec()))
         .map(Service::name)
         .min(Comparator.naturalOrder())
-        .map(
-            name ->
-                "the ingress network cannot be removed because service %s depends on it"
-                    .formatted(name))
+        .map(name ->
+            "the ingress network cannot be removed because service %s depends on it"
+                .formatted(name))
         .or(() -> stillOn(network, draft));
   }
 
@@ -221,9 +214,8 @@ public final class NetworkControl {
         .filter(Task::holdsAddresses)
         .filter(task -> task.networks().stream().anyMatch(p -> p.network().equals(network.id())))
         .min(Comparator.comparing(Task::id))
-        .map(
-            task ->
-                "the ingress network cannot be removed because task %s has not stopped yet"
-                    .formatted(task.id()));
+        .map(task ->
+            "the ingress network cannot be removed because task %s has not stopped yet"
+                .formatted(task.id()));
   }
 }

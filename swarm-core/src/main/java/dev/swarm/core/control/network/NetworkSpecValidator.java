@@ -30,31 +30,27 @@ final class NetworkSpecValidator {
     return Checks.refuseIf(!present, "the spec of the network is missing")
         .or(() -> Checks.size(spec, SPEC_BYTES_MAX, "spec of the network"))
         .or(() -> NameRules.dnsLabel("network", spec.getAnnotations().getName()))
-        .or(
-            () ->
-                Checks.refuseIf(
-                    spec.getAttachable() && spec.getIngress(),
-                    "an ingress network cannot be attachable"))
-        .or(
-            () ->
-                spec.getAnnotations().containsLabels(Network.PREDEFINED_LABEL)
-                    ? Optional.of(
-                        Refuse.denied(
-                            "label %s is reserved for predefined networks"
-                                .formatted(Network.PREDEFINED_LABEL)))
-                    : Checks.OK)
-        .or(
-            () ->
-                Checks.refuseIf(
-                    !driver.isEmpty()
-                        && !driver.equals(NetworkPlan.OVERLAY)
-                        && !NODE_LOCAL.contains(driver),
-                    "a swarm network cannot use driver '%s': use overlay".formatted(driver)))
-        .or(
-            () ->
-                Checks.refuseIf(
-                    spec.getIngress() && NODE_LOCAL.contains(driver),
-                    "an ingress network must use driver overlay"))
+        .or(() ->
+            Checks.refuseIf(
+                spec.getAttachable() && spec.getIngress(),
+                "an ingress network cannot be attachable"))
+        .or(() ->
+            spec.getAnnotations().containsLabels(Network.PREDEFINED_LABEL)
+                ? Optional.of(
+                    Refuse.denied(
+                        "label %s is reserved for predefined networks"
+                            .formatted(Network.PREDEFINED_LABEL)))
+                : Checks.OK)
+        .or(() ->
+            Checks.refuseIf(
+                !driver.isEmpty()
+                    && !driver.equals(NetworkPlan.OVERLAY)
+                    && !NODE_LOCAL.contains(driver),
+                "a swarm network cannot use driver '%s': use overlay".formatted(driver)))
+        .or(() ->
+            Checks.refuseIf(
+                spec.getIngress() && NODE_LOCAL.contains(driver),
+                "an ingress network must use driver overlay"))
         .or(() -> checkMtu(spec.getDriverConfig().getOptionsOrDefault(Network.MTU_OPTION, "")))
         .or(() -> ipam(spec.getIpam()));
   }
@@ -84,11 +80,10 @@ final class NetworkSpecValidator {
     Subnet subnet = parsed.get();
     return range(subnet, config.getRange())
         .or(() -> address(subnet, "gateway", config.getGateway()))
-        .or(
-            () ->
-                Checks.each(
-                    config.getReservedMap().values(),
-                    reserved -> address(subnet, "reserved address", reserved)));
+        .or(() ->
+            Checks.each(
+                config.getReservedMap().values(),
+                reserved -> address(subnet, "reserved address", reserved)));
   }
 
   private static Optional<Rejection> range(Subnet subnet, String range) {

@@ -27,10 +27,9 @@ public final class ForceNewCluster {
       List<Change> demoted =
           draft.nodes().stream()
               .filter(node -> !node.id().value().equals(self))
-              .filter(
-                  node ->
-                      node.role() == NodeRole.MANAGER
-                          || node.spec().getDesiredRole() == NodeRole.MANAGER)
+              .filter(node ->
+                  node.role() == NodeRole.MANAGER
+                      || node.spec().getDesiredRole() == NodeRole.MANAGER)
               .<Change>map(node -> new Change.PutNode(asWorker(node)))
               .toList();
       return Verdict.accept(demoted, snapshot -> snapshot);
@@ -47,11 +46,10 @@ public final class ForceNewCluster {
     return (draft, context) ->
         Verdict.accept(
             draft.nodes().find(new NodeId(self)).stream()
-                .<Change>map(
-                    node ->
-                        new Change.PutNode(
-                            node.withSpec(
-                                node.spec().toBuilder().setAvailability(availability).build())))
+                .<Change>map(node ->
+                    new Change.PutNode(
+                        node.withSpec(
+                            node.spec().toBuilder().setAvailability(availability).build())))
                 .toList(),
             snapshot -> snapshot);
   }
@@ -67,20 +65,19 @@ public final class ForceNewCluster {
     return (draft, context) ->
         Verdict.accept(
             draft.cluster().stream()
-                .<Change>map(
-                    cluster -> {
-                      var object = cluster.object().toBuilder();
-                      if (!pool.isEmpty()) {
-                        object
-                            .clearDefaultAddressPool()
-                            .addAllDefaultAddressPool(pool)
-                            .setSubnetSize(subnetBits);
-                      }
-                      if (vxlanPort != 0) {
-                        object.setVXLANUDPPort(vxlanPort);
-                      }
-                      return new Change.PutCluster(cluster.withObject(object.build()));
-                    })
+                .<Change>map(cluster -> {
+                  var object = cluster.object().toBuilder();
+                  if (!pool.isEmpty()) {
+                    object
+                        .clearDefaultAddressPool()
+                        .addAllDefaultAddressPool(pool)
+                        .setSubnetSize(subnetBits);
+                  }
+                  if (vxlanPort != 0) {
+                    object.setVXLANUDPPort(vxlanPort);
+                  }
+                  return new Change.PutCluster(cluster.withObject(object.build()));
+                })
                 .toList(),
             snapshot -> snapshot);
   }

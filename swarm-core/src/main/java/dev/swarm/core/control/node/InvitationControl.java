@@ -53,18 +53,16 @@ public final class InvitationControl {
       CreateInvitationRequest request, ClusterSecrets secrets) {
     Optional<Rejection> wrong =
         Checks.duration(request.getExpiresAfter(), "the time until a join token expires")
-            .or(
-                () ->
-                    Checks.refuseIf(
-                        request.getUsesMax() < 0,
-                        "the use limit of the join token is out of range: use 0 for unlimited"))
+            .or(() ->
+                Checks.refuseIf(
+                    request.getUsesMax() < 0,
+                    "the use limit of the join token is out of range: use 0 for unlimited"))
             .or(() -> NodeControl.check(request.hasNode(), request.getNode()))
-            .or(
-                () ->
-                    Checks.refuseIf(
-                        request.getNode().getAnnotations().getLabelsMap().keySet().stream()
-                            .anyMatch(String::isBlank),
-                        "a node label of the join token has an empty key"));
+            .or(() ->
+                Checks.refuseIf(
+                    request.getNode().getAnnotations().getLabelsMap().keySet().stream()
+                        .anyMatch(String::isBlank),
+                    "a node label of the join token has an empty key"));
     return Refuse.unless(wrong, () -> (draft, context) -> create(request, secrets, draft, context));
   }
 

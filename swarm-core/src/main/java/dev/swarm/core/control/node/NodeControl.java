@@ -65,21 +65,18 @@ public final class NodeControl {
   static Optional<Rejection> check(boolean present, NodeSpec spec) {
     return Checks.refuseIf(!present, "the spec of the node is missing")
         .or(() -> Checks.size(spec, SPEC_BYTES_MAX, "spec of the node"))
-        .or(
-            () ->
-                Checks.refuseIf(
-                    spec.getAvailability() == NodeSpec.Availability.UNRECOGNIZED,
-                    "availability must be active, pause or drain"))
-        .or(
-            () ->
-                Checks.refuseIf(
-                    spec.getDesiredRole() == NodeRole.UNRECOGNIZED,
-                    "the role of a node must be worker or manager"))
-        .or(
-            () ->
-                Checks.refuseIf(
-                    spec.getMembership() == NodeSpec.Membership.UNRECOGNIZED,
-                    "the membership of a node must be pending or accepted"));
+        .or(() ->
+            Checks.refuseIf(
+                spec.getAvailability() == NodeSpec.Availability.UNRECOGNIZED,
+                "availability must be active, pause or drain"))
+        .or(() ->
+            Checks.refuseIf(
+                spec.getDesiredRole() == NodeRole.UNRECOGNIZED,
+                "the role of a node must be worker or manager"))
+        .or(() ->
+            Checks.refuseIf(
+                spec.getMembership() == NodeSpec.Membership.UNRECOGNIZED,
+                "the membership of a node must be pending or accepted"));
   }
 
   private static Verdict<UpdateNodeResponse> update(
@@ -176,12 +173,10 @@ public final class NodeControl {
     long demand = TaskLimit.demand(draft);
     return TaskLimit.ofManager(node)
         .filter(limit -> demand > limit.tasks())
-        .map(
-            limit ->
-                Refuse.precondition(
-                    "cannot promote node %s: the services have %d tasks, but %s. Scale them down, or %s"
-                        .formatted(
-                            node.name(), demand, limit.describe(), TaskLimit.remedy(demand))));
+        .map(limit ->
+            Refuse.precondition(
+                "cannot promote node %s: the services have %d tasks, but %s. Scale them down, or %s"
+                    .formatted(node.name(), demand, limit.describe(), TaskLimit.remedy(demand))));
   }
 
   /** Accepted demotions take effect later, so the quorum must also survive all of them together. */
@@ -229,14 +224,13 @@ public final class NodeControl {
           .or(() -> request.getForce() ? Checks.OK : mayRunFencedTask(node, draft, context.now()))
           .filter(rejection -> !leftOver)
           .map(Verdict::<RemoveNodeResponse>reject)
-          .orElseGet(
-              () -> {
-                List<Change> changes = removal(node, draft, context.now());
-                List<String> warnings = DataGate.warnings(draft, changes, node, context.now());
-                return Verdict.accept(
-                    changes,
-                    snapshot -> RemoveNodeResponse.newBuilder().addAllWarnings(warnings).build());
-              });
+          .orElseGet(() -> {
+            List<Change> changes = removal(node, draft, context.now());
+            List<String> warnings = DataGate.warnings(draft, changes, node, context.now());
+            return Verdict.accept(
+                changes,
+                snapshot -> RemoveNodeResponse.newBuilder().addAllWarnings(warnings).build());
+          });
     };
   }
 
@@ -285,11 +279,10 @@ public final class NodeControl {
         .filter(Task::occupiesNode)
         .filter(task -> ReplacementPolicy.fencedUntil(task, node).filter(now::isBefore).isPresent())
         .findFirst()
-        .map(
-            task ->
-                Refuse.precondition(
-                    "node %s may still run a task of service %s, which allows only one instance: wait until its --on-disconnect limit has passed, or use --force"
-                        .formatted(node.name(), task.template().service().getName())));
+        .map(task ->
+            Refuse.precondition(
+                "node %s may still run a task of service %s, which allows only one instance: wait until its --on-disconnect limit has passed, or use --force"
+                    .formatted(node.name(), task.template().service().getName())));
   }
 
   /** Returns the changes that remove a node, without any check. */

@@ -267,14 +267,13 @@ public final class NodeDecisions {
               .nodes()
               .find(id)
               .filter(Node::isReady)
-              .map(
-                  node ->
-                      node.withStatus(
-                          new Node.Status(
-                              Node.State.DISCONNECTED,
-                              "the daemon was stopped gracefully and is expected to restart soon",
-                              node.status().addr(),
-                              context.now())));
+              .map(node ->
+                  node.withStatus(
+                      new Node.Status(
+                          Node.State.DISCONNECTED,
+                          "the daemon was stopped gracefully and is expected to restart soon",
+                          node.status().addr(),
+                          context.now())));
       return Verdict.accept(
           away.stream().<Change>map(Change.PutNode::new).toList(), snapshot -> away);
     };
@@ -307,15 +306,13 @@ public final class NodeDecisions {
                   task -> stopped && task.occupiesNode() && !running.contains(task.id().value()))
               .filter(
                   task -> task.template().policy().runtime().equalsIgnoreCase(ended.getRuntime()))
-              .<Change>map(
-                  task ->
-                      new Change.AdvanceTask(
-                          task.id(),
-                          task.desired(),
-                          id,
-                          Optional.of(
-                              completed.contains(task.id().value()) ? finished : interrupted),
-                          Cause.Plain.NONE))
+              .<Change>map(task ->
+                  new Change.AdvanceTask(
+                      task.id(),
+                      task.desired(),
+                      id,
+                      Optional.of(completed.contains(task.id().value()) ? finished : interrupted),
+                      Cause.Plain.NONE))
               .toList();
       return Verdict.accept(changes, snapshot -> changes.size());
     };

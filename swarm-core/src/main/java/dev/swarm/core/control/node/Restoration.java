@@ -43,9 +43,8 @@ public final class Restoration {
     Generations.Start start = Generations.after(kept, now);
     List<Change> changes = new ArrayList<>();
     kept.cluster()
-        .map(
-            cluster ->
-                FencingTokens.afterRestore(start.storedIn(cluster), start.index(), kept, now))
+        .map(cluster ->
+            FencingTokens.afterRestore(start.storedIn(cluster), start.index(), kept, now))
         .ifPresent(cluster -> changes.add(withOrchestrationPaused(cluster, true)));
     kept.nodes().stream()
         .sorted(Comparator.comparing(Node::id))

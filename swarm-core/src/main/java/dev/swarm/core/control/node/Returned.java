@@ -66,9 +66,8 @@ public record Returned(NodeId node, List<Told> tasks) {
         .tasksOnInOrder(node)
         .filter(task -> !task.serviceId().isNone() && task.occupiesNode())
         .filter(task -> !there.contains(task.id()))
-        .<Change>map(
-            task ->
-                Change.AdvanceTask.report(task.id(), TaskStatus.of(TaskState.ORPHANED, now, GONE)))
+        .<Change>map(task ->
+            Change.AdvanceTask.report(task.id(), TaskStatus.of(TaskState.ORPHANED, now, GONE)))
         .toList();
   }
 
@@ -76,9 +75,8 @@ public record Returned(NodeId node, List<Told> tasks) {
   List<Told> unknown(Snapshot snapshot) {
     return tasks.stream()
         .filter(Told::runs)
-        .filter(
-            task ->
-                snapshot.tasks().get(task.id()) == null || unassigned(snapshot, task).isPresent())
+        .filter(task ->
+            snapshot.tasks().get(task.id()) == null || unassigned(snapshot, task).isPresent())
         .toList();
   }
 

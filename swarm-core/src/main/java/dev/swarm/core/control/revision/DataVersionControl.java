@@ -155,22 +155,19 @@ public final class DataVersionControl {
             name,
             staged.snapshot(),
             spec -> !StackMembers.stackOf(spec.getAnnotations()).equals(stack) && uses(spec, ids))
-        .map(
-            users ->
-                users
-                    + ". Services outside the stack keep their version until you redeploy them or"
-                    + " run 'swarm %s rotate'".formatted(type.noun()));
+        .map(users ->
+            users
+                + ". Services outside the stack keep their version until you redeploy them or"
+                + " run 'swarm %s rotate'".formatted(type.noun()));
   }
 
   /** Replaces the data of a secret or config, and updates every service that uses it. */
   public static Decision<RotateDataResponse> rotate(RotateDataRequest request) {
     return (draft, context) ->
         PayloadType.of(request.getKind())
-            .map(
-                type ->
-                    new DataVersionControl(
-                            type, request.getName(), new StagedChanges(draft, context))
-                        .rotate(request.getData(), request.getRerunJobs(), context.ids()))
+            .map(type ->
+                new DataVersionControl(type, request.getName(), new StagedChanges(draft, context))
+                    .rotate(request.getData(), request.getRerunJobs(), context.ids()))
             .orElseGet(() -> Verdict.reject(Refuse.invalid("the kind must be secret or config")));
   }
 
@@ -255,11 +252,10 @@ public final class DataVersionControl {
             service -> service.stable().filter(stable -> uses(stable.spec(), older)).isPresent())
         .map(Service::name)
         .sorted()
-        .forEach(
-            service ->
-                reply.addWarnings(
-                    "service %s keeps an older version of %s %s until its canaries are promoted"
-                        .formatted(service, type.noun(), name)));
+        .forEach(service ->
+            reply.addWarnings(
+                "service %s keeps an older version of %s %s until its canaries are promoted"
+                    .formatted(service, type.noun(), name)));
     return Optional.empty();
   }
 

@@ -72,12 +72,11 @@ final class RevisionRecorder {
       return List.of();
     }
     return revision.getServicesList().stream()
-        .flatMap(
-            spec ->
-                snapshot
-                    .serviceNamed(spec.getAnnotations().getName())
-                    .filter(live -> live.spec().getTask().equals(spec.getTask()))
-                    .stream())
+        .flatMap(spec ->
+            snapshot
+                .serviceNamed(spec.getAnnotations().getName())
+                .filter(live -> live.spec().getTask().equals(spec.getTask()))
+                .stream())
         .map(live -> new Rollouts(snapshot, live, now))
         .filter(rollouts -> rollouts.fallback().isPresent())
         .toList();

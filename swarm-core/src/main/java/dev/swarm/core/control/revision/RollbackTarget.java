@@ -90,14 +90,11 @@ final class RollbackTarget {
   private boolean differsIn(UnaryOperator<ServiceSpec> part) {
     return !removals.isEmpty()
         || steps.stream()
-            .anyMatch(
-                step ->
-                    step.service()
-                        .filter(
-                            live ->
-                                StackMembers.isSame(
-                                    part.apply(live.spec()), part.apply(step.spec())))
-                        .isEmpty());
+            .anyMatch(step ->
+                step.service()
+                    .filter(live ->
+                        StackMembers.isSame(part.apply(live.spec()), part.apply(step.spec())))
+                    .isEmpty());
   }
 
   private void skipJob(ServiceSpec spec, Optional<Service> live) {

@@ -54,11 +54,10 @@ public final class StackRevisionControl {
     }
     List<ServiceSpec> specs =
         StackMembers.services(staged.snapshot(), stack).stream()
-            .map(
-                each ->
-                    cause == Cause.BASELINE
-                        ? baseline(staged, each, request.getCompletedOnly())
-                        : each.spec())
+            .map(each ->
+                cause == Cause.BASELINE
+                    ? baseline(staged, each, request.getCompletedOnly())
+                    : each.spec())
             .toList();
     OptionalLong number =
         RevisionRecorder.record(

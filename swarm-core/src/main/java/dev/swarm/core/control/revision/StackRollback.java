@@ -129,14 +129,13 @@ final class StackRollback {
           .snapshot()
           .serviceNamed(name(other))
           .filter(owner -> other != step && PortHandover.blocks(owner, step.spec()))
-          .ifPresent(
-              owner -> {
-                var unused =
-                    staged.update(
-                        StagedChanges.request(owner, PortHandover.release(owner, step.spec())),
-                        Origin.REVISION,
-                        ignored -> {});
-              });
+          .ifPresent(owner -> {
+            var unused =
+                staged.update(
+                    StagedChanges.request(owner, PortHandover.release(owner, step.spec())),
+                    Origin.REVISION,
+                    ignored -> {});
+          });
     }
   }
 
@@ -175,12 +174,11 @@ final class StackRollback {
         .flatMap(service -> type.references(service.spec().getTask()).stream())
         .flatMap(reference -> type.find(staged.snapshot(), reference.id()).stream())
         .filter(version -> !version.dataVersion().getRevoked())
-        .forEach(
-            version ->
-                restored.merge(
-                    version.originalName(),
-                    version,
-                    (left, right) -> left.versionNumber() > right.versionNumber() ? left : right));
+        .forEach(version ->
+            restored.merge(
+                version.originalName(),
+                version,
+                (left, right) -> left.versionNumber() > right.versionNumber() ? left : right));
     for (Payload<?> version : restored.values()) {
       if (!version.dataVersion().getSuperseded()) {
         continue;

@@ -79,11 +79,10 @@ final class VersionPruner {
         .flatMap(List::stream)
         .flatMap(revision -> revision.getServicesList().stream())
         .flatMap(spec -> type.references(spec.getTask()).stream())
-        .forEach(
-            reference ->
-                unused.computeIfPresent(
-                    reference.id(),
-                    (key, version) -> version.dataVersion().getRevoked() ? version : null));
+        .forEach(reference ->
+            unused.computeIfPresent(
+                reference.id(),
+                (key, version) -> version.dataVersion().getRevoked() ? version : null));
   }
 
   private static void keepForTasks(

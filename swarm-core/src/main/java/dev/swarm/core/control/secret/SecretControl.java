@@ -89,19 +89,16 @@ public final class SecretControl {
   private static List<String> certificateWarnings(Snapshot state, String id) {
     return state.secrets().find(id).stream()
         .map(Secret::name)
-        .flatMap(
-            name ->
-                state.table(StoredKinds.PROXY).stream()
-                    .map(stored -> stored.data().getDomain())
-                    .filter(domain -> !DomainWildcards.isWildcard(domain.getOrigin()))
-                    .filter(
-                        domain ->
-                            name.equalsIgnoreCase(domain.getCertificateSecret())
-                                || name.equalsIgnoreCase(domain.getKeySecret()))
-                    .map(
-                        domain ->
-                            "secret %s supplied the certificate of %s, which the proxy serves until it expires: %s"
-                                .formatted(name, domain.getName(), renewal(domain.getName()))))
+        .flatMap(name ->
+            state.table(StoredKinds.PROXY).stream()
+                .map(stored -> stored.data().getDomain())
+                .filter(domain -> !DomainWildcards.isWildcard(domain.getOrigin()))
+                .filter(domain ->
+                    name.equalsIgnoreCase(domain.getCertificateSecret())
+                        || name.equalsIgnoreCase(domain.getKeySecret()))
+                .map(domain ->
+                    "secret %s supplied the certificate of %s, which the proxy serves until it expires: %s"
+                        .formatted(name, domain.getName(), renewal(domain.getName()))))
         .sorted()
         .toList();
   }
@@ -126,23 +123,21 @@ public final class SecretControl {
     ListSecretsResponse.Builder response = ListSecretsResponse.newBuilder();
     CONTROL
         .list(snapshot)
-        .filter(
-            secret ->
-                ListFilters.isListed(
-                    secret,
-                    filters.getNamesList(),
-                    filters.getNamePrefixesList(),
-                    filters.getIdPrefixesList()))
+        .filter(secret ->
+            ListFilters.isListed(
+                secret,
+                filters.getNamesList(),
+                filters.getNamePrefixesList(),
+                filters.getIdPrefixesList()))
         .filter(secret -> !secret.object().getInternal())
-        .filter(
-            secret ->
-                ListFilters.any(
-                    filters.getNamesList(),
-                    filters.getNamePrefixesList(),
-                    filters.getIdPrefixesList(),
-                    filters.getLabelsMap(),
-                    secret.id(),
-                    secret.annotations()))
+        .filter(secret ->
+            ListFilters.any(
+                filters.getNamesList(),
+                filters.getNamePrefixesList(),
+                filters.getIdPrefixesList(),
+                filters.getLabelsMap(),
+                secret.id(),
+                secret.annotations()))
         .forEach(secret -> response.addSecrets(shown(secret)));
     return response.build();
   }
@@ -154,12 +149,11 @@ public final class SecretControl {
     Driver driver = asked.driver();
     return Checks.refuseIf(driver.getName().isEmpty(), "secret driver must have a name")
         .or(() -> Checks.size(driver, DRIVER_BYTES_MAX, "secret's driver"))
-        .or(
-            () ->
-                Checks.refuseIf(
-                    !asked.data().isEmpty(),
-                    "secret %s cannot have data, because its driver supplies the value"
-                        .formatted(asked.name())));
+        .or(() ->
+            Checks.refuseIf(
+                !asked.data().isEmpty(),
+                "secret %s cannot have data, because its driver supplies the value"
+                    .formatted(asked.name())));
   }
 
   /** Checks the size of a secret's value. */

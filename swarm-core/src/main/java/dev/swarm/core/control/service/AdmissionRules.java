@@ -63,11 +63,10 @@ final class AdmissionRules {
     return change
         .state()
         .serviceNamed(name)
-        .map(
-            service ->
-                Refuse.exists(
-                    "name conflicts with an existing object: service %s already exists"
-                        .formatted(name)));
+        .map(service ->
+            Refuse.exists(
+                "name conflicts with an existing object: service %s already exists"
+                    .formatted(name)));
   }
 
   /**

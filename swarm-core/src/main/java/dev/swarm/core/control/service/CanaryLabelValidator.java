@@ -31,16 +31,14 @@ final class CanaryLabelValidator {
     var change = new SpecFieldChange<>(spec, draft.services().find(self).map(Service::spec));
     return change
         .check(CanaryLabelValidator::problem, problem -> problem.map(Refuse::invalid))
-        .or(
-            () ->
-                change.check(
-                    each -> CanaryPolicy.of(each).count(),
-                    count ->
-                        count == 0 || draft.has(ClusterFeature.CANARIES)
-                            ? Checks.OK
-                            : Optional.of(
-                                Refuse.precondition(
-                                    ClusterFeature.CANARIES.refusal("set " + COUNT)))));
+        .or(() ->
+            change.check(
+                each -> CanaryPolicy.of(each).count(),
+                count ->
+                    count == 0 || draft.has(ClusterFeature.CANARIES)
+                        ? Checks.OK
+                        : Optional.of(
+                            Refuse.precondition(ClusterFeature.CANARIES.refusal("set " + COUNT)))));
   }
 
   private static Optional<String> problem(ServiceSpec spec) {
@@ -75,10 +73,9 @@ final class CanaryLabelValidator {
               + " replica numbers: set it to 0");
     }
     return OnDisconnect.of(spec.getAnnotations())
-        .map(
-            onDisconnect ->
-                COUNT
-                    + " cannot be used with --on-disconnect, which forbids a second copy of a task:"
-                    + " set it to 0");
+        .map(onDisconnect ->
+            COUNT
+                + " cannot be used with --on-disconnect, which forbids a second copy of a task:"
+                + " set it to 0");
   }
 }

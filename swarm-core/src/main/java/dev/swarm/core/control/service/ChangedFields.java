@@ -55,12 +55,11 @@ final class ChangedFields {
   private static List<Message> mergeEntries(
       Map<Object, Message> from, Map<Object, Message> to, Map<Object, Message> current) {
     current.keySet().removeIf(key -> from.containsKey(key) && !to.containsKey(key));
-    to.forEach(
-        (key, entry) -> {
-          if (!entry.equals(from.get(key))) {
-            current.put(key, entry);
-          }
-        });
+    to.forEach((key, entry) -> {
+      if (!entry.equals(from.get(key))) {
+        current.put(key, entry);
+      }
+    });
     return List.copyOf(current.values());
   }
 

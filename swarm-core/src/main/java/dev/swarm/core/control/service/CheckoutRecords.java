@@ -78,10 +78,9 @@ final class CheckoutRecords {
     for (CheckoutRecord checkout : checkouts) {
       List<Part> rest =
           checkout.getPartsList().stream()
-              .filter(
-                  part ->
-                      checkout.getOwnDirectory()
-                          || !service.equals(project.getStack() + "_" + part.getService()))
+              .filter(part ->
+                  checkout.getOwnDirectory()
+                      || !service.equals(project.getStack() + "_" + part.getService()))
               .toList();
       if (rest.stream().anyMatch(part -> !part.getService().isEmpty())) {
         project.addCheckouts(checkout.toBuilder().clearParts().addAllParts(rest));

@@ -82,9 +82,7 @@ final class ClusterVolumeAdmission {
 
   private static boolean hasVolumePlugin(Node node, String plugin) {
     return node.description().getEngine().getPluginsList().stream()
-        .anyMatch(
-            one ->
-                one.getType().equals("Volume")
-                    && PluginName.normalize(one.getName()).equals(plugin));
+        .anyMatch(one ->
+            one.getType().equals("Volume") && PluginName.normalize(one.getName()).equals(plugin));
   }
 }

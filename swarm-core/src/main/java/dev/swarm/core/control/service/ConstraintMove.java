@@ -71,10 +71,9 @@ record ConstraintMove(SpecChange change, Snapshot trial, Service service, Home h
             other -> stack.isEmpty() || !stack.equals(StackLabel.of(other.spec().getAnnotations())))
         .filter(other -> !VolumeUsers.admits(other, destination))
         .findFirst()
-        .map(
-            other ->
-                "service %s also uses it, and cannot run on node %s"
-                    .formatted(other.name(), destination.name()));
+        .map(other ->
+            "service %s also uses it, and cannot run on node %s"
+                .formatted(other.name(), destination.name()));
   }
 
   /** Returns the other services that use this copy. */

@@ -30,17 +30,14 @@ final class ContainerSpecValidator {
   static Optional<Rejection> check(SpecFieldChange<ContainerSpec> container) {
     return container
         .check(ContainerSpec::getImage, image -> ImageReference.flaw(image).map(Refuse::invalid))
-        .or(
-            () ->
-                container.check(
-                    ContainerSpec::getStopGracePeriod,
-                    period -> Checks.duration(period, "stop-grace-period")))
+        .or(() ->
+            container.check(
+                ContainerSpec::getStopGracePeriod,
+                period -> Checks.duration(period, "stop-grace-period")))
         .or(() -> container.checkEach(ContainerSpec::getEnvList, ContainerSpecValidator::env))
         .or(() -> container.checkEach(ContainerSpec::getMountsList, ContainerSpecValidator::mount))
-        .or(
-            () ->
-                container.check(
-                    ContainerSpec::getMountsList, ContainerSpecValidator::distinctMounts))
+        .or(() ->
+            container.check(ContainerSpec::getMountsList, ContainerSpecValidator::distinctMounts))
         .or(() -> container.check(ContainerSpec::getHealthcheck, ContainerSpecValidator::health))
         .or(() -> container.check(ContainerSpec::getSecretsList, ContainerSpecValidator::secrets))
         .or(() -> container.check(ContainerSpec::getConfigsList, ContainerSpecValidator::configs))
@@ -87,9 +84,8 @@ final class ContainerSpecValidator {
               "the tmpfs mount at '" + mount.getTarget() + "' cannot have a source");
       case IMAGE ->
           ImageReference.flaw(mount.getSource())
-              .map(
-                  problem ->
-                      Refuse.invalid("the image mount at '" + mount.getTarget() + "': " + problem));
+              .map(problem ->
+                  Refuse.invalid("the image mount at '" + mount.getTarget() + "': " + problem));
       case CLUSTER -> clusterSource(mount);
       case UNRECOGNIZED ->
           Checks.refuseIf(
@@ -101,16 +97,14 @@ final class ContainerSpecValidator {
   private static Optional<Rejection> clusterSource(Mount mount) {
     String what = "the cluster mount at '" + mount.getTarget() + "'";
     return Checks.refuseIf(mount.getSource().isEmpty(), what + " needs a source")
-        .or(
-            () ->
-                Checks.refuseIf(
-                    REPLICA_TEMPLATE.matcher(mount.getSource()).replaceAll("").contains("{{"),
-                    what + " can use only the templates {{.Service.Name}} and {{.Task.Slot}}"))
-        .or(
-            () ->
-                Checks.refuseIf(
-                    mount.hasVolumeOptions() || mount.hasBindOptions() || mount.hasTmpfsOptions(),
-                    what + " cannot have volume, bind or tmpfs options"));
+        .or(() ->
+            Checks.refuseIf(
+                REPLICA_TEMPLATE.matcher(mount.getSource()).replaceAll("").contains("{{"),
+                what + " can use only the templates {{.Service.Name}} and {{.Task.Slot}}"))
+        .or(() ->
+            Checks.refuseIf(
+                mount.hasVolumeOptions() || mount.hasBindOptions() || mount.hasTmpfsOptions(),
+                what + " cannot have volume, bind or tmpfs options"));
   }
 
   private static Optional<Rejection> distinctMounts(List<Mount> mounts) {
@@ -133,11 +127,10 @@ final class ContainerSpecValidator {
 
   static Optional<Rejection> secrets(List<SecretReference> secrets) {
     return Checks.each(secrets, ContainerSpecValidator::secret)
-        .or(
-            () ->
-                Checks.distinct(
-                    secrets.stream().map(s -> s.getFile().getName()).toList(),
-                    target -> "two secrets have the target '" + target + "'"));
+        .or(() ->
+            Checks.distinct(
+                secrets.stream().map(s -> s.getFile().getName()).toList(),
+                target -> "two secrets have the target '" + target + "'"));
   }
 
   private static Optional<Rejection> secret(SecretReference secret) {
@@ -150,14 +143,13 @@ final class ContainerSpecValidator {
 
   static Optional<Rejection> configs(List<ConfigReference> configs) {
     return Checks.each(configs, ContainerSpecValidator::config)
-        .or(
-            () ->
-                Checks.distinct(
-                    configs.stream()
-                        .filter(ConfigReference::hasFile)
-                        .map(c -> c.getFile().getName())
-                        .toList(),
-                    target -> "two configs have the target '" + target + "'"));
+        .or(() ->
+            Checks.distinct(
+                configs.stream()
+                    .filter(ConfigReference::hasFile)
+                    .map(c -> c.getFile().getName())
+                    .toList(),
+                target -> "two configs have the target '" + target + "'"));
   }
 
   private static Optional<Rejection> config(ConfigReference config) {

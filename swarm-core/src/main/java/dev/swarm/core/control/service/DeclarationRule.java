@@ -83,10 +83,8 @@ final class DeclarationRule {
   List<String> differences(Optional<String> notInEffect) {
     List<String> warnings = new ArrayList<>();
     difference(declared, byName(service.spec()))
-        .ifPresent(
-            what ->
-                warnings.add(
-                    warning(service.name(), what, notInEffect.orElse(DeclaredSpecs.CHANGED))));
+        .ifPresent(what ->
+            warnings.add(warning(service.name(), what, notInEffect.orElse(DeclaredSpecs.CHANGED))));
     for (OutdatedValue value : OutdatedValue.in(state, service.spec(), declared)) {
       String why =
           notInEffect.or(() -> obstacle(value, false)).orElse("the value has only just changed");

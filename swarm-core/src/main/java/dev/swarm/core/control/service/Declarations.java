@@ -192,11 +192,10 @@ final class Declarations {
   /** A declaration that never took effect has no digest, so that repeating it is a change. */
   private static Declaration stored(Snapshot state, ServiceId service) {
     return find(state, service)
-        .map(
-            last ->
-                isRolledBack(state, last)
-                    ? last.declaration().toBuilder().clearDigest().build()
-                    : last.declaration())
+        .map(last ->
+            isRolledBack(state, last)
+                ? last.declaration().toBuilder().clearDigest().build()
+                : last.declaration())
         .orElse(Declaration.getDefaultInstance());
   }
 

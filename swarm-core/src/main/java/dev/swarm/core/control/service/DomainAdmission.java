@@ -65,18 +65,15 @@ public final class DomainAdmission {
     return Checks.refuseIf(
             entries.size() > ROUTES_MAX,
             "a service can have at most " + ROUTES_MAX + " domains and paths")
-        .or(
-            () ->
-                Checks.each(
-                    entries,
-                    entry ->
-                        Checks.refuseIf(
-                            DomainRoute.parse(entry).isEmpty(),
-                            "invalid entry '%s' in the label %s: write %s"
-                                .formatted(
-                                    HostPort.excerpt(entry),
-                                    DomainRoute.LABEL,
-                                    DomainRoute.SYNTAX))));
+        .or(() ->
+            Checks.each(
+                entries,
+                entry ->
+                    Checks.refuseIf(
+                        DomainRoute.parse(entry).isEmpty(),
+                        "invalid entry '%s' in the label %s: write %s"
+                            .formatted(
+                                HostPort.excerpt(entry), DomainRoute.LABEL, DomainRoute.SYNTAX))));
   }
 
   private static Optional<Rejection> wildcards(Snapshot state, ServiceSpec spec) {
@@ -140,9 +137,8 @@ public final class DomainAdmission {
         }
         // No error, because a deploy may be moving the route.
         if (wanted.stream()
-            .anyMatch(
-                route ->
-                    route.domain().equals(taken.domain()) && route.path().equals(taken.path()))) {
+            .anyMatch(route ->
+                route.domain().equals(taken.domain()) && route.path().equals(taken.path()))) {
           change.warn(
               "service %s also has the route %s%s: the older service gets its requests"
                   .formatted(other.name(), taken.domain(), taken.path()));

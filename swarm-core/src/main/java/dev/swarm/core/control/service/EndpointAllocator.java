@@ -30,10 +30,9 @@ final class EndpointAllocator {
     Endpoint endpoint = VirtualIps.assign(change.state(), spec, ports.build());
     Refuse.ifPresent(
         VirtualIps.missing(change.state(), spec, endpoint)
-            .map(
-                network ->
-                    Refuse.precondition(
-                        "network %s has no address left for the service".formatted(network))));
+            .map(network ->
+                Refuse.precondition(
+                    "network %s has no address left for the service".formatted(network))));
     return endpoint;
   }
 
@@ -53,14 +52,13 @@ final class EndpointAllocator {
             .or(() -> taken.conflict(spec.getEndpoint())));
     return taken
         .assign(wanted, before)
-        .orElseThrow(
-            () ->
-                new RejectedException(
-                    Refuse.precondition(
-                        "every port from %d to %d is in use: specify the published port"
-                            .formatted(
-                                PublishedPortAllocator.DYNAMIC_MIN,
-                                PublishedPortAllocator.DYNAMIC_MAX))));
+        .orElseThrow(() ->
+            new RejectedException(
+                Refuse.precondition(
+                    "every port from %d to %d is in use: specify the published port"
+                        .formatted(
+                            PublishedPortAllocator.DYNAMIC_MIN,
+                            PublishedPortAllocator.DYNAMIC_MAX))));
   }
 
   private static Optional<Rejection> withoutIngress(ServiceSpec spec, Snapshot draft) {

@@ -88,13 +88,12 @@ final class HostAddressValidator {
             !ipv6,
             "cannot publish a port on '%s': specify an IP address of a node, such as 127.0.0.1"
                 .formatted(text))
-        .or(
-            () ->
-                Checks.refuseIf(
-                    Networks.publishesToIngress(spec),
-                    ("cannot publish a port on %s: an IPv6 host address requires that all ports of"
-                            + " the service use mode=host")
-                        .formatted(text)));
+        .or(() ->
+            Checks.refuseIf(
+                Networks.publishesToIngress(spec),
+                ("cannot publish a port on %s: an IPv6 host address requires that all ports of"
+                        + " the service use mode=host")
+                    .formatted(text)));
   }
 
   /**

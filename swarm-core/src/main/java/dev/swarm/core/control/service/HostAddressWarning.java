@@ -26,9 +26,8 @@ public final class HostAddressWarning {
     }
     List<String> unable =
         nodes.get().stream()
-            .filter(
-                node ->
-                    node.description().getFeatureLevel() < ClusterFeature.HOST_ADDRESSES.level())
+            .filter(node ->
+                node.description().getFeatureLevel() < ClusterFeature.HOST_ADDRESSES.level())
             .map(Node::name)
             .sorted()
             .toList();

@@ -64,16 +64,13 @@ final class HostPathAdmission {
     mounts.stream()
         .filter(
             outer -> entry.mode().equals(Optional.of(VolumeBackup.Mode.OFF)) && !entry.names(outer))
-        .filter(
-            outer ->
-                mounts.stream()
-                    .anyMatch(inner -> entry.names(inner) && inner.isInside(outer.path())))
+        .filter(outer ->
+            mounts.stream().anyMatch(inner -> entry.names(inner) && inner.isInside(outer.path())))
         .findFirst()
-        .ifPresent(
-            outer ->
-                change.warn(
-                    "a backup or a restore of host path %s includes %s, although the label %s says off."
-                        .formatted(outer.path(), entry.path(), BackupPathsLabel.KEY)));
+        .ifPresent(outer ->
+            change.warn(
+                "a backup or a restore of host path %s includes %s, although the label %s says off."
+                    .formatted(outer.path(), entry.path(), BackupPathsLabel.KEY)));
   }
 
   private static void warnOfDelay(SpecChange change, Service service) {
@@ -85,12 +82,10 @@ final class HostPathAdmission {
           .mounts().stream()
               .filter(HostPathMount::writes)
               .findFirst()
-              .ifPresent(
-                  mount ->
-                      change.warn(
-                          "service %1$s waits for the node with host path %2$s despite --reschedule-after. If all nodes have the same files, set the label %3$s=%2$s."
-                              .formatted(
-                                  service.name(), mount.path(), ProjectLabels.SHARED_PATHS)));
+              .ifPresent(mount ->
+                  change.warn(
+                      "service %1$s waits for the node with host path %2$s despite --reschedule-after. If all nodes have the same files, set the label %3$s=%2$s."
+                          .formatted(service.name(), mount.path(), ProjectLabels.SHARED_PATHS)));
     }
   }
 

@@ -80,10 +80,8 @@ final class HostPathRollback {
       Snapshot state, Service old, HostPathMount mount, Node shared) {
     boolean othersWrote =
         HostPaths.of(state, old).uses(mount).stream()
-            .anyMatch(
-                use ->
-                    !use.getService().equals(old.name())
-                        && use.getNodeId().equals(shared.idText()));
+            .anyMatch(use ->
+                !use.getService().equals(old.name()) && use.getNodeId().equals(shared.idText()));
     boolean leftOwnNode =
         new HostPathRule(state, old)
             .writtenOn(mount).stream()
@@ -100,11 +98,10 @@ final class HostPathRollback {
             .services(state.services())
             .filter(other -> !other.id().equals(service.id()) && !other.mode().isJob())
             .map(other -> new HostPathRule(state, other))
-            .flatMap(
-                rule ->
-                    rule.mounts().stream()
-                        .filter(other -> other.writes() && other.overlaps(mount.path()))
-                        .flatMap(other -> rule.limit(other).homes().stream()))
+            .flatMap(rule ->
+                rule.mounts().stream()
+                    .filter(other -> other.writes() && other.overlaps(mount.path()))
+                    .flatMap(other -> rule.limit(other).homes().stream()))
             .distinct()
             .toList();
     return nodes.size() == 1 ? state.nodes().find(nodes.getFirst()) : Optional.empty();

@@ -93,14 +93,12 @@ public final class JobControl {
     }
     return OrchestrationPause.of(snapshot)
         .map(pause -> pause.refusal("run a job"))
-        .or(
-            () ->
-                JobRuns.active(job)
-                    .filter(run -> Schedule.of(job.spec()).filter(Schedule::replaces).isEmpty())
-                    .map(
-                        run ->
-                            "cannot run job %s: run %d has not ended; wait for it, or set --schedule-overlap replace"
-                                .formatted(job.name(), run.getNumber())));
+        .or(() ->
+            JobRuns.active(job)
+                .filter(run -> Schedule.of(job.spec()).filter(Schedule::replaces).isEmpty())
+                .map(run ->
+                    "cannot run job %s: run %d has not ended; wait for it, or set --schedule-overlap replace"
+                        .formatted(job.name(), run.getNumber())));
   }
 
   private static String notScheduled(Service service) {

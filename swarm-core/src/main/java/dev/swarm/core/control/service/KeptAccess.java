@@ -122,20 +122,19 @@ final class KeptAccess {
 
   private void copyLabels(RouteOption option) {
     labels(current, option)
-        .forEach(
-            (key, value) -> {
-              boolean isOff = value.strip().equalsIgnoreCase("false");
-              Optional<DomainRoute> scope = scope(key);
-              if (scope.isEmpty() && !isOff) {
-                annotations.putLabels(key, value);
-              }
-              for (DomainRoute receiver : scope.map(this::receivers).orElse(List.of())) {
-                if (!isOff || !makesCheck(restoredRoutes.options(receiver), option)) {
-                  String address = ensureRoute(receiver, scope.orElseThrow().path());
-                  annotations.putLabels(option.label() + "@" + address, value);
-                }
-              }
-            });
+        .forEach((key, value) -> {
+          boolean isOff = value.strip().equalsIgnoreCase("false");
+          Optional<DomainRoute> scope = scope(key);
+          if (scope.isEmpty() && !isOff) {
+            annotations.putLabels(key, value);
+          }
+          for (DomainRoute receiver : scope.map(this::receivers).orElse(List.of())) {
+            if (!isOff || !makesCheck(restoredRoutes.options(receiver), option)) {
+              String address = ensureRoute(receiver, scope.orElseThrow().path());
+              annotations.putLabels(option.label() + "@" + address, value);
+            }
+          }
+        });
   }
 
   private static boolean makesCheck(RouteOptions options, RouteOption option) {
@@ -150,9 +149,8 @@ final class KeptAccess {
         .all()
         .filter(restoredRoutes::forwards)
         .filter(route -> currentRoutes.domainFor(route).equals(Optional.of(scope.domain())))
-        .filter(
-            route ->
-                restoredRoutes.receiver(route.domain(), scope.path()).equals(Optional.of(route)))
+        .filter(route ->
+            restoredRoutes.receiver(route.domain(), scope.path()).equals(Optional.of(route)))
         .toList();
   }
 
@@ -198,10 +196,9 @@ final class KeptAccess {
     Set<String> entrances = ways.stream().map(OpenWay::entrance).collect(Collectors.toSet());
     List<PortConfig> ports = new ArrayList<>(spec.getEndpoint().getPortsList());
     boolean removed =
-        ports.removeIf(
-            port ->
-                port.getProtocol() == PortConfig.Protocol.TCP
-                    && entrances.contains(OpenWay.entrance(port)));
+        ports.removeIf(port ->
+            port.getProtocol() == PortConfig.Protocol.TCP
+                && entrances.contains(OpenWay.entrance(port)));
     return removed
         ? spec.toBuilder()
             .setEndpoint(spec.getEndpoint().toBuilder().clearPorts().addAllPorts(ports))

@@ -29,17 +29,16 @@ final class MaintenanceLabelValidator {
   static Optional<Rejection> check(SpecFieldChange<ServiceSpec> spec) {
     return label(spec, SystemService.LABEL, value -> system(value, spec.requested()))
         .or(() -> label(spec, AutoRebalance.LABEL, value -> rebalance(value, spec.requested())))
-        .or(
-            () ->
-                label(
-                    spec,
-                    EmbeddedService.SHARDED,
-                    value ->
-                        Checks.refuseIf(
-                            !value.equals("false") && !EmbeddedService.isSharded(spec.requested()),
-                            SHARDED
-                                + " must be false, or true for an embedded service in replicated"
-                                + " mode")));
+        .or(() ->
+            label(
+                spec,
+                EmbeddedService.SHARDED,
+                value ->
+                    Checks.refuseIf(
+                        !value.equals("false") && !EmbeddedService.isSharded(spec.requested()),
+                        SHARDED
+                            + " must be false, or true for an embedded service in replicated"
+                            + " mode")));
   }
 
   private static Optional<Rejection> label(

@@ -41,10 +41,9 @@ public final class MountWarnings {
       return Optional.empty();
     }
     return written(spec, mount -> true)
-        .map(
-            mounts ->
-                "service %s writes to %s, so each task stops before its replacement starts, despite the order start-first. %s."
-                    .formatted(service.name(), mounts, MultipleWriters.REMEDY));
+        .map(mounts ->
+            "service %s writes to %s, so each task stops before its replacement starts, despite the order start-first. %s."
+                .formatted(service.name(), mounts, MultipleWriters.REMEDY));
   }
 
   /** Returns a warning if an update or a rollback would run two writers on one mount. */
@@ -60,12 +59,11 @@ public final class MountWarnings {
             : "--%s-order stop-first".formatted(update ? "update" : "rollback");
     // A cluster volume's sharing mode decides whether two tasks may overlap.
     return written(spec, mount -> mount.getType() != Mount.Type.CLUSTER)
-        .map(
-            mounts ->
-                ("service %s uses the order start-first, so an old and a new task can write to %s"
-                        + " at the same time. Unless the application supports that, set %s (in a"
-                        + " Compose file, order: stop-first), or mount the data read-only.")
-                    .formatted(spec.getAnnotations().getName(), mounts, remedy));
+        .map(mounts ->
+            ("service %s uses the order start-first, so an old and a new task can write to %s"
+                    + " at the same time. Unless the application supports that, set %s (in a"
+                    + " Compose file, order: stop-first), or mount the data read-only.")
+                .formatted(spec.getAnnotations().getName(), mounts, remedy));
   }
 
   /** Returns a warning if a change gives a second replica the data that only one has written. */
@@ -79,15 +77,12 @@ public final class MountWarnings {
     Predicate<Mount> common =
         mount -> mount.getType() != Mount.Type.CLUSTER && !mount.getSource().contains(".Task.");
     return written(after, common)
-        .map(
-            mounts ->
-                ("service %s gets a second writer: its %d replicas can write to %s at the same"
-                        + " time, which corrupts a database. Unless the application supports that,"
-                        + " keep one replica.")
-                    .formatted(
-                        after.getAnnotations().getName(),
-                        after.getReplicated().getReplicas(),
-                        mounts));
+        .map(mounts ->
+            ("service %s gets a second writer: its %d replicas can write to %s at the same"
+                    + " time, which corrupts a database. Unless the application supports that,"
+                    + " keep one replica.")
+                .formatted(
+                    after.getAnnotations().getName(), after.getReplicated().getReplicas(), mounts));
   }
 
   /** Whether a new task must run on the old task's node, which cannot run both. */
@@ -102,12 +97,11 @@ public final class MountWarnings {
    */
   public static Optional<String> ofMove(ServiceSpec spec) {
     return written(spec, mount -> mount.getType() == Mount.Type.BIND)
-        .map(
-            mounts ->
-                ("service %s writes to %s. Unless the nodes share that data, a task that moves to"
-                        + " another node starts without it. To keep the service on its node, use"
-                        + " --constraint node.hostname==NODE.")
-                    .formatted(spec.getAnnotations().getName(), mounts));
+        .map(mounts ->
+            ("service %s writes to %s. Unless the nodes share that data, a task that moves to"
+                    + " another node starts without it. To keep the service on its node, use"
+                    + " --constraint node.hostname==NODE.")
+                .formatted(spec.getAnnotations().getName(), mounts));
   }
 
   /**
@@ -119,12 +113,11 @@ public final class MountWarnings {
         .filter(copy -> !Volumes.isShared(snapshot, copy.name(), node.id()))
         .flatMap(copy -> Volumes.writers(snapshot, copy).stream())
         .filter(writer -> !hasReplica(snapshot, writer))
-        .map(
-            writer ->
-                ("service %s has data in volume %s on node %s. If its replica starts while the node"
-                        + " is drained, it starts without that data. To make it wait, drain with"
-                        + " --stop-pinned.")
-                    .formatted(writer.service(), writer.volume(), node.name()))
+        .map(writer ->
+            ("service %s has data in volume %s on node %s. If its replica starts while the node"
+                    + " is drained, it starts without that data. To make it wait, drain with"
+                    + " --stop-pinned.")
+                .formatted(writer.service(), writer.volume(), node.name()))
         .distinct()
         .sorted()
         .toList();

@@ -28,11 +28,10 @@ record OutdatedValue(Payload<?> used, Payload<?> current) {
     List<Payload<?>> used = usedBy(state, spec);
     return current
         .distinct()
-        .flatMap(
-            value ->
-                used.stream()
-                    .filter(version -> isSameObject(version, value) && !hasSameData(version, value))
-                    .map(version -> new OutdatedValue(version, value)))
+        .flatMap(value ->
+            used.stream()
+                .filter(version -> isSameObject(version, value) && !hasSameData(version, value))
+                .map(version -> new OutdatedValue(version, value)))
         .toList();
   }
 

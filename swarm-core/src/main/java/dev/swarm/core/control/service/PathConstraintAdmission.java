@@ -151,13 +151,12 @@ final class PathConstraintAdmission {
     Snapshot state = change.state();
     List<String> copies =
         home.state().getCopyNodeIdsList().stream()
-            .filter(
-                id ->
-                    state
-                        .nodes()
-                        .find(new NodeId(id))
-                        .filter(other -> VolumeUsers.admits(service, other))
-                        .isPresent())
+            .filter(id ->
+                state
+                    .nodes()
+                    .find(new NodeId(id))
+                    .filter(other -> VolumeUsers.admits(service, other))
+                    .isPresent())
             .toList();
     Optional<Rejection> refusal =
         mayLeave(change, home) ? Checks.OK : checkCopies(change, service, home, path, copies);

@@ -42,10 +42,8 @@ final class PlacementRuleValidator {
     return snapshot.services().stream()
         .map(other -> other.spec().getAnnotations())
         .filter(other -> validator.targetsOf(other).contains(service.getName()))
-        .flatMap(
-            other ->
-                conflict(service, other, service.getName() + " of service " + other.getName())
-                    .stream())
+        .flatMap(other ->
+            conflict(service, other, service.getName() + " of service " + other.getName()).stream())
         .map(Rejection::message)
         .sorted()
         .toList();
@@ -86,11 +84,10 @@ final class PlacementRuleValidator {
   private static Optional<Rejection> conflict(Annotations holder, Annotations other, String with) {
     return PlacementRules.of(holder)
         .patternMatching(other)
-        .flatMap(
-            glob ->
-                Checks.refuseIf(
-                    true,
-                    "--with %s contradicts --conflicts %s of service %s: remove one rule"
-                        .formatted(with, glob, holder.getName())));
+        .flatMap(glob ->
+            Checks.refuseIf(
+                true,
+                "--with %s contradicts --conflicts %s of service %s: remove one rule"
+                    .formatted(with, glob, holder.getName())));
   }
 }

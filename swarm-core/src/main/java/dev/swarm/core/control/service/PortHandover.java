@@ -71,11 +71,10 @@ public final class PortHandover {
   private static boolean conflicts(PortConfig port, ServiceSpec other) {
     return port.getPublishedPort() != 0
         && other.getEndpoint().getPortsList().stream()
-            .anyMatch(
-                wanted ->
-                    wanted.getPublishedPort() == port.getPublishedPort()
-                        && wanted.getProtocol() == port.getProtocol()
-                        && (wanted.getPublishMode() == PortConfig.PublishMode.INGRESS
-                            || port.getPublishMode() == PortConfig.PublishMode.INGRESS));
+            .anyMatch(wanted ->
+                wanted.getPublishedPort() == port.getPublishedPort()
+                    && wanted.getProtocol() == port.getProtocol()
+                    && (wanted.getPublishMode() == PortConfig.PublishMode.INGRESS
+                        || port.getPublishMode() == PortConfig.PublishMode.INGRESS));
   }
 }

@@ -35,24 +35,22 @@ final class ProcessServiceValidator {
                     true,
                     "the process runtime does not support networks: a process uses the network of"
                         + " its node"))
-        .or(
-            () ->
-                Checks.refuseIf(
-                    !TaskFiles.configs(task.requested()).isEmpty()
-                        || !TaskFiles.secrets(task.requested()).stream()
-                            .allMatch(SecretVariables::isVariable),
-                    "the process runtime does not support secrets or configs as files: pass a"
-                        + " secret as an environment variable, with the target env:VARIABLE"))
+        .or(() ->
+            Checks.refuseIf(
+                !TaskFiles.configs(task.requested()).isEmpty()
+                    || !TaskFiles.secrets(task.requested()).stream()
+                        .allMatch(SecretVariables::isVariable),
+                "the process runtime does not support secrets or configs as files: pass a"
+                    + " secret as an environment variable, with the target env:VARIABLE"))
         .or(() -> limits(task.at(TaskSpec::getResources)))
-        .or(
-            () ->
-                task.check(
-                    all -> Optional.of(all.getLogDriver()).filter(driver -> all.hasLogDriver()),
-                    driver ->
-                        Checks.refuseIf(
-                            driver.isPresent(),
-                            "the process runtime does not support log drivers: the node stores the"
-                                + " output of each process itself")))
+        .or(() ->
+            task.check(
+                all -> Optional.of(all.getLogDriver()).filter(driver -> all.hasLogDriver()),
+                driver ->
+                    Checks.refuseIf(
+                        driver.isPresent(),
+                        "the process runtime does not support log drivers: the node stores the"
+                            + " output of each process itself")))
         .or(() -> spec.checkEach(HostAddresses::ports, ProcessServiceValidator::port));
   }
 
@@ -65,14 +63,11 @@ final class ProcessServiceValidator {
     return limits
         .check(Resources::getNanoCpus, cpus -> noLimit(cpus != 0))
         .or(() -> limits.check(Resources::getMemoryBytes, bytes -> noLimit(bytes != 0)))
-        .or(
-            () ->
-                required.check(
-                    ResourceRequirements::hasSwapBytes, ProcessServiceValidator::noLimit))
-        .or(
-            () ->
-                required.check(
-                    ResourceRequirements::hasMemorySwappiness, ProcessServiceValidator::noLimit));
+        .or(() ->
+            required.check(ResourceRequirements::hasSwapBytes, ProcessServiceValidator::noLimit))
+        .or(() ->
+            required.check(
+                ResourceRequirements::hasMemorySwappiness, ProcessServiceValidator::noLimit));
   }
 
   private static Optional<Rejection> noLimit(boolean limited) {
@@ -92,11 +87,10 @@ final class ProcessServiceValidator {
                 || port.getPublishedPort() != port.getTargetPort(),
             "the process runtime does not forward ports, because a process listens directly on its node: publish mode=host,target=%1$s,published=%1$s to reserve the port for one task per node"
                 .formatted(Integer.toUnsignedString(port.getTargetPort())))
-        .or(
-            () ->
-                Checks.refuseIf(
-                    !port.getHostIp().isEmpty(),
-                    "the process runtime cannot publish a port on one host address: configure the"
-                        + " process to listen on that address"));
+        .or(() ->
+            Checks.refuseIf(
+                !port.getHostIp().isEmpty(),
+                "the process runtime cannot publish a port on one host address: configure the"
+                    + " process to listen on that address"));
   }
 }

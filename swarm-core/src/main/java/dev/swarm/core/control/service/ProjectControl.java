@@ -89,11 +89,10 @@ public final class ProjectControl {
       ProjectState.Builder next =
           without(find(snapshot, stack), image -> image.getService().equals(service.name()));
       imageOf(service.spec())
-          .map(
-              image ->
-                  annotations.containsLabels(ProjectLabels.PULLED)
-                      ? image.toBuilder().clearImage().build()
-                      : image)
+          .map(image ->
+              annotations.containsLabels(ProjectLabels.PULLED)
+                  ? image.toBuilder().clearImage().build()
+                  : image)
           .ifPresent(next::addImages);
       CheckoutRecords.removeService(next, service.name());
       changes.addAll(store(snapshot, next));
@@ -117,10 +116,9 @@ public final class ProjectControl {
             find(change.state(), StackLabel.of(annotations)),
             image -> image.getService().isEmpty() && image.getTag().equals(tagOf(old)));
     imageOf(old)
-        .filter(
-            image ->
-                !PushedReference.isPushed(image.getImage())
-                    && !annotations.containsLabels(ProjectLabels.PULLED))
+        .filter(image ->
+            !PushedReference.isPushed(image.getImage())
+                && !annotations.containsLabels(ProjectLabels.PULLED))
         .ifPresent(image -> next.addImages(image.toBuilder().clearService()));
     store(change.state(), next).forEach(change::add);
     return Checks.OK;
@@ -154,12 +152,10 @@ public final class ProjectControl {
       if (request.getForgetPaths()) {
         paths(draft, request.getStack())
             .all()
-            .forEach(
-                path ->
-                    changes.add(
-                        new Change.Remove(
-                            StoredKinds.HOST_PATHS,
-                            HostPath.idOf(path.getStack(), path.getPath()))));
+            .forEach(path ->
+                changes.add(
+                    new Change.Remove(
+                        StoredKinds.HOST_PATHS, HostPath.idOf(path.getStack(), path.getPath()))));
       }
       return Verdict.accept(changes, after -> UpdateProjectResponse.getDefaultInstance());
     };

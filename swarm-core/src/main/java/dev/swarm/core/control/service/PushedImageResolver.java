@@ -95,15 +95,14 @@ public final class PushedImageResolver {
   private static PushedImage require(SpecChange change, String image) throws RejectedException {
     String stack = StackLabel.of(change.spec().getAnnotations());
     return find(change.state(), stack, image)
-        .orElseThrow(
-            () ->
-                new RejectedException(
-                    Refuse.precondition(
-                        "image %s was not pushed for %s, or has been removed: push it with 'swarm image push%s'"
-                            .formatted(
-                                image,
-                                stack.isEmpty() ? "services outside a stack" : "stack " + stack,
-                                stack.isEmpty() ? "" : " --stack " + stack))));
+        .orElseThrow(() ->
+            new RejectedException(
+                Refuse.precondition(
+                    "image %s was not pushed for %s, or has been removed: push it with 'swarm image push%s'"
+                        .formatted(
+                            image,
+                            stack.isEmpty() ? "services outside a stack" : "stack " + stack,
+                            stack.isEmpty() ? "" : " --stack " + stack))));
   }
 
   /**
@@ -130,12 +129,11 @@ public final class PushedImageResolver {
     String image = spec.getTask().getContainer().getImage();
     return find(state, StackLabel.of(spec.getAnnotations()), PushedReference.of(image))
         .filter(pushedImage -> !PushedReference.isPushed(image))
-        .map(
-            pushed ->
-                "service %s uses the registry's image %s: to use the pushed image of that name, write %s"
-                    .formatted(
-                        spec.getAnnotations().getName(),
-                        ImageReference.parse(image).shortened(),
-                        pushed.name()));
+        .map(pushed ->
+            "service %s uses the registry's image %s: to use the pushed image of that name, write %s"
+                .formatted(
+                    spec.getAnnotations().getName(),
+                    ImageReference.parse(image).shortened(),
+                    pushed.name()));
   }
 }

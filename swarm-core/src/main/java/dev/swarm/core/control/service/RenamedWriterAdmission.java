@@ -56,9 +56,8 @@ final class RenamedWriterAdmission {
     Snapshot state = change.state();
     return sources(spec).stream()
         .flatMap(source -> state.services().in(MOUNTERS, source))
-        .filter(
-            other ->
-                isSameProgram(other.spec().getTask().getContainer(), spec.getTask().getContainer()))
+        .filter(other ->
+            isSameProgram(other.spec().getTask().getContainer(), spec.getTask().getContainer()))
         .filter(other -> other.mode().equals(new ServiceMode.Replicated(1)))
         .filter(other -> SoleWriters.forbidsOverlap(state, other, other.spec().getTask()))
         .filter(other -> runsWithinReach(change, other))
@@ -113,14 +112,12 @@ final class RenamedWriterAdmission {
     List<Mount> others = old.getTask().getContainer().getMountsList();
     return added.getTask().getContainer().getMountsList().stream()
         .filter(mount -> isExclusiveData(added, mount))
-        .filter(
-            mount ->
-                others.stream()
-                    .anyMatch(
-                        other ->
-                            !other.getReadonly()
-                                && other.getSource().equals(mount.getSource())
-                                && other.getTarget().equals(mount.getTarget())));
+        .filter(mount ->
+            others.stream()
+                .anyMatch(other ->
+                    !other.getReadonly()
+                        && other.getSource().equals(mount.getSource())
+                        && other.getTarget().equals(mount.getTarget())));
   }
 
   /** A cluster volume's access mode limits its writers. */

@@ -86,16 +86,14 @@ final class RestrictionLabelAdmission {
     String applied = spec.getAnnotations().getLabelsMap().get(restriction.label());
     List<Mistake> mistakes = new ArrayList<>();
     labelsByPlace(spec)
-        .forEach(
-            (place, labels) ->
-                labels.forEach(
-                    (key, value) -> {
-                      if (restriction.isMeantBy(key)
-                          && !value.equals(applied)
-                          && !value.equals(restriction.unrestricted())) {
-                        mistakes.add(new Mistake(key, place));
-                      }
-                    }));
+        .forEach((place, labels) ->
+            labels.forEach((key, value) -> {
+              if (restriction.isMeantBy(key)
+                  && !value.equals(applied)
+                  && !value.equals(restriction.unrestricted())) {
+                mistakes.add(new Mistake(key, place));
+              }
+            }));
     return mistakes;
   }
 

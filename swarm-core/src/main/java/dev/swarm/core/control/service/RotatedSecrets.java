@@ -57,10 +57,9 @@ final class RotatedSecrets {
         .secrets()
         .find(id)
         .filter(version -> version.dataVersion().getRevoked())
-        .flatMap(
-            revoked ->
-                state.secrets().stream()
-                    .filter(secret -> secret.name().equals(revoked.originalName()))
-                    .findAny());
+        .flatMap(revoked ->
+            state.secrets().stream()
+                .filter(secret -> secret.name().equals(revoked.originalName()))
+                .findAny());
   }
 }

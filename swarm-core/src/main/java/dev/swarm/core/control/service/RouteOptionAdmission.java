@@ -69,11 +69,9 @@ public final class RouteOptionAdmission {
       throws RouteOptionException {
     Service service =
         named(state, spec, endpoint)
-            .orElseThrow(
-                () ->
-                    new RouteOptionException(
-                        "its forward-auth service %s does not exist"
-                            .formatted(endpoint.service())));
+            .orElseThrow(() ->
+                new RouteOptionException(
+                    "its forward-auth service %s does not exist".formatted(endpoint.service())));
     List<Network> own = DomainAdmission.networks(state, spec);
     boolean inOneStack =
         !StackLabel.of(spec.getAnnotations()).isEmpty()

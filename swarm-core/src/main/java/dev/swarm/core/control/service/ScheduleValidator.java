@@ -34,23 +34,20 @@ final class ScheduleValidator {
     return Checks.refuseIf(
             !ServiceMode.parse(spec).isJob(),
             "only a job can have a schedule: use the mode replicated-job or global-job")
-        .or(
-            () ->
-                Checks.each(
-                    labels.keySet().stream().sorted().toList(),
-                    label ->
-                        Checks.refuseIf(
-                            !Schedule.LABELS.contains(label),
-                            "the label %s is unknown: use %s"
-                                .formatted(
-                                    Excerpt.of(label, LABEL_SHOWN_MAX),
-                                    String.join(", ", Schedule.LABELS)))))
-        .or(
-            () ->
-                Checks.refuseIf(
-                    !labels.containsKey(Schedule.LABEL),
-                    "the job has schedule options but no schedule: set the label "
-                        + Schedule.LABEL))
+        .or(() ->
+            Checks.each(
+                labels.keySet().stream().sorted().toList(),
+                label ->
+                    Checks.refuseIf(
+                        !Schedule.LABELS.contains(label),
+                        "the label %s is unknown: use %s"
+                            .formatted(
+                                Excerpt.of(label, LABEL_SHOWN_MAX),
+                                String.join(", ", Schedule.LABELS)))))
+        .or(() ->
+            Checks.refuseIf(
+                !labels.containsKey(Schedule.LABEL),
+                "the job has schedule options but no schedule: set the label " + Schedule.LABEL))
         .or(() -> parse(labels));
   }
 

@@ -29,11 +29,10 @@ final class SchedulingLabelValidator {
   static Optional<Rejection> check(SpecFieldChange<ServiceSpec> spec) {
     return Checks.each(RULE_LABELS, label -> rule(spec, label))
         .or(() -> Checks.each(OPTIONS, option -> option(spec, option)))
-        .or(
-            () ->
-                spec.check(
-                    service -> ReadOnlySocket.problem(service.getAnnotations(), service.getTask()),
-                    SchedulingLabelValidator::refuse));
+        .or(() ->
+            spec.check(
+                service -> ReadOnlySocket.problem(service.getAnnotations(), service.getTask()),
+                SchedulingLabelValidator::refuse));
   }
 
   /** Validates the added or changed settings against the cluster's services and feature level. */
@@ -44,28 +43,26 @@ final class SchedulingLabelValidator {
             snapshot.serviceNamed(requested.getAnnotations().getName()).map(Service::spec));
     return supported(spec, snapshot.featureLevel())
         .or(() -> socketMistake(spec))
-        .or(
-            () ->
-                spec.check(
-                    service -> PlacementRules.of(service.getAnnotations()),
-                    rules -> PlacementRuleValidator.check(requested.getAnnotations(), snapshot)));
+        .or(() ->
+            spec.check(
+                service -> PlacementRules.of(service.getAnnotations()),
+                rules -> PlacementRuleValidator.check(requested.getAnnotations(), snapshot)));
   }
 
   private static Optional<Rejection> socketMistake(SpecFieldChange<ServiceSpec> spec) {
     return spec.check(
         SocketLabelMistakes::find,
         mistake ->
-            mistake.map(
-                setting ->
-                    Refuse.invalid(
-                        ("service %s would get an unrestricted Docker socket, because its %s has"
-                                + " no effect: set the label %s=%s on the service, or remove that"
-                                + " setting")
-                            .formatted(
-                                spec.requested().getAnnotations().getName(),
-                                setting,
-                                ReadOnlySocket.LABEL,
-                                ReadOnlySocket.VALUE))));
+            mistake.map(setting ->
+                Refuse.invalid(
+                    ("service %s would get an unrestricted Docker socket, because its %s has"
+                            + " no effect: set the label %s=%s on the service, or remove that"
+                            + " setting")
+                        .formatted(
+                            spec.requested().getAnnotations().getName(),
+                            setting,
+                            ReadOnlySocket.LABEL,
+                            ReadOnlySocket.VALUE))));
   }
 
   private static Optional<Rejection> rule(SpecFieldChange<ServiceSpec> spec, String label) {
@@ -76,41 +73,36 @@ final class SchedulingLabelValidator {
   private static Optional<Rejection> option(
       SpecFieldChange<ServiceSpec> spec, ContainerOption option) {
     return value(spec, option.label())
-        .check(
-            text ->
-                refuse(option.problem(text))
-                    .or(
-                        () ->
-                            Checks.refuseIf(
-                                !text.isEmpty() && !spec.requested().getTask().hasContainer(),
-                                "the label %s needs a container, and this service has another runtime"
-                                    .formatted(option.label()))));
+        .check(text ->
+            refuse(option.problem(text))
+                .or(() ->
+                    Checks.refuseIf(
+                        !text.isEmpty() && !spec.requested().getTask().hasContainer(),
+                        "the label %s needs a container, and this service has another runtime"
+                            .formatted(option.label()))));
   }
 
   /** Managers of a lower level would ignore the labels, and cannot parse the constraint. */
   private static Optional<Rejection> supported(SpecFieldChange<ServiceSpec> spec, int level) {
     return Checks.each(RULE_LABELS, label -> needs(spec, label, ClusterFeature.PLACEMENT, level))
-        .or(
-            () ->
-                Checks.each(
-                    OPTIONS,
-                    option -> needs(spec, option.label(), ClusterFeature.CONTAINER_OPTIONS, level)))
-        .or(
-            () ->
-                spec.check(
-                    ReadOnlySocket::isSet,
-                    set ->
-                        set
-                            ? needs(
-                                "the label " + ReadOnlySocket.LABEL,
-                                ClusterFeature.READ_ONLY_SOCKET,
-                                level)
-                            : Checks.OK))
-        .or(
-            () ->
-                spec.checkEach(
-                    service -> service.getTask().getPlacement().getConstraintsList(),
-                    text -> supportsConstraint(text, level)));
+        .or(() ->
+            Checks.each(
+                OPTIONS,
+                option -> needs(spec, option.label(), ClusterFeature.CONTAINER_OPTIONS, level)))
+        .or(() ->
+            spec.check(
+                ReadOnlySocket::isSet,
+                set ->
+                    set
+                        ? needs(
+                            "the label " + ReadOnlySocket.LABEL,
+                            ClusterFeature.READ_ONLY_SOCKET,
+                            level)
+                        : Checks.OK))
+        .or(() ->
+            spec.checkEach(
+                service -> service.getTask().getPlacement().getConstraintsList(),
+                text -> supportsConstraint(text, level)));
   }
 
   private static Optional<Rejection> supportsConstraint(String text, int level) {

@@ -288,11 +288,10 @@ public final class ServiceAdmission {
     // Scaling, or a change of labels, does not undo a user's pause. After a failure it resumes the
     // update, as in Docker, but not for an embedded service, which programs scale unattended.
     return old.updateStatus()
-        .filter(
-            status ->
-                status.getPausedOnRequest()
-                    || (status.getState() == UpdateStatus.UpdateState.PAUSED
-                        && onlyScalesEmbedded(old)))
+        .filter(status ->
+            status.getPausedOnRequest()
+                || (status.getState() == UpdateStatus.UpdateState.PAUSED
+                    && onlyScalesEmbedded(old)))
         .filter(status -> sameTasks && !change.spec().equals(old.spec()) && old.stable().isEmpty());
   }
 

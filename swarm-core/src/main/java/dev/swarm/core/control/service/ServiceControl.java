@@ -100,11 +100,10 @@ public final class ServiceControl {
         Checks.refuseIf(
                 !request.hasServiceVersion(),
                 "the update request does not specify the service's current version")
-            .or(
-                () ->
-                    Checks.refuseIf(
-                        request.getRollback() == Rollback.UNRECOGNIZED,
-                        "the rollback option of a service update must be none or previous"))
+            .or(() ->
+                Checks.refuseIf(
+                    request.getRollback() == Rollback.UNRECOGNIZED,
+                    "the rollback option of a service update must be none or previous"))
             .or(() -> Declarations.check(request.getDeclaration()));
     // Validation runs here, off the control loop. It is repeated against the stored spec only if it
     // fails, or if filling in host IPs changes the requested spec.

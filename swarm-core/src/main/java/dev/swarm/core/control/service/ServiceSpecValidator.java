@@ -48,11 +48,9 @@ final class ServiceSpecValidator {
         .or(() -> spec.check(ServiceSpec::getRollback, config -> update("rollback", config)))
         .or(() -> endpoint(spec.at(ServiceSpec::getEndpoint)))
         .or(() -> HostAddressValidator.check(spec))
-        .or(
-            () ->
-                spec.check(
-                    ScheduleValidator::labels,
-                    labels -> ScheduleValidator.check(labels, requested)))
+        .or(() ->
+            spec.check(
+                ScheduleValidator::labels, labels -> ScheduleValidator.check(labels, requested)))
         .or(() -> SchedulingLabelValidator.check(spec))
         .or(() -> ProcessServiceValidator.check(spec));
   }
@@ -70,30 +68,26 @@ final class ServiceSpecValidator {
   private static Optional<Rejection> annotations(SpecFieldChange<Annotations> annotations) {
     return annotations
         .check(Annotations::getName, name -> NameRules.dnsLabel("service", name))
-        .or(
-            () ->
-                label(annotations, OnDisconnect.LABEL, OnDisconnect::isValid, OnDisconnect.REFUSAL))
-        .or(
-            () ->
-                label(
-                    annotations,
-                    RescheduleDelay.LABEL,
-                    RescheduleDelay::isValid,
-                    RescheduleDelay.REFUSAL))
-        .or(
-            () ->
-                label(
-                    annotations,
-                    MultipleWriters.LABEL,
-                    MultipleWriters::isValid,
-                    MultipleWriters.REFUSAL))
-        .or(
-            () ->
-                label(
-                    annotations,
-                    AnonymousVolumePolicy.LABEL,
-                    AnonymousVolumePolicy::isValid,
-                    AnonymousVolumePolicy.REFUSAL));
+        .or(() ->
+            label(annotations, OnDisconnect.LABEL, OnDisconnect::isValid, OnDisconnect.REFUSAL))
+        .or(() ->
+            label(
+                annotations,
+                RescheduleDelay.LABEL,
+                RescheduleDelay::isValid,
+                RescheduleDelay.REFUSAL))
+        .or(() ->
+            label(
+                annotations,
+                MultipleWriters.LABEL,
+                MultipleWriters::isValid,
+                MultipleWriters.REFUSAL))
+        .or(() ->
+            label(
+                annotations,
+                AnonymousVolumePolicy.LABEL,
+                AnonymousVolumePolicy::isValid,
+                AnonymousVolumePolicy.REFUSAL));
   }
 
   private static Optional<Rejection> label(
@@ -118,13 +112,12 @@ final class ServiceSpecValidator {
                   0,
                   REPLICAS_MAX,
                   "the number of concurrent tasks of a job")
-              .or(
-                  () ->
-                      Checks.range(
-                          spec.getReplicatedJob().getTotalCompletions(),
-                          0,
-                          REPLICAS_MAX,
-                          "the number of completions of a job"))
+              .or(() ->
+                  Checks.range(
+                      spec.getReplicatedJob().getTotalCompletions(),
+                      0,
+                      REPLICAS_MAX,
+                      "the number of completions of a job"))
               .or(() -> job(spec));
       case GLOBAL_JOB -> job(spec);
     };
@@ -140,21 +133,18 @@ final class ServiceSpecValidator {
     return Checks.duration(config.getDelay(), what + "-delay")
         .or(() -> Checks.duration(config.getMonitor(), what + "-monitor"))
         .or(() -> Checks.range(config.getParallelism(), 0, REPLICAS_MAX, what + "-parallelism"))
-        .or(
-            () ->
-                Checks.refuseIf(
-                    !(config.getMaxFailureRatio() >= 0 && config.getMaxFailureRatio() <= 1),
-                    what + "-max-failure-ratio must be from 0 to 1"))
-        .or(
-            () ->
-                Checks.refuseIf(
-                    config.getFailureAction() == UpdateConfig.FailureAction.UNRECOGNIZED,
-                    what + "-failure-action must be pause, continue or rollback"))
-        .or(
-            () ->
-                Checks.refuseIf(
-                    config.getOrder() == UpdateConfig.UpdateOrder.UNRECOGNIZED,
-                    what + "-order must be stop-first or start-first"));
+        .or(() ->
+            Checks.refuseIf(
+                !(config.getMaxFailureRatio() >= 0 && config.getMaxFailureRatio() <= 1),
+                what + "-max-failure-ratio must be from 0 to 1"))
+        .or(() ->
+            Checks.refuseIf(
+                config.getFailureAction() == UpdateConfig.FailureAction.UNRECOGNIZED,
+                what + "-failure-action must be pause, continue or rollback"))
+        .or(() ->
+            Checks.refuseIf(
+                config.getOrder() == UpdateConfig.UpdateOrder.UNRECOGNIZED,
+                what + "-order must be stop-first or start-first"));
   }
 
   private static Optional<Rejection> endpoint(SpecFieldChange<EndpointSpec> field) {
@@ -162,11 +152,10 @@ final class ServiceSpecValidator {
     return Checks.refuseIf(
             endpoint.getMode() == EndpointSpec.ResolutionMode.UNRECOGNIZED,
             "endpoint-mode must be vip or dnsrr")
-        .or(
-            () ->
-                field
-                    .comparedOnlyIf(stored -> stored.getMode() == endpoint.getMode())
-                    .checkEach(EndpointSpec::getPortsList, port -> port(endpoint, port)));
+        .or(() ->
+            field
+                .comparedOnlyIf(stored -> stored.getMode() == endpoint.getMode())
+                .checkEach(EndpointSpec::getPortsList, port -> port(endpoint, port)));
   }
 
   private static Optional<Rejection> port(EndpointSpec endpoint, PortConfig port) {
@@ -174,21 +163,18 @@ final class ServiceSpecValidator {
     long published = Integer.toUnsignedLong(port.getPublishedPort());
     return Checks.range(target, 1, PORT_MAX, "a target port")
         .or(() -> Checks.range(published, 0, PORT_MAX, "a published port"))
-        .or(
-            () ->
-                Checks.refuseIf(
-                    port.getProtocol() == PortConfig.Protocol.UNRECOGNIZED,
-                    "the protocol of a port must be tcp, udp or sctp"))
-        .or(
-            () ->
-                Checks.refuseIf(
-                    port.getPublishMode() == PortConfig.PublishMode.UNRECOGNIZED,
-                    "the publish mode of a port must be ingress or host"))
-        .or(
-            () ->
-                Checks.refuseIf(
-                    endpoint.getMode() == EndpointSpec.ResolutionMode.DNSRR
-                        && port.getPublishMode() == PortConfig.PublishMode.INGRESS,
-                    "a port of a service in endpoint-mode dnsrr must be published in mode host"));
+        .or(() ->
+            Checks.refuseIf(
+                port.getProtocol() == PortConfig.Protocol.UNRECOGNIZED,
+                "the protocol of a port must be tcp, udp or sctp"))
+        .or(() ->
+            Checks.refuseIf(
+                port.getPublishMode() == PortConfig.PublishMode.UNRECOGNIZED,
+                "the publish mode of a port must be ingress or host"))
+        .or(() ->
+            Checks.refuseIf(
+                endpoint.getMode() == EndpointSpec.ResolutionMode.DNSRR
+                    && port.getPublishMode() == PortConfig.PublishMode.INGRESS,
+                "a port of a service in endpoint-mode dnsrr must be published in mode host"));
   }
 }

@@ -30,10 +30,9 @@ public final class ServiceWarnings {
         () -> state.nodes().stream().sorted(Comparator.comparing(Node::id)).toList();
     Map<String, docker.swarmkit.v1.Network> networks = new HashMap<>();
     References.networks(spec)
-        .forEach(
-            target ->
-                Networks.find(target, state)
-                    .ifPresent(found -> networks.put(target, ToWire.network(found))));
+        .forEach(target ->
+            Networks.find(target, state)
+                .ifPresent(found -> networks.put(target, ToWire.network(found))));
     List<String> warnings = new ArrayList<>(AttachmentWarnings.of(spec, networks));
     warnings.addAll(LabelScope.warnings(spec));
 
@@ -68,10 +67,9 @@ public final class ServiceWarnings {
         .map(ImagePlatforms::name)
         .distinct()
         .sorted()
-        .map(
-            platform ->
-                "global service %s gets no task on %s nodes, because its pushed image is for another platform: use one service per platform, or a registry's multi-platform image"
-                    .formatted(service.name(), platform))
+        .map(platform ->
+            "global service %s gets no task on %s nodes, because its pushed image is for another platform: use one service per platform, or a registry's multi-platform image"
+                .formatted(service.name(), platform))
         .toList();
   }
 
@@ -80,8 +78,7 @@ public final class ServiceWarnings {
     String hostname = spec.getTask().getContainer().getHostname();
     return spec.getReplicated().getReplicas() > 1
         && spec.getTask().getNetworksList().stream()
-            .anyMatch(
-                network ->
-                    hostname.equals(service.name()) || network.getAliasesList().contains(hostname));
+            .anyMatch(network ->
+                hostname.equals(service.name()) || network.getAliasesList().contains(hostname));
   }
 }

@@ -44,9 +44,8 @@ final class StopWarnings {
         .map(Node::name)
         .sorted()
         .findFirst()
-        .map(
-            node ->
-                "service %s may still run on node %s, which is down".formatted(old.name(), node));
+        .map(node ->
+            "service %s may still run on node %s, which is down".formatted(old.name(), node));
   }
 
   private static Optional<String> ofIdleRollback(SpecChange change, Service old) {
@@ -108,10 +107,8 @@ final class StopWarnings {
             .filter(status -> !status.getPausedOnRequest())
             .isPresent()
         && TaskViews.of(change.state(), service.id())
-            .anyMatch(
-                task ->
-                    task.state() == TaskState.RUNNING
-                        && !task.template().runsLike(service.template()));
+            .anyMatch(task ->
+                task.state() == TaskState.RUNNING && !task.template().runsLike(service.template()));
   }
 
   private static boolean awaitsDeploy(SpecChange change, Service service) {
@@ -122,8 +119,7 @@ final class StopWarnings {
         .stream()
         .filter(deploy -> deploy.deployment().getState() == Deployment.State.RUNNING)
         .flatMap(deploy -> deploy.deployment().getPendingList().stream())
-        .anyMatch(
-            step ->
-                step.getKind() == DeployStep.Kind.SERVICE && step.getName().equals(service.name()));
+        .anyMatch(step ->
+            step.getKind() == DeployStep.Kind.SERVICE && step.getName().equals(service.name()));
   }
 }

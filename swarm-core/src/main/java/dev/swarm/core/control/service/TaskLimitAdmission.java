@@ -22,16 +22,15 @@ final class TaskLimitAdmission {
     long others = TaskLimit.demand(state) - before;
     return TaskLimit.of(state)
         .filter(limit -> others + after > limit.tasks())
-        .map(
-            limit ->
-                Refuse.invalid(
-                    "cannot give service %s %d %s: %s, and the other services have %d. Ask for fewer tasks, or %s"
-                        .formatted(
-                            change.spec().getAnnotations().getName(),
-                            after,
-                            after == 1 ? "task" : "tasks",
-                            limit.describe(),
-                            others,
-                            TaskLimit.remedy(others + after))));
+        .map(limit ->
+            Refuse.invalid(
+                "cannot give service %s %d %s: %s, and the other services have %d. Ask for fewer tasks, or %s"
+                    .formatted(
+                        change.spec().getAnnotations().getName(),
+                        after,
+                        after == 1 ? "task" : "tasks",
+                        limit.describe(),
+                        others,
+                        TaskLimit.remedy(others + after))));
   }
 }

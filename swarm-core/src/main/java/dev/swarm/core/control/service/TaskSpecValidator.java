@@ -60,13 +60,12 @@ final class TaskSpecValidator {
 
   private static Optional<Rejection> generic(GenericRuntimeSpec generic) {
     return NameRules.runtime(generic.getKind())
-        .or(
-            () ->
-                Checks.refuseIf(
-                    generic.getPayload().getTypeUrl().isEmpty(),
-                    "runtime '"
-                        + generic.getKind()
-                        + "' needs a payload with a type URL in the task spec"))
+        .or(() ->
+            Checks.refuseIf(
+                generic.getPayload().getTypeUrl().isEmpty(),
+                "runtime '"
+                    + generic.getKind()
+                    + "' needs a payload with a type URL in the task spec"))
         .or(() -> ContainerSpecValidator.secrets(generic.getSecretsList()))
         .or(() -> ContainerSpecValidator.configs(generic.getConfigsList()));
   }
@@ -78,14 +77,10 @@ final class TaskSpecValidator {
         .or(() -> amounts("reservation", reservations))
         .or(() -> within("cpu", limits.getNanoCpus(), reservations.getNanoCpus()))
         .or(() -> within("memory", limits.getMemoryBytes(), reservations.getMemoryBytes()))
-        .or(
-            () ->
-                Checks.range(
-                    required.getSwapBytes().getValue(), -1, MEMORY_BYTES_MAX, "memory-swap"))
-        .or(
-            () ->
-                Checks.range(
-                    required.getMemorySwappiness().getValue(), -1, 100, "memory-swappiness"));
+        .or(() ->
+            Checks.range(required.getSwapBytes().getValue(), -1, MEMORY_BYTES_MAX, "memory-swap"))
+        .or(() ->
+            Checks.range(required.getMemorySwappiness().getValue(), -1, 100, "memory-swappiness"));
   }
 
   private static Optional<Rejection> amounts(String what, Resources amounts) {
@@ -95,44 +90,39 @@ final class TaskSpecValidator {
             cpus != 0 && (cpus < NANO_CPUS_MIN || cpus > NANO_CPUS_MAX),
             "a cpu %s of %s is out of range: it must be from 0.001 to 1000000"
                 .formatted(what, BigDecimal.valueOf(cpus, 9).stripTrailingZeros().toPlainString()))
-        .or(
-            () ->
-                Checks.refuseIf(
-                    memory != 0 && (memory < MEMORY_BYTES_MIN || memory > MEMORY_BYTES_MAX),
-                    "a memory %s of %d bytes is out of range: it must be at least 4 MiB"
-                        .formatted(what, memory)))
+        .or(() ->
+            Checks.refuseIf(
+                memory != 0 && (memory < MEMORY_BYTES_MIN || memory > MEMORY_BYTES_MAX),
+                "a memory %s of %d bytes is out of range: it must be at least 4 MiB"
+                    .formatted(what, memory)))
         .or(() -> Checks.each(amounts.getGenericList(), resource -> generic(what, resource)))
-        .or(
-            () ->
-                Checks.distinct(
-                    amounts.getGenericList().stream()
-                        .map(resource -> resource.getDiscreteResourceSpec().getKind())
-                        .toList(),
-                    kind -> "generic resource '" + kind + "' is reserved twice"));
+        .or(() ->
+            Checks.distinct(
+                amounts.getGenericList().stream()
+                    .map(resource -> resource.getDiscreteResourceSpec().getKind())
+                    .toList(),
+                kind -> "generic resource '" + kind + "' is reserved twice"));
   }
 
   private static Optional<Rejection> generic(String what, GenericResource resource) {
     DiscreteGenericResource wanted = resource.getDiscreteResourceSpec();
     return Checks.refuseIf(
             what.equals("limit"), "generic resources cannot have a limit: reserve them instead")
-        .or(
-            () ->
-                Checks.refuseIf(
-                    !resource.hasDiscreteResourceSpec(),
-                    "generic resources must be reserved by number: write KIND=NUMBER"))
-        .or(
-            () ->
-                Checks.refuseIf(
-                    !GENERIC_KIND.matcher(wanted.getKind()).matches(),
-                    "'%s' is not a valid generic resource kind: use up to 63 letters, digits, '-', '_', '.'"
-                        .formatted(wanted.getKind())))
-        .or(
-            () ->
-                Checks.range(
-                    wanted.getValue(),
-                    1,
-                    GENERIC_MAX,
-                    "the number of generic resource '" + wanted.getKind() + "'"));
+        .or(() ->
+            Checks.refuseIf(
+                !resource.hasDiscreteResourceSpec(),
+                "generic resources must be reserved by number: write KIND=NUMBER"))
+        .or(() ->
+            Checks.refuseIf(
+                !GENERIC_KIND.matcher(wanted.getKind()).matches(),
+                "'%s' is not a valid generic resource kind: use up to 63 letters, digits, '-', '_', '.'"
+                    .formatted(wanted.getKind())))
+        .or(() ->
+            Checks.range(
+                wanted.getValue(),
+                1,
+                GENERIC_MAX,
+                "the number of generic resource '" + wanted.getKind() + "'"));
   }
 
   private static Optional<Rejection> within(String what, long limit, long reservation) {
@@ -146,24 +136,22 @@ final class TaskSpecValidator {
     return Checks.duration(restart.getDelay(), "restart-delay")
         .or(() -> Checks.duration(restart.getWindow(), "restart-window"))
         .or(() -> Checks.range(restart.getMaxAttempts(), 0, ATTEMPTS_MAX, "restart-max-attempts"))
-        .or(
-            () ->
-                Checks.refuseIf(
-                    restart.getCondition() == RestartPolicy.RestartCondition.UNRECOGNIZED,
-                    "restart-condition must be none, on-failure or any"));
+        .or(() ->
+            Checks.refuseIf(
+                restart.getCondition() == RestartPolicy.RestartCondition.UNRECOGNIZED,
+                "restart-condition must be none, on-failure or any"));
   }
 
   private static Optional<Rejection> placement(SpecFieldChange<Placement> placement) {
     return placement
         .checkEach(Placement::getConstraintsList, TaskSpecValidator::constraint)
         .or(() -> placement.checkEach(Placement::getPreferencesList, TaskSpecValidator::preference))
-        .or(
-            () ->
-                placement.check(
-                    Placement::getMaxReplicas,
-                    max ->
-                        Checks.range(
-                            max, 0, ServiceSpecValidator.REPLICAS_MAX, "max replicas per node")));
+        .or(() ->
+            placement.check(
+                Placement::getMaxReplicas,
+                max ->
+                    Checks.range(
+                        max, 0, ServiceSpecValidator.REPLICAS_MAX, "max replicas per node")));
   }
 
   private static Optional<Rejection> constraint(String text) {

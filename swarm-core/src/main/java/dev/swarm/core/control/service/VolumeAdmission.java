@@ -243,12 +243,11 @@ final class VolumeAdmission {
     return !change.origin().restores()
         && change
             .old()
-            .filter(
-                old ->
-                    new VolumeRule(change.state()).mounts(old, home)
-                        && service.template().policy().constraints().stream()
-                            .filter(one -> !one.matches(node(home)))
-                            .allMatch(old.template().policy().constraints()::contains))
+            .filter(old ->
+                new VolumeRule(change.state()).mounts(old, home)
+                    && service.template().policy().constraints().stream()
+                        .filter(one -> !one.matches(node(home)))
+                        .allMatch(old.template().policy().constraints()::contains))
             .isEmpty();
   }
 
@@ -289,26 +288,22 @@ final class VolumeAdmission {
       return;
     }
     Volumes.whyPerNode(trial, name)
-        .or(
-            () ->
-                (change.movesVolumes() || !moved.isEmpty()) && !data.isEmpty()
-                    ? Optional.empty()
-                    : users.stream()
-                        .filter(
-                            user ->
-                                !user.service().id().equals(service.id())
-                                    && (user.writes() || !mount.getReadonly())
-                                    && user.isApartFrom(service, trial.nodes()))
-                        .findFirst()
-                        .map(
-                            user ->
-                                "constraints keep services %s and %s apart"
-                                    .formatted(service.name(), user.service().name())))
-        .ifPresent(
-            why ->
-                warnings.add(
-                    "volume %s is split: each node has its own data, because %s. If that is intended, give the volume the label %s=per-node."
-                        .formatted(name, why, VolumeKind.LABEL)));
+        .or(() ->
+            (change.movesVolumes() || !moved.isEmpty()) && !data.isEmpty()
+                ? Optional.empty()
+                : users.stream()
+                    .filter(user ->
+                        !user.service().id().equals(service.id())
+                            && (user.writes() || !mount.getReadonly())
+                            && user.isApartFrom(service, trial.nodes()))
+                    .findFirst()
+                    .map(user ->
+                        "constraints keep services %s and %s apart"
+                            .formatted(service.name(), user.service().name())))
+        .ifPresent(why ->
+            warnings.add(
+                "volume %s is split: each node has its own data, because %s. If that is intended, give the volume the label %s=per-node."
+                    .formatted(name, why, VolumeKind.LABEL)));
   }
 
   private void store(NodeVolume copy) {

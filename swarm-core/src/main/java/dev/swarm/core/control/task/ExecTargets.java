@@ -141,14 +141,9 @@ public final class ExecTargets {
     }
     List<Service> named =
         snapshot.services().stream()
-            .filter(
-                service ->
-                    target.equals(
-                        service
-                            .spec()
-                            .getAnnotations()
-                            .getLabelsMap()
-                            .get(ExecLabels.CONTAINER_NAME)))
+            .filter(service ->
+                target.equals(
+                    service.spec().getAnnotations().getLabelsMap().get(ExecLabels.CONTAINER_NAME)))
             .toList();
     if (named.size() > 1) {
       throw new RejectedException(
@@ -185,11 +180,8 @@ public final class ExecTargets {
     }
     return snapshot
         .serviceNamed(target.substring(0, dot))
-        .map(
-            service ->
-                tasksOf(service)
-                    .filter(task -> (name(task) + ".").startsWith(target + "."))
-                    .toList())
+        .map(service ->
+            tasksOf(service).filter(task -> (name(task) + ".").startsWith(target + ".")).toList())
         .filter(tasks -> !tasks.isEmpty())
         .map(tasks -> new Candidates("task " + target, tasks));
   }

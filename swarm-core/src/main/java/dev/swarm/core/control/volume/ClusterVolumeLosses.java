@@ -59,12 +59,11 @@ final class ClusterVolumeLosses {
   private static Stream<Loss> namesake(Snapshot before, Service service, String name) {
     return Volumes.withData(before, name).stream()
         .limit(1)
-        .map(
-            copy ->
-                new Loss(
-                    name,
-                    true,
-                    "the new cluster volume %s of service %s starts empty, without the data of the local volume with that name on node %s."
-                        .formatted(name, service.name(), before.nodeName(copy.node()))));
+        .map(copy ->
+            new Loss(
+                name,
+                true,
+                "the new cluster volume %s of service %s starts empty, without the data of the local volume with that name on node %s."
+                    .formatted(name, service.name(), before.nodeName(copy.node()))));
   }
 }

@@ -51,11 +51,10 @@ public final class DataGate {
 
   /** The copies that were left behind, by name. */
   private static final TableIndex<NodeVolume, String> LEFT_BEHIND =
-      TableIndex.byEach(
-          copy ->
-              copy.state() == NodeVolume.State.LEFT_BEHIND
-                  ? List.of(ANY_NAME, copy.name())
-                  : List.of());
+      TableIndex.byEach(copy ->
+          copy.state() == NodeVolume.State.LEFT_BEHIND
+              ? List.of(ANY_NAME, copy.name())
+              : List.of());
 
   private final Snapshot before;
   private final Snapshot after;
@@ -79,12 +78,11 @@ public final class DataGate {
   public static List<String> warnings(
       Snapshot before, List<Change> changes, Service service, Instant now) {
     if (Stream.concat(before.services().find(service.id()).stream(), Stream.of(service))
-        .noneMatch(
-            one ->
-                Storage.mountsLocal(one.template().spec())
-                    || ClusterVolume.isMountedBy(one.spec().getTask())
-                    || Storage.of(one.template().spec()) == Storage.SHARED
-                    || !HostPathMount.of(one.spec()).isEmpty())) {
+        .noneMatch(one ->
+            Storage.mountsLocal(one.template().spec())
+                || ClusterVolume.isMountedBy(one.spec().getTask())
+                || Storage.of(one.template().spec()) == Storage.SHARED
+                || !HostPathMount.of(one.spec()).isEmpty())) {
       return List.of();
     }
     DataGate gate = new DataGate(before, after(before, changes), now);
@@ -278,17 +276,15 @@ public final class DataGate {
   private boolean isMissed(Service old, Service service, Home home) {
     List<Mount> dropped =
         VolumeNames.local(old.template()).stream()
-            .filter(
-                mount ->
-                    mount.getSource().contains("{{")
-                        ? home.volume().startsWith(mount.getSource().split("\\{\\{", 2)[0])
-                        : home.volume().equals(mount.getSource()))
+            .filter(mount ->
+                mount.getSource().contains("{{")
+                    ? home.volume().startsWith(mount.getSource().split("\\{\\{", 2)[0])
+                    : home.volume().equals(mount.getSource()))
             .toList();
     List<Mount> instead =
         service.spec().getTask().getContainer().getMountsList().stream()
-            .filter(
-                next ->
-                    dropped.stream().anyMatch(mount -> mount.getTarget().equals(next.getTarget())))
+            .filter(next ->
+                dropped.stream().anyMatch(mount -> mount.getTarget().equals(next.getTarget())))
             .toList();
     if (dropped.stream().anyMatch(KeptMounts::isKept)
         && AnonymousVolumePolicy.isOptedOut(service.spec().getAnnotations())) {
@@ -314,11 +310,10 @@ public final class DataGate {
             .nodes()
             .find(home.node())
             .filter(Node::isDown)
-            .filter(
-                down ->
-                    !VolumeRule.delay(state, service, Storage.LOCAL)
-                        .endsAt(down.status().since())
-                        .isAfter(now))
+            .filter(down ->
+                !VolumeRule.delay(state, service, Storage.LOCAL)
+                    .endsAt(down.status().since())
+                    .isAfter(now))
             .isEmpty();
   }
 

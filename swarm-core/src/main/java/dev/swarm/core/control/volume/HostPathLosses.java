@@ -45,10 +45,9 @@ public record HostPathLosses(Snapshot before, Snapshot after) {
               .noneMatch(kept -> kept.overlaps(mount.path()))) {
         was.writtenOn(mount).stream()
             .filter(before.nodes()::contains)
-            .map(
-                node ->
-                    "service %s no longer mounts host path %s, which keeps its data on node %s."
-                        .formatted(service.name(), mount.path(), before.nodeName(node)))
+            .map(node ->
+                "service %s no longer mounts host path %s, which keeps its data on node %s."
+                    .formatted(service.name(), mount.path(), before.nodeName(node)))
             .forEach(text -> losses.add(new DataGate.Loss(mount.path(), true, text)));
       }
     }
@@ -93,17 +92,14 @@ public record HostPathLosses(Snapshot before, Snapshot after) {
         .sorted(Comparator.comparing(HostPath::id))
         .map(HostPath::state)
         .filter(state -> !HostPathRule.isSpecial(state))
-        .filter(
-            state ->
-                state.getUsesList().stream()
-                    .anyMatch(use -> use.getNodeId().equals(node.id().value())))
-        .map(
-            state ->
-                new DataGate.Loss(
-                    state.getPath(),
-                    false,
-                    "host path %s of project %s leaves the swarm with node %s. Its tasks wait until you restore it on another node, or choose a node with a constraint."
-                        .formatted(state.getPath(), state.getStack(), node.name())))
+        .filter(state ->
+            state.getUsesList().stream().anyMatch(use -> use.getNodeId().equals(node.id().value())))
+        .map(state ->
+            new DataGate.Loss(
+                state.getPath(),
+                false,
+                "host path %s of project %s leaves the swarm with node %s. Its tasks wait until you restore it on another node, or choose a node with a constraint."
+                    .formatted(state.getPath(), state.getStack(), node.name())))
         .toList();
   }
 }

@@ -45,14 +45,11 @@ public record HostPathSurvey(String stack, List<String> paths, List<NodeId> node
   private static final int UNUSED_MAX = 1000;
 
   private static final TableIndex<Service, String> SERVICES_BY_PATH_ID =
-      TableIndex.byEach(
-          service ->
-              HostPathMount.of(service.spec()).stream()
-                  .map(
-                      mount ->
-                          HostPath.idOf(
-                              StackLabel.of(service.spec().getAnnotations()), mount.path()))
-                  .toList());
+      TableIndex.byEach(service ->
+          HostPathMount.of(service.spec()).stream()
+              .map(mount ->
+                  HostPath.idOf(StackLabel.of(service.spec().getAnnotations()), mount.path()))
+              .toList());
 
   /** Asks all reachable nodes about all paths of a stack. */
   public static HostPathSurvey of(Snapshot snapshot, String stack) {
@@ -164,14 +161,13 @@ public record HostPathSurvey(String stack, List<String> paths, List<NodeId> node
       return old;
     }
     Map<String, HostPathContent> contents = new TreeMap<>(old.getContentsMap());
-    answers.forEach(
-        (node, answer) -> {
-          boolean valid =
-              answer.getContentsCount() == paths.size()
-                  && answer.getContents(index) != HostPathContent.UNRECOGNIZED;
-          contents.put(
-              node.value(), valid ? answer.getContents(index) : HostPathContent.PATH_UNCHECKED);
-        });
+    answers.forEach((node, answer) -> {
+      boolean valid =
+          answer.getContentsCount() == paths.size()
+              && answer.getContents(index) != HostPathContent.UNRECOGNIZED;
+      contents.put(
+          node.value(), valid ? answer.getContents(index) : HostPathContent.PATH_UNCHECKED);
+    });
     contents.keySet().removeIf(node -> !snapshot.nodes().contains(new NodeId(node)));
 
     return old.toBuilder()
@@ -191,10 +187,9 @@ public record HostPathSurvey(String stack, List<String> paths, List<NodeId> node
             answered.contains(new NodeId(node)) && contents.get(node) == HostPathContent.PATH_DATA;
     boolean homeHasData = homes.stream().anyMatch(hasData);
     return contents.keySet().stream()
-        .filter(
-            node ->
-                old.getStaleNodesList().contains(node)
-                    || (homeHasData && hasData.test(node) && !homes.contains(node)))
+        .filter(node ->
+            old.getStaleNodesList().contains(node)
+                || (homeHasData && hasData.test(node) && !homes.contains(node)))
         .toList();
   }
 

@@ -117,18 +117,17 @@ public final class InventoryControl {
       }
     }
     new TreeMap<>(valid.getMarksMap())
-        .forEach(
-            (name, mark) -> {
-              if (mark.getDataId() != 0) {
-                reported(
-                    name,
-                    mark.toBuilder()
-                        .clearLastWrite()
-                        .clearUnfinished()
-                        .setUnknownFields(UnknownFieldSet.getDefaultInstance())
-                        .build());
-              }
-            });
+        .forEach((name, mark) -> {
+          if (mark.getDataId() != 0) {
+            reported(
+                name,
+                mark.toBuilder()
+                    .clearLastWrite()
+                    .clearUnfinished()
+                    .setUnknownFields(UnknownFieldSet.getDefaultInstance())
+                    .build());
+          }
+        });
     return VolumeSettlement.after(snapshot, changes, changedNames);
   }
 
@@ -183,10 +182,8 @@ public final class InventoryControl {
           isNew
               && mark.getSent() != 0
               && Volumes.named(snapshot, copy.name()).stream()
-                  .noneMatch(
-                      other ->
-                          other.state() == State.FOUND
-                              && VolumeConflict.isSame(snapshot, other, copy));
+                  .noneMatch(other ->
+                      other.state() == State.FOUND && VolumeConflict.isSame(snapshot, other, copy));
       put(sentAway ? copy.withState(State.MISSING) : copy);
     } else if (mark.getGeneration() > latest.mark().getGeneration()) {
       // A task that takes over on this copy has started on older data.

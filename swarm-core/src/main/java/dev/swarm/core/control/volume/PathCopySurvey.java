@@ -52,13 +52,11 @@ public record PathCopySurvey(HostPathSurvey questions, Optional<String> home) {
       List<String> paths =
           new HostPaths(snapshot.table(StoredKinds.HOST_PATHS), stack)
               .all()
-              .filter(
-                  path ->
-                      path.getUsesList().stream()
-                          .anyMatch(
-                              use ->
-                                  use.getService().equals(name)
-                                      && !use.getConstraintsList().equals(constraints)))
+              .filter(path ->
+                  path.getUsesList().stream()
+                      .anyMatch(use ->
+                          use.getService().equals(name)
+                              && !use.getConstraintsList().equals(constraints)))
               .map(HostPathState::getPath)
               .limit(VolumeProtocol.HOST_PATHS_MAX)
               .toList();
@@ -70,15 +68,13 @@ public record PathCopySurvey(HostPathSurvey questions, Optional<String> home) {
     return snapshot
         .table(StoredKinds.PATH_HOMES)
         .find(name)
-        .map(
-            record ->
-                record.state().getLocalPathsList().stream()
-                    .limit(VolumeProtocol.HOST_PATHS_MAX)
-                    .toList())
+        .map(record ->
+            record.state().getLocalPathsList().stream()
+                .limit(VolumeProtocol.HOST_PATHS_MAX)
+                .toList())
         .filter(paths -> !paths.isEmpty())
-        .map(
-            paths ->
-                new PathCopySurvey(new HostPathSurvey(stack, paths, nodes), Optional.of(name)));
+        .map(paths ->
+            new PathCopySurvey(new HostPathSurvey(stack, paths, nodes), Optional.of(name)));
   }
 
   /** Whether a node's answer shows that a task has nothing to lose there. */
@@ -103,18 +99,16 @@ public record PathCopySurvey(HostPathSurvey questions, Optional<String> home) {
     // A node does not expand a template, so its answer says nothing about such a path.
     List<Integer> needed =
         all.stream()
-            .filter(
-                i ->
-                    questions.paths().get(i).contains("{{")
-                        || !isEmpty(content(answers, record.node(), i)))
+            .filter(i ->
+                questions.paths().get(i).contains("{{")
+                    || !isEmpty(content(answers, record.node(), i)))
             .toList();
     List<String> copies =
         questions.nodes().stream()
             .filter(node -> !node.equals(record.node()) && !needed.isEmpty())
-            .filter(
-                node ->
-                    needed.stream()
-                        .allMatch(i -> content(answers, node, i) == HostPathContent.PATH_DATA))
+            .filter(node ->
+                needed.stream()
+                    .allMatch(i -> content(answers, node, i) == HostPathContent.PATH_DATA))
             .map(NodeId::value)
             .toList();
     return PathHomes.put(

@@ -40,13 +40,12 @@ record SingleReplicaLosses(Snapshot before, Snapshot after) {
             mount -> mount.getType() == Mount.Type.VOLUME && Storage.of(mount) == Storage.SHARED)
         .map(Mount::getSource)
         .filter(name -> kept.stream().noneMatch(mount -> mount.getSource().equals(name)))
-        .map(
-            name ->
-                new DataGate.Loss(
-                    name,
-                    true,
-                    "service %s no longer mounts volume %s, which keeps its data."
-                        .formatted(service.name(), name)))
+        .map(name ->
+            new DataGate.Loss(
+                name,
+                true,
+                "service %s no longer mounts volume %s, which keeps its data."
+                    .formatted(service.name(), name)))
         .toList();
   }
 
@@ -67,10 +66,9 @@ record SingleReplicaLosses(Snapshot before, Snapshot after) {
       } else if (home.state().getLocalPathsList().contains(path)
           && new PathHomes(before, old).keepsOn(home.node())) {
         describe(service, home.node())
-            .map(
-                outcome ->
-                    "node %s has host path %s, and the task of service %s %s."
-                        .formatted(node, path, service.name(), outcome))
+            .map(outcome ->
+                "node %s has host path %s, and the task of service %s %s."
+                    .formatted(node, path, service.name(), outcome))
             .ifPresent(text -> losses.add(new DataGate.Loss(path, false, text)));
       }
     }

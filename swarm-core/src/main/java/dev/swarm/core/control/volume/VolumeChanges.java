@@ -92,17 +92,15 @@ public final class VolumeChanges {
     apart.values().removeIf(NodeVolume.Departure.WITH_DATA::equals);
     apart
         .keySet()
-        .removeIf(
-            name ->
-                snapshot
-                    .serviceNamed(name)
-                    .flatMap(
-                        service ->
-                            snapshot
-                                .nodes()
-                                .find(next.node())
-                                .filter(node -> !VolumeUsers.admits(service, node)))
-                    .isEmpty());
+        .removeIf(name ->
+            snapshot
+                .serviceNamed(name)
+                .flatMap(service ->
+                    snapshot
+                        .nodes()
+                        .find(next.node())
+                        .filter(node -> !VolumeUsers.admits(service, node)))
+                .isEmpty());
     return current(snapshot, next)
         .withServices(old.services())
         .withLoss(old.dataLeftOn(), old.outdated())

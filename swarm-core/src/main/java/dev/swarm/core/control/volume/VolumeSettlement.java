@@ -74,10 +74,9 @@ public final class VolumeSettlement {
         .filter(one -> one.found().node().equals(node) && one.first().services().contains(service))
         .filter(one -> !Volumes.isBeingWritten(snapshot, one.first()))
         .filter(one -> one.first().mark().getBranch() <= Generations.restoredAt(snapshot))
-        .flatMap(
-            one ->
-                new VolumeSettlement(snapshot, one.volume())
-                    .supersede(one.first(), one.found(), true).stream())
+        .flatMap(one ->
+            new VolumeSettlement(snapshot, one.volume())
+                .supersede(one.first(), one.found(), true).stream())
         .toList();
   }
 
@@ -97,11 +96,10 @@ public final class VolumeSettlement {
         boolean returned = own.size() == 1;
         Optional<NodeVolume> successor =
             returned ? Optional.of(own.getFirst()) : replacement(old, others);
-        successor.ifPresent(
-            next -> {
-              taken.addAll(List.of(old, next));
-              changes.addAll(supersede(old, next, !returned && !continues(old, next)));
-            });
+        successor.ifPresent(next -> {
+          taken.addAll(List.of(old, next));
+          changes.addAll(supersede(old, next, !returned && !continues(old, next)));
+        });
       }
     }
     return changes;
@@ -222,13 +220,11 @@ public final class VolumeSettlement {
     List<NodeVolume> copies = Volumes.named(snapshot, name);
     return copies.stream()
         .filter(copy -> copy.state() == State.FOUND)
-        .filter(
-            copy ->
-                copies.stream()
-                    .filter(later -> later.isLatest() || later.state() == State.FOUND)
-                    .anyMatch(
-                        later ->
-                            VolumeConflict.isSame(snapshot, copy, later) && wasSentTo(copy, later)))
+        .filter(copy ->
+            copies.stream()
+                .filter(later -> later.isLatest() || later.state() == State.FOUND)
+                .anyMatch(later ->
+                    VolumeConflict.isSame(snapshot, copy, later) && wasSentTo(copy, later)))
         .map(VolumeChanges::leftBehind)
         .toList();
   }

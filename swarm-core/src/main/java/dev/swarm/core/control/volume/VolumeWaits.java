@@ -42,14 +42,12 @@ public final class VolumeWaits {
                   .withErr(task.status().err())));
     }
     draft.down().keys().stream()
-        .filter(
-            id ->
-                Volumes.on(draft, id).stream().anyMatch(NodeVolume::isLatest)
-                    || draft
-                        .tasksOnInOrder(id)
-                        .anyMatch(
-                            task ->
-                                task.occupiesNode() && Storage.mountsLocal(task.template().spec())))
+        .filter(id ->
+            Volumes.on(draft, id).stream().anyMatch(NodeVolume::isLatest)
+                || draft
+                    .tasksOnInOrder(id)
+                    .anyMatch(
+                        task -> task.occupiesNode() && Storage.mountsLocal(task.template().spec())))
         .sorted()
         .limit(NODES_MAX)
         .flatMap(id -> draft.nodes().find(id).stream())

@@ -224,10 +224,9 @@ final class Attachments {
     return volume.state().getPendingDelete()
         || waiters().stream()
             .filter(waiter -> !waiter.getNodeId().equals(node))
-            .anyMatch(
-                waiter ->
-                    mustLeaveFirst(node, waiter.getNodeId())
-                        || holders.stream().anyMatch(holder -> conflict(holder, waiter)));
+            .anyMatch(waiter ->
+                mustLeaveFirst(node, waiter.getNodeId())
+                    || holders.stream().anyMatch(holder -> conflict(holder, waiter)));
   }
 
   private static void leave(Attachment.Builder attachment) {

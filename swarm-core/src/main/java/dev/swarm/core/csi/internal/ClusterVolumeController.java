@@ -66,10 +66,9 @@ public final class ClusterVolumeController implements Controller<VolumeKey> {
   public static boolean mayPlace(Delta delta) {
     return !delta.of(StoredKinds.CLUSTER_VOLUMES).isEmpty()
         || delta.tasks().stream()
-            .anyMatch(
-                task ->
-                    ClusterVolume.isMountedBy(task.latest().template().spec())
-                        && !(task.latest().isRunnable() && !task.latest().state().isTerminal()));
+            .anyMatch(task ->
+                ClusterVolume.isMountedBy(task.latest().template().spec())
+                    && !(task.latest().isRunnable() && !task.latest().state().isTerminal()));
   }
 
   /** Returns the Down nodes from which only the operator can take a volume that a task needs. */
@@ -99,12 +98,11 @@ public final class ClusterVolumeController implements Controller<VolumeKey> {
         || uses.stream()
             .filter(
                 use -> !use.getWaiting().isEmpty() && !use.getNodeId().equals(node.id().value()))
-            .anyMatch(
-                waiter ->
-                    volume.isSingleNode()
-                        || grantedOn(uses, node).stream()
-                            .anyMatch(
-                                holder -> volume.excludes(holder.getWrites(), waiter.getWrites())));
+            .anyMatch(waiter ->
+                volume.isSingleNode()
+                    || grantedOn(uses, node).stream()
+                        .anyMatch(
+                            holder -> volume.excludes(holder.getWrites(), waiter.getWrites())));
   }
 
   private static List<Use> grantedOn(List<Use> uses, Node node) {

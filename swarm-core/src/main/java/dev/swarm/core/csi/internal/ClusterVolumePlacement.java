@@ -139,12 +139,11 @@ public record ClusterVolumePlacement(Snapshot state) {
           .forEach(next::addOwners);
       chosen
           .volumes()
-          .forEach(
-              (position, each) -> {
-                if (each.equals(volume)) {
-                  addUse(next, task, id, node, position);
-                }
-              });
+          .forEach((position, each) -> {
+            if (each.equals(volume)) {
+              addUse(next, task, id, node, position);
+            }
+          });
       if (!next.build().equals(volume.state())) {
         changes.add(ClusterVolumes.put(next));
       }
@@ -224,12 +223,11 @@ public record ClusterVolumePlacement(Snapshot state) {
         ownedBy(group, owner -> isOwner(owner, task) && owner.getTarget().equals(mount.getTarget()))
             .or(() -> ownedBy(group, owner -> isOwner(owner, task) && !mounts(task, owner)));
     return own.map(List::of)
-        .orElseGet(
-            () ->
-                group.stream()
-                    .filter(volume -> !isReserved(volume, !mount.getReadonly()))
-                    .sorted(Comparator.comparingInt(volume -> volume.state().getOwnersCount()))
-                    .toList());
+        .orElseGet(() ->
+            group.stream()
+                .filter(volume -> !isReserved(volume, !mount.getReadonly()))
+                .sorted(Comparator.comparingInt(volume -> volume.state().getOwnersCount()))
+                .toList());
   }
 
   private static Optional<ClusterVolume> ownedBy(List<ClusterVolume> group, Predicate<Owner> test) {
@@ -347,12 +345,10 @@ public record ClusterVolumePlacement(Snapshot state) {
     String driver = ClusterVolumes.driverName(volume.spec());
     return state.table(StoredKinds.CLUSTER_VOLUMES).stream()
         .filter(other -> !other.name().equals(volume.name()))
-        .filter(
-            other ->
-                chosen.contains(other)
-                    || other.attachment(id).filter(one -> !one.getDetached()).isPresent()
-                    || other.state().getUsesList().stream()
-                        .anyMatch(use -> use.getNodeId().equals(id)))
+        .filter(other ->
+            chosen.contains(other)
+                || other.attachment(id).filter(one -> !one.getDetached()).isPresent()
+                || other.state().getUsesList().stream().anyMatch(use -> use.getNodeId().equals(id)))
         .filter(other -> ClusterVolumes.driverName(other.spec()).equals(driver))
         .count();
   }

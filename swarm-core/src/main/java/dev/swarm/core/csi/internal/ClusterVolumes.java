@@ -171,10 +171,9 @@ public final class ClusterVolumes {
   /** Returns the first volume whose driver needs the secret. */
   public static Optional<ClusterVolume> usingSecret(Snapshot state, String name) {
     return all(state)
-        .filter(
-            volume ->
-                volume.spec().getSecretsList().stream()
-                    .anyMatch(secret -> secret.getSecret().equals(name)))
+        .filter(volume ->
+            volume.spec().getSecretsList().stream()
+                .anyMatch(secret -> secret.getSecret().equals(name)))
         .findFirst();
   }
 }

@@ -68,15 +68,13 @@ public final class DriverCalls {
       return stored.getInUseElsewhere() ? List.of() : List.of(call(Kind.DELETE, volume).build());
     }
     return stored.getAttachmentsList().stream()
-        .flatMap(
-            attachment ->
-                due(state, volume, attachment).stream()
-                    .map(
-                        kind ->
-                            call(kind, volume)
-                                .setNodeId(attachment.getNodeId())
-                                .setDriverNodeId(attachment.getDriverNodeId())
-                                .build()))
+        .flatMap(attachment ->
+            due(state, volume, attachment).stream()
+                .map(kind ->
+                    call(kind, volume)
+                        .setNodeId(attachment.getNodeId())
+                        .setDriverNodeId(attachment.getDriverNodeId())
+                        .build()))
         .toList();
   }
 
@@ -294,12 +292,11 @@ public final class DriverCalls {
     for (Node node : state.nodes().stream().sorted(Comparator.comparing(Node::id)).toList()) {
       if (volume.attachment(node.id().value()).isEmpty()) {
         ClusterVolumes.driverOn(node, volume.spec())
-            .ifPresent(
-                driver ->
-                    next.addAttachmentsBuilder()
-                        .setNodeId(node.id().value())
-                        .setDriverNodeId(driver.getNodeId())
-                        .setPhase(Phase.LEAVING));
+            .ifPresent(driver ->
+                next.addAttachmentsBuilder()
+                    .setNodeId(node.id().value())
+                    .setDriverNodeId(driver.getNodeId())
+                    .setPhase(Phase.LEAVING));
       }
     }
   }

@@ -32,11 +32,10 @@ record LostNodeWait(Snapshot state, ClusterVolume volume, Node node) {
     Instant withoutTask = node.isDrainedWhileDown() ? Instant.MIN : afterBriefOutage();
     Instant end =
         holders.stream()
-            .map(
-                use ->
-                    ClusterVolumes.liveTask(state, use)
-                        .map(task -> endsAt(use, task))
-                        .orElse(withoutTask))
+            .map(use ->
+                ClusterVolumes.liveTask(state, use)
+                    .map(task -> endsAt(use, task))
+                    .orElse(withoutTask))
             .max(Comparator.naturalOrder())
             .orElse(withoutTask);
     return node.isDrainedWhileDown()

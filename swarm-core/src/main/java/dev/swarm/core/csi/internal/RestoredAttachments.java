@@ -55,11 +55,10 @@ public final class RestoredAttachments {
   private static boolean isInUse(Snapshot state, ClusterVolume volume, String node) {
     return volume.state().getUsesList().stream()
         .filter(use -> use.getNodeId().equals(node))
-        .anyMatch(
-            use ->
-                ClusterVolumes.liveTask(state, use)
-                    .filter(task -> use.getGranted() || !task.state().isBefore(TaskState.STARTING))
-                    .isPresent());
+        .anyMatch(use ->
+            ClusterVolumes.liveTask(state, use)
+                .filter(task -> use.getGranted() || !task.state().isBefore(TaskState.STARTING))
+                .isPresent());
   }
 
   private static void suspect(ClusterVolumeState.Builder volume, String node, String driverNode) {

@@ -42,19 +42,17 @@ public final class ClusterVolumeProgress {
               .formatted(name(volume), volume.getError(), Disks.inUseElsewhere(name(volume))));
     }
     return error(volume)
-        .map(
-            error ->
-                progress(
-                    Progress.State.FAILED,
-                    "cluster volume %s: %s; the leader keeps retrying, unless you make it forget the volume without deleting its data ('swarm volume rm --force %s')"
-                        .formatted(name(volume), error, name(volume))))
-        .orElseGet(
-            () ->
-                progress(
-                    Progress.State.WAITING,
-                    volume.getPublishStatusCount() > 0
-                        ? "the volume is still attached to a node"
-                        : "the driver is deleting the volume"));
+        .map(error ->
+            progress(
+                Progress.State.FAILED,
+                "cluster volume %s: %s; the leader keeps retrying, unless you make it forget the volume without deleting its data ('swarm volume rm --force %s')"
+                    .formatted(name(volume), error, name(volume))))
+        .orElseGet(() ->
+            progress(
+                Progress.State.WAITING,
+                volume.getPublishStatusCount() > 0
+                    ? "the volume is still attached to a node"
+                    : "the driver is deleting the volume"));
   }
 
   /** Returns the error of the driver's last call, if the leader still retries that call. */

@@ -72,9 +72,8 @@ public record OpenWay(String service, String entrance, String page) {
         routes
             .protectedRoutes()
             .filter(page -> page.port() == target)
-            .map(
-                page ->
-                    new OpenWay(spec.getAnnotations().getName(), entrance(port), page.address()))
+            .map(page ->
+                new OpenWay(spec.getAnnotations().getName(), entrance(port), page.address()))
             .forEach(ways::add);
       }
     }

@@ -68,14 +68,13 @@ public final class ProtectedRoutes {
   private static Stream<ProtectedRoute> of(Site site) {
     return site.routes()
         .protectedRoutes()
-        .map(
-            route ->
-                ProtectedRoute.newBuilder()
-                    .setDomain(route.domain())
-                    .setPath(route.path())
-                    .setService(site.name())
-                    .addAllChecks(site.routes().options(route).checks())
-                    .build());
+        .map(route ->
+            ProtectedRoute.newBuilder()
+                .setDomain(route.domain())
+                .setPath(route.path())
+                .setService(site.name())
+                .addAllChecks(site.routes().options(route).checks())
+                .build());
   }
 
   public static List<Closed> closed(Snapshot state) {

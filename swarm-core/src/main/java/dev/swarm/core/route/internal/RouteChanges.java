@@ -111,11 +111,10 @@ public final class RouteChanges {
         .filter(old.template()::runsLike)
         .filter(template -> !keptLabels(state, template).equals(followed))
         .map(RouteVersions::of)
-        .forEach(
-            version ->
-                kept.put(
-                    version,
-                    KeptRoutes.newBuilder().setVersion(version).putAllLabels(followed).build()));
+        .forEach(version ->
+            kept.put(
+                version,
+                KeptRoutes.newBuilder().setVersion(version).putAllLabels(followed).build()));
     change.clearKept().addAllKept(kept.values());
   }
 

@@ -21,9 +21,8 @@ public final class Indexes {
 
   /** The services that mount host paths, by project. */
   public static final TableIndex<Service, String> HOST_PATH_USERS =
-      TableIndex.byEach(
-          service ->
-              HostPathMount.of(service.spec()).isEmpty() ? List.of() : List.of(stackOf(service)));
+      TableIndex.byEach(service ->
+          HostPathMount.of(service.spec()).isEmpty() ? List.of() : List.of(stackOf(service)));
 
   private Indexes() {}
 

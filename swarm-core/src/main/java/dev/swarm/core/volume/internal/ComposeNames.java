@@ -67,17 +67,15 @@ public final class ComposeNames {
     }
     Map<String, Set<NodeId>> nodesWithData = nodesWithData(snapshot);
     Map<NodeId, HeldNames> held = new TreeMap<>();
-    projects.forEach(
-        (project, services) -> {
-          HeldNames.Builder names = HeldNames.newBuilder();
-          services.stream()
-              .flatMap(ComposeNames::namesOf)
-              .forEach(name -> names.putProjects(name, project));
-          for (NodeId node : nodesWithData.getOrDefault(project, Set.of())) {
-            held.merge(
-                node, names.build(), (one, other) -> one.toBuilder().mergeFrom(other).build());
-          }
-        });
+    projects.forEach((project, services) -> {
+      HeldNames.Builder names = HeldNames.newBuilder();
+      services.stream()
+          .flatMap(ComposeNames::namesOf)
+          .forEach(name -> names.putProjects(name, project));
+      for (NodeId node : nodesWithData.getOrDefault(project, Set.of())) {
+        held.merge(node, names.build(), (one, other) -> one.toBuilder().mergeFrom(other).build());
+      }
+    });
     return held;
   }
 
@@ -117,10 +115,9 @@ public final class ComposeNames {
     return IntStream.rangeClosed(
             1, Math.clamp(StoppedServices.startedReplicas(spec), 1, REPLICAS_MAX))
         .mapToObj(Integer::toString)
-        .flatMap(
-            number ->
-                (writes ? Stream.of("-", "_") : Stream.of("-"))
-                    .map(separator -> String.join(separator, project, name, number)));
+        .flatMap(number ->
+            (writes ? Stream.of("-", "_") : Stream.of("-"))
+                .map(separator -> String.join(separator, project, name, number)));
   }
 
   /** A job of {@code compose run} may outlast its project, and Docker Compose has no such name. */

@@ -39,13 +39,12 @@ class ClusterControlTest {
   void updateStoresSettingsAndResponsesOmitPrivateKeys() {
     Cluster updated =
         accept(
-            request(
-                s -> {
-                  s.getOrchestrationBuilder().setTaskHistoryRetentionLimit(3);
-                  s.getDispatcherBuilder().getHeartbeatPeriodBuilder().setSeconds(2);
-                  s.getCaConfigBuilder().getNodeCertExpiryBuilder().setSeconds(3600);
-                  s.getEncryptionConfigBuilder().setAutoLockManagers(true);
-                }));
+            request(s -> {
+              s.getOrchestrationBuilder().setTaskHistoryRetentionLimit(3);
+              s.getDispatcherBuilder().getHeartbeatPeriodBuilder().setSeconds(2);
+              s.getCaConfigBuilder().getNodeCertExpiryBuilder().setSeconds(3600);
+              s.getEncryptionConfigBuilder().setAutoLockManagers(true);
+            }));
 
     assertEquals(3, updated.getSpec().getOrchestration().getTaskHistoryRetentionLimit());
     assertNoKeys(updated);

@@ -225,19 +225,17 @@ class NodeControlTest {
     controlApiFixture
         .snapshot
         .cluster()
-        .ifPresent(
-            cluster ->
-                controlApiFixture.apply(
-                    new Change.PutCluster(
-                        cluster.withObject(
-                            cluster.object().toBuilder()
-                                .putBlacklistedCertificates(
-                                    node,
-                                    BlacklistedCertificate.newBuilder()
-                                        .setExpiry(
-                                            Durations.toWire(controlApiFixture.now.plus(expiry)))
-                                        .build())
-                                .build()))));
+        .ifPresent(cluster ->
+            controlApiFixture.apply(
+                new Change.PutCluster(
+                    cluster.withObject(
+                        cluster.object().toBuilder()
+                            .putBlacklistedCertificates(
+                                node,
+                                BlacklistedCertificate.newBuilder()
+                                    .setExpiry(Durations.toWire(controlApiFixture.now.plus(expiry)))
+                                    .build())
+                            .build()))));
   }
 
   private Node node(NodeId id) {

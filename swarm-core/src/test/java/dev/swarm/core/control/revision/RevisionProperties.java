@@ -169,11 +169,10 @@ class RevisionProperties {
       String currentSecret = stack.current(SECRET, "db").data().toStringUtf8();
       Map<String, Content> expected =
           new TreeMap<>(recorded.getOrDefault(target.getNumber(), Map.of()));
-      expected.replaceAll(
-          (key, old) ->
-              !rotatedValues.contains(old.secret())
-                  ? old
-                  : new Content(old.image(), old.config(), currentSecret));
+      expected.replaceAll((key, old) ->
+          !rotatedValues.contains(old.secret())
+              ? old
+              : new Content(old.image(), old.config(), currentSecret));
 
       long result = commit(StackFixture.rollback(target.getNumber(), false)).getRecorded();
 
@@ -221,13 +220,12 @@ class RevisionProperties {
                   .flatMap(revision -> revision.getServicesList().stream())
                   .map(ServiceSpec::getTask));
       // The rollback step checks that revisions keep the secret values that were not rotated.
-      inRevisions.removeIf(
-          id ->
-              type == SECRET
-                  && type.find(api.snapshot, id)
-                      .map(Payload::data)
-                      .filter(data -> !rotatedValues.contains(data.toStringUtf8()))
-                      .isEmpty());
+      inRevisions.removeIf(id ->
+          type == SECRET
+              && type.find(api.snapshot, id)
+                  .map(Payload::data)
+                  .filter(data -> !rotatedValues.contains(data.toStringUtf8()))
+                  .isEmpty());
       used.addAll(inRevisions);
       return used;
     }
@@ -248,14 +246,13 @@ class RevisionProperties {
       api.snapshot.services().stream()
           .filter(service -> !service.mode().isJob())
           .map(Service::name)
-          .forEach(
-              name ->
-                  contents.put(
-                      name,
-                      new Content(
-                          stack.imageOf(name),
-                          stack.mounted(CONFIG, name),
-                          stack.mounted(SECRET, name))));
+          .forEach(name ->
+              contents.put(
+                  name,
+                  new Content(
+                      stack.imageOf(name),
+                      stack.mounted(CONFIG, name),
+                      stack.mounted(SECRET, name))));
       return contents;
     }
   }

@@ -362,13 +362,12 @@ class StackRevisionControlTest {
     stack.edit(
         "web",
         image("b.example/web:2")
-            .andThen(
-                spec ->
-                    spec.getTaskBuilder()
-                        .setForceUpdate(3)
-                        .getContainerBuilder()
-                        .getPullOptionsBuilder()
-                        .setRegistryAuth("token")));
+            .andThen(spec ->
+                spec.getTaskBuilder()
+                    .setForceUpdate(3)
+                    .getContainerBuilder()
+                    .getPullOptionsBuilder()
+                    .setRegistryAuth("token")));
 
     stack.rollBack(2);
     TaskSpec task = api.service("web").spec().getTask();

@@ -165,12 +165,11 @@ class DeclarationControlTest {
 
   @Test
   void onlyChangedFieldsAreApplied() {
-    edit(
-        spec -> {
-          spec.getReplicatedBuilder().setReplicas(9);
-          spec.getAnnotationsBuilder().putLabels("operator", "x");
-          spec.getUpdateBuilder().setParallelism(3);
-        });
+    edit(spec -> {
+      spec.getReplicatedBuilder().setReplicas(9);
+      spec.getAnnotationsBuilder().putLabels("operator", "x");
+      spec.getUpdateBuilder().setParallelism(3);
+    });
     ServiceSpec edited = service().spec();
     ServiceSpec.Builder second = shards("p2");
     second.getAnnotationsBuilder().putLabels("team", "y");

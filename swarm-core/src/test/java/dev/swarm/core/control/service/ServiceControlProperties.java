@@ -122,12 +122,11 @@ class ServiceControlProperties {
                 Arbitraries.of(80, 81),
                 Arbitraries.of(PortConfig.Protocol.TCP, PortConfig.Protocol.UDP),
                 Arbitraries.of(PublishMode.INGRESS, PublishMode.INGRESS, PublishMode.HOST))
-            .as(
-                (published, target, protocol, mode) ->
-                    ControlApiFixture.port(published, target).toBuilder()
-                        .setProtocol(protocol)
-                        .setPublishMode(mode)
-                        .build());
+            .as((published, target, protocol, mode) ->
+                ControlApiFixture.port(published, target).toBuilder()
+                    .setProtocol(protocol)
+                    .setPublishMode(mode)
+                    .build());
     return Combinators.combine(Arbitraries.integers().between(0, 3), port.list().ofMaxSize(4))
         .as(Step::new)
         .list();

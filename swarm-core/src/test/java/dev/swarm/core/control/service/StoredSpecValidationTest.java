@@ -62,12 +62,8 @@ class StoredSpecValidationTest {
     accept(s -> s.getReplicatedBuilder().setReplicas(0));
     accept(s -> s.getAnnotationsBuilder().putLabels("team", "db"));
     accept(s -> s.getTaskBuilder().getPlacementBuilder().addConstraints("node.role==worker"));
-    accept(
-        s ->
-            s.getTaskBuilder()
-                .getResourcesBuilder()
-                .getReservationsBuilder()
-                .setMemoryBytes(8 << 20));
+    accept(s ->
+        s.getTaskBuilder().getResourcesBuilder().getReservationsBuilder().setMemoryBytes(8 << 20));
 
     assertEquals(new ServiceMode.Replicated(0), controlApiFixture.service("old").mode());
   }

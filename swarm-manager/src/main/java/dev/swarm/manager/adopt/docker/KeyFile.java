@@ -111,12 +111,11 @@ final class KeyFile {
     }
     return new RecordDecrypter(List.of(key))
         .tryDecrypt(record, file, what)
-        .orElseThrow(
-            () ->
-                new DockerDirectoryException(
-                    Reason.WRONG_KEY,
-                    file,
-                    "the unlock key is wrong; if the key was rotated while this manager was"
-                        + " stopped, enter the previous key"));
+        .orElseThrow(() ->
+            new DockerDirectoryException(
+                Reason.WRONG_KEY,
+                file,
+                "the unlock key is wrong; if the key was rotated while this manager was"
+                    + " stopped, enter the previous key"));
   }
 }

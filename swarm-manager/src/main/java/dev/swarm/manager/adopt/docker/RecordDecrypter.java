@@ -25,13 +25,12 @@ final class RecordDecrypter {
   ByteString decrypt(MaybeEncryptedRecord record, Path file, String what)
       throws DockerDirectoryException {
     return tryDecrypt(record, file, what)
-        .orElseThrow(
-            () ->
-                damaged(
-                    file,
-                    "the key in certificates/swarm-node.key does not decrypt "
-                        + what
-                        + "; both files must come from the same manager at the same time"));
+        .orElseThrow(() ->
+            damaged(
+                file,
+                "the key in certificates/swarm-node.key does not decrypt "
+                    + what
+                    + "; both files must come from the same manager at the same time"));
   }
 
   /** Returns the plaintext, or nothing if no key fits. */

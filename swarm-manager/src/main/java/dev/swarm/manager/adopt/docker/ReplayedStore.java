@@ -83,9 +83,8 @@ final class ReplayedStore {
       }
       changes.put(key, result);
     }
-    changes.forEach(
-        (key, result) ->
-            result.ifPresentOrElse(object -> objects.put(key, object), () -> objects.remove(key)));
+    changes.forEach((key, result) ->
+        result.ifPresentOrElse(object -> objects.put(key, object), () -> objects.remove(key)));
   }
 
   void apply(MembershipChange change, Path file) throws DockerDirectoryException {

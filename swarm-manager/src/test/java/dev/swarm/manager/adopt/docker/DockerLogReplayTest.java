@@ -322,11 +322,10 @@ class DockerLogReplayTest {
     // Bounds the changes during one read, so that the reader's retries always suffice.
     var permits = new Semaphore(0);
     var manager =
-        new FutureTask<Void>(
-            () -> {
-              runManager(stored, permits);
-              return null;
-            });
+        new FutureTask<Void>(() -> {
+          runManager(stored, permits);
+          return null;
+        });
     Thread thread = Thread.ofPlatform().start(manager);
     try (FileChannel ignored = lockAsARunningManager()) {
       DockerDirectory directory = DockerDirectory.open(dir);

@@ -146,16 +146,14 @@ final class ClusterVolumeEngine extends ForwardingEngine {
 
   private CompletionStage<Bound> check(Bound mount) {
     return host.isMounted(mount.directory())
-        .thenApply(
-            mounted -> {
-              if (!mounted) {
-                throw new EngineException(
-                    TaskPhrase.MOUNT_FAILED.text(
-                        mount.volume().getName(),
-                        "the daemon sees no mount at " + mount.directory()));
-              }
-              return mount;
-            });
+        .thenApply(mounted -> {
+          if (!mounted) {
+            throw new EngineException(
+                TaskPhrase.MOUNT_FAILED.text(
+                    mount.volume().getName(), "the daemon sees no mount at " + mount.directory()));
+          }
+          return mount;
+        });
   }
 
   private Map<String, String> secrets(Task task, VolumeAssignment volume) {
@@ -177,13 +175,12 @@ final class ClusterVolumeEngine extends ForwardingEngine {
       VolumeAssignment volume, Supplier<CompletionStage<T>> call) {
     return CompletableFuture.completedStage(volume.getId())
         .thenComposeAsync(id -> volumes.inTurn(id, call), loop::execute)
-        .exceptionally(
-            failure -> {
-              String error = TaskPhrase.MOUNT_FAILED.text(volume.getName(), Reason.of(failure));
-              throw failure.getCause() instanceof EngineException known && known.isAway()
-                  ? EngineException.away(error, failure)
-                  : new EngineException(error, failure);
-            });
+        .exceptionally(failure -> {
+          String error = TaskPhrase.MOUNT_FAILED.text(volume.getName(), Reason.of(failure));
+          throw failure.getCause() instanceof EngineException known && known.isAway()
+              ? EngineException.away(error, failure)
+              : new EngineException(error, failure);
+        });
   }
 
   private static <A, B> CompletionStage<List<B>> each(

@@ -137,13 +137,11 @@ public final class NodeClusterVolumes {
     call.getSpecBuilder().setDriver(volume.getDriver());
     call.getInfoBuilder().setVolumeId(volume.getVolumeId());
     return call(call.build())
-        .thenAccept(
-            result -> {
-              if (result.getFailure() != DriverResult.Failure.NO_FAILURE) {
-                LOG.warn(
-                    "cannot unmount cluster volume {}: {}", volume.getName(), result.getError());
-              }
-            });
+        .thenAccept(result -> {
+          if (result.getFailure() != DriverResult.Failure.NO_FAILURE) {
+            LOG.warn("cannot unmount cluster volume {}: {}", volume.getName(), result.getError());
+          }
+        });
   }
 
   boolean isBusy(String key) {

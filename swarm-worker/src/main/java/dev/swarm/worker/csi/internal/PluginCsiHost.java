@@ -77,14 +77,13 @@ public final class PluginCsiHost implements CsiHost, AutoCloseable {
 
   @Override
   public CompletionStage<List<NodeCSIInfo>> describe() {
-    return async(
-        () ->
-            plugins.list().stream()
-                .filter(ManagedPlugin::enabled)
-                .filter(plugin -> isController(plugin) || isNode(plugin))
-                .sorted(Comparator.comparing(ManagedPlugin::name))
-                .map(this::describe)
-                .toList());
+    return async(() ->
+        plugins.list().stream()
+            .filter(ManagedPlugin::enabled)
+            .filter(plugin -> isController(plugin) || isNode(plugin))
+            .sorted(Comparator.comparing(ManagedPlugin::name))
+            .map(this::describe)
+            .toList());
   }
 
   private static boolean isController(ManagedPlugin plugin) {
@@ -133,14 +132,13 @@ public final class PluginCsiHost implements CsiHost, AutoCloseable {
 
   @Override
   public CompletionStage<DriverResult> call(DriverCall call) {
-    return async(
-        () -> {
-          try {
-            return call.getKind() == DriverCall.Kind.RELEASE ? release(call) : control(call);
-          } catch (IOException | EngineException | StatusRuntimeException e) {
-            return DriverCalls.failure(classify(e), explain(e, call.getSecretsMap()));
-          }
-        });
+    return async(() -> {
+      try {
+        return call.getKind() == DriverCall.Kind.RELEASE ? release(call) : control(call);
+      } catch (IOException | EngineException | StatusRuntimeException e) {
+        return DriverCalls.failure(classify(e), explain(e, call.getSecretsMap()));
+      }
+    });
   }
 
   private DriverResult control(DriverCall call) throws IOException {
@@ -290,22 +288,21 @@ public final class PluginCsiHost implements CsiHost, AutoCloseable {
   }
 
   private <T> CompletionStage<T> forTask(Map<String, String> secrets, Callable<T> work) {
-    return async(
-        () -> {
-          try {
-            return work.call();
-          } catch (StatusRuntimeException e) {
-            // The cause is left out, because its message may contain a secret.
-            IOException redacted = new IOException(explain(e, secrets));
-            throw switch (e.getStatus().getCode()) {
-              case UNAVAILABLE, ABORTED, DEADLINE_EXCEEDED ->
-                  EngineException.away(Reason.of(redacted), redacted);
-              default -> new EngineException(Reason.of(redacted));
-            };
-          } catch (IOException e) {
-            throw new EngineException(Reason.of(e), e);
-          }
-        });
+    return async(() -> {
+      try {
+        return work.call();
+      } catch (StatusRuntimeException e) {
+        // The cause is left out, because its message may contain a secret.
+        IOException redacted = new IOException(explain(e, secrets));
+        throw switch (e.getStatus().getCode()) {
+          case UNAVAILABLE, ABORTED, DEADLINE_EXCEEDED ->
+              EngineException.away(Reason.of(redacted), redacted);
+          default -> new EngineException(Reason.of(redacted));
+        };
+      } catch (IOException e) {
+        throw new EngineException(Reason.of(e), e);
+      }
+    });
   }
 
   private static DriverResult.Failure classify(Exception failure) {
@@ -364,14 +361,13 @@ public final class PluginCsiHost implements CsiHost, AutoCloseable {
   private <T> CompletionStage<T> async(Callable<T> work) {
     CompletableFuture<T> result = new CompletableFuture<>();
     try {
-      executor.execute(
-          () -> {
-            try {
-              result.complete(work.call());
-            } catch (Exception e) {
-              result.completeExceptionally(e);
-            }
-          });
+      executor.execute(() -> {
+        try {
+          result.complete(work.call());
+        } catch (Exception e) {
+          result.completeExceptionally(e);
+        }
+      });
     } catch (RejectedExecutionException closed) {
       result.completeExceptionally(EngineException.away("the node's daemon is stopping", closed));
     }

@@ -117,14 +117,13 @@ public final class AttachmentEngine implements Engine {
     AttachmentState mine = held(task.getId());
     CompletableFuture<ContainerNetwork> made = async(() -> networks.reserve(task));
     var unused =
-        made.whenComplete(
-            (attachment, error) -> {
-              if (error == null) {
-                mine.ready.complete(attachment);
-              } else if (!EngineCallRunner.isAway(error)) {
-                mine.ready.completeExceptionally(error);
-              }
-            });
+        made.whenComplete((attachment, error) -> {
+          if (error == null) {
+            mine.ready.complete(attachment);
+          } else if (!EngineCallRunner.isAway(error)) {
+            mine.ready.completeExceptionally(error);
+          }
+        });
     return made.thenApply(attachment -> Unit.NONE);
   }
 
@@ -160,14 +159,11 @@ public final class AttachmentEngine implements Engine {
       // The event precedes the change in container lists, but an inspect waits for the change.
       var unused =
           async(() -> inspect(about.path("container").asText()))
-              .thenAccept(
-                  container -> {
-                    if (!container
-                        .at("/Config/Labels")
-                        .has(ContainerCreateRequest.LABEL + "task.id")) {
-                      checkAll();
-                    }
-                  });
+              .thenAccept(container -> {
+                if (!container.at("/Config/Labels").has(ContainerCreateRequest.LABEL + "task.id")) {
+                  checkAll();
+                }
+              });
     }
   }
 
@@ -270,15 +266,13 @@ public final class AttachmentEngine implements Engine {
   @Override
   public CompletionStage<Unit> stop(Task task) {
     networks.endReservation(task.getId());
-    return async(
-        () -> {
-          findAttachment(task)
-              .filter(attachment -> !attachment.address().isEmpty())
-              .ifPresent(
-                  attachment ->
-                      holder(attachment).ifPresent(container -> disconnect(container, attachment)));
-          return Unit.NONE;
-        });
+    return async(() -> {
+      findAttachment(task)
+          .filter(attachment -> !attachment.address().isEmpty())
+          .ifPresent(attachment ->
+              holder(attachment).ifPresent(container -> disconnect(container, attachment)));
+      return Unit.NONE;
+    });
   }
 
   private Optional<ContainerNetwork> findAttachment(Task task) {
@@ -308,11 +302,10 @@ public final class AttachmentEngine implements Engine {
     AttachmentState known = held.remove(taskId);
     return known == null
         ? CompletableFuture.completedFuture(null)
-        : async(
-            () -> {
-              networks.removeUnused();
-              return null;
-            });
+        : async(() -> {
+          networks.removeUnused();
+          return null;
+        });
   }
 
   @Override

@@ -30,11 +30,10 @@ record ClusterVolumeOwner(EngineApi api) {
   /** Prepares the mounted volumes of a container that has yet to start. */
   void apply(Task task, String containerId) {
     var unused =
-        NodeThreads.callOnPlatform(
-            () -> {
-              applyToEach(task, containerId);
-              return true;
-            });
+        NodeThreads.callOnPlatform(() -> {
+          applyToEach(task, containerId);
+          return true;
+        });
   }
 
   private void applyToEach(Task task, String containerId) {

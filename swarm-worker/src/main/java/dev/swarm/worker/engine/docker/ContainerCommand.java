@@ -67,10 +67,9 @@ final class ContainerCommand implements TaskCommand {
     int code = state.path("ExitCode").asInt();
     output =
         main.map(MainProcess::output)
-            .orElseGet(
-                () ->
-                    new CommandOutputReader(
-                        connection.input(), tty, pid == 0 && (code == 126 || code == 127)));
+            .orElseGet(() ->
+                new CommandOutputReader(
+                    connection.input(), tty, pid == 0 && (code == 126 || code == 127)));
     process = hasExited(state) ? Optional.empty() : ContainerProcess.find(pid, containerId);
   }
 

@@ -70,15 +70,13 @@ final class ContainerCreateRequest {
     }
     Optional<ContainerNetwork> main = attachments.stream().findFirst();
     main.ifPresent(attachment -> host.put("NetworkMode", attachment.network()));
-    main.filter(
-            attachment ->
-                !attachment.predefined()
-                    || !(attachment.isHost() || attachment.driverOptions().isEmpty()))
-        .ifPresent(
-            attachment ->
-                body.putObject("NetworkingConfig")
-                    .putObject("EndpointsConfig")
-                    .set(attachment.network(), attachment.endpoint()));
+    main.filter(attachment ->
+            !attachment.predefined()
+                || !(attachment.isHost() || attachment.driverOptions().isEmpty()))
+        .ifPresent(attachment ->
+            body.putObject("NetworkingConfig")
+                .putObject("EndpointsConfig")
+                .set(attachment.network(), attachment.endpoint()));
     if (main.isEmpty() || !main.get().network().equals("host")) {
       PortBindingConverter.publish(task, body, host);
     }
@@ -160,13 +158,12 @@ final class ContainerCreateRequest {
     if (spec.getUlimitsCount() > 0) {
       ArrayNode ulimits = host.putArray("Ulimits");
       spec.getUlimitsList()
-          .forEach(
-              u ->
-                  ulimits
-                      .addObject()
-                      .put("Name", u.getName())
-                      .put("Soft", u.getSoft())
-                      .put("Hard", u.getHard()));
+          .forEach(u ->
+              ulimits
+                  .addObject()
+                  .put("Name", u.getName())
+                  .put("Soft", u.getSoft())
+                  .put("Hard", u.getHard()));
     }
     long memory = wanted.getLimits().getMemoryBytes();
     if (memory > 0) {

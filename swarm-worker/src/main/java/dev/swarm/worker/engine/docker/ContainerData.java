@@ -66,21 +66,19 @@ final class ContainerData {
         mount.path("Name").asText(),
         name ->
             api.find("/volumes/" + EngineApi.escape(name))
-                .flatMap(
-                    volume ->
-                        HostData.boundPath(
-                            "local",
-                            volume.at("/Options/o").asText(),
-                            volume.at("/Options/device").asText())));
+                .flatMap(volume ->
+                    HostData.boundPath(
+                        "local",
+                        volume.at("/Options/o").asText(),
+                        volume.at("/Options/device").asText())));
   }
 
   /** Returns the names of the running containers that use a host path. */
   List<String> users(String path) {
     return api.get("/containers/json")
         .valueStream()
-        .filter(
-            container ->
-                container.path("Mounts").valueStream().anyMatch(mount -> uses(mount, path)))
+        .filter(container ->
+            container.path("Mounts").valueStream().anyMatch(mount -> uses(mount, path)))
         .map(container -> container.path("Names").path(0).asText().replaceFirst("^/", ""))
         .toList();
   }
@@ -113,9 +111,8 @@ final class ContainerData {
                   .build());
         }
         boundPath(mount)
-            .ifPresent(
-                path ->
-                    found.add(data.setKind(UnsavedData.Kind.BOUND_VOLUME).setName(path).build()));
+            .ifPresent(path ->
+                found.add(data.setKind(UnsavedData.Kind.BOUND_VOLUME).setName(path).build()));
       }
     }
     return found;

@@ -29,12 +29,9 @@ final class ContainerEnvBuilder {
       }
     }
     List<String> env = new ArrayList<>(task.getSpec().getContainer().getEnvList());
-    given.forEach(
-        (kind, values) ->
-            env.add(
-                ("DOCKER_RESOURCE_" + kind).toUpperCase(Locale.ROOT)
-                    + "="
-                    + String.join(",", values)));
+    given.forEach((kind, values) ->
+        env.add(
+            ("DOCKER_RESOURCE_" + kind).toUpperCase(Locale.ROOT) + "=" + String.join(",", values)));
     return env;
   }
 }

@@ -145,9 +145,8 @@ public final class DockerBackupTools implements BackupTools {
     StringBuilder text = new StringBuilder("{\n");
     script
         .secrets()
-        .forEach(
-            (name, value) ->
-                text.append("export %s='%s'\n".formatted(name, value.replace("'", "'\\''"))));
+        .forEach((name, value) ->
+            text.append("export %s='%s'\n".formatted(name, value.replace("'", "'\\''"))));
     if (text.indexOf("\0") >= 0) {
       throw new IOException("a credential contains a NUL character");
     }
@@ -278,12 +277,11 @@ public final class DockerBackupTools implements BackupTools {
                     }
                   },
                   line -> {})
-              .whenComplete(
-                  (done, error) ->
-                      ready.completeExceptionally(
-                          new IOException(
-                              "image %s cannot reach the engine to end a pause: it needs curl, or Alpine's nc"
-                                  .formatted(image))));
+              .whenComplete((done, error) ->
+                  ready.completeExceptionally(
+                      new IOException(
+                          "image %s cannot reach the engine to end a pause: it needs curl, or Alpine's nc"
+                              .formatted(image))));
       long started = clock.nanoTime();
       await(ready, WATCHDOG_START, () -> started);
       return helper;

@@ -613,13 +613,12 @@ public final class DockerEngine implements Engine {
     networks.noteRunning(DirectNetworks.forEngine(task));
     CompletableFuture<InspectedContainer> over =
         async(() -> needStarted(task))
-            .thenCompose(
-                id ->
-                    watch.until(
-                        task,
-                        id,
-                        c -> !c.isRunning() || (c.isUnhealthy() && !keepsUnhealthy(task)),
-                        () -> directNetworks.restore(task)))
+            .thenCompose(id ->
+                watch.until(
+                    task,
+                    id,
+                    c -> !c.isRunning() || (c.isUnhealthy() && !keepsUnhealthy(task)),
+                    () -> directNetworks.restore(task)))
             .whenComplete((container, failure) -> networks.noteEnd(task.getId()));
     return engineCallRunner.then(over, inspectedContainer -> ended(task, inspectedContainer));
   }
@@ -653,18 +652,17 @@ public final class DockerEngine implements Engine {
   @Override
   public CompletionStage<Unit> stop(Task task) {
     handles.computeIfAbsent(task.getId(), id -> new TaskHandle()).cancelled.complete(null);
-    return async(
-        () -> {
-          Unit unit =
-              remoteMounts.during(
-                  task,
-                  StopGrace.of(task.getSpec()),
-                  () -> findAfterPendingCalls(task).map(id -> end(task, id)).orElse(Unit.NONE));
-          noteEnded(task);
-          networks.noteEnd(task.getId());
-          networks.removeUnused(task);
-          return unit;
-        });
+    return async(() -> {
+      Unit unit =
+          remoteMounts.during(
+              task,
+              StopGrace.of(task.getSpec()),
+              () -> findAfterPendingCalls(task).map(id -> end(task, id)).orElse(Unit.NONE));
+      noteEnded(task);
+      networks.noteEnd(task.getId());
+      networks.removeUnused(task);
+      return unit;
+    });
   }
 
   private void noteEnded(Task task) {
@@ -711,26 +709,25 @@ public final class DockerEngine implements Engine {
   @Override
   public CompletionStage<Void> remove(String taskId) {
     handles.computeIfAbsent(taskId, id -> new TaskHandle()).cancelled.complete(null);
-    return async(
-        () -> {
-          TaskHandle taskHandle = handles.computeIfAbsent(taskId, id -> new TaskHandle());
-          taskHandle.creating.lock();
-          taskHandle.starting.lock();
-          try {
-            // In a conflict, the engine's own agent may run a task with this ID.
-            if (swarmModeConflict().isEmpty()) {
-              containers.delete(taskId);
-            }
-            files.remove(taskId);
-            networks.noteEnd(taskId);
-            networks.removeUnused();
-          } finally {
-            taskHandle.starting.unlock();
-            taskHandle.creating.unlock();
-          }
-          handles.remove(taskId, taskHandle);
-          return null;
-        });
+    return async(() -> {
+      TaskHandle taskHandle = handles.computeIfAbsent(taskId, id -> new TaskHandle());
+      taskHandle.creating.lock();
+      taskHandle.starting.lock();
+      try {
+        // In a conflict, the engine's own agent may run a task with this ID.
+        if (swarmModeConflict().isEmpty()) {
+          containers.delete(taskId);
+        }
+        files.remove(taskId);
+        networks.noteEnd(taskId);
+        networks.removeUnused();
+      } finally {
+        taskHandle.starting.unlock();
+        taskHandle.creating.unlock();
+      }
+      handles.remove(taskId, taskHandle);
+      return null;
+    });
   }
 
   @Override
@@ -745,16 +742,15 @@ public final class DockerEngine implements Engine {
   public void logs(Task task, LogOptions options, Flow.Subscriber<LogMessage> subscriber) {
     LogReader reader = new LogReader(api, subscriber);
     subscriber.onSubscribe(reader.subscription());
-    executor.execute(
-        () -> {
-          try {
-            Optional<InspectedContainer> container =
-                find(task.getId()).flatMap(containers::inspectIfExists);
-            container.ifPresentOrElse(found -> reader.read(found, options), subscriber::onComplete);
-          } catch (ApiException e) {
-            subscriber.onError(e);
-          }
-        });
+    executor.execute(() -> {
+      try {
+        Optional<InspectedContainer> container =
+            find(task.getId()).flatMap(containers::inspectIfExists);
+        container.ifPresentOrElse(found -> reader.read(found, options), subscriber::onComplete);
+      } catch (ApiException e) {
+        subscriber.onError(e);
+      }
+    });
   }
 
   @Override
@@ -793,11 +789,10 @@ public final class DockerEngine implements Engine {
   public CompletionStage<List<String>> list() {
     // In a conflict, the containers with this node's ID are the engine's, and must not be removed.
     // The swarm mode is read here too, because an agent lists containers before it describes.
-    return async(
-        () ->
-            recordSwarmMode(api.get("/info")).isPresent()
-                ? List.of()
-                : containers.tasksOf(nodeId.get()));
+    return async(() ->
+        recordSwarmMode(api.get("/info")).isPresent()
+            ? List.of()
+            : containers.tasksOf(nodeId.get()));
   }
 
   /** Detects changes that produced no event. */

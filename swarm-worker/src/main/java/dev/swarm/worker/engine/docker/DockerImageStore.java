@@ -151,11 +151,10 @@ record DockerImageStore(
     Map<String, LocalImage> byId = new HashMap<>();
     for (String tag : request.getTagsList()) {
       find(tag)
-          .ifPresent(
-              image -> {
-                response.putTags(tag, image);
-                byId.put(image.getId(), image);
-              });
+          .ifPresent(image -> {
+            response.putTags(tag, image);
+            byId.put(image.getId(), image);
+          });
     }
     Set<String> tasks = Set.copyOf(request.getTaskIdsList());
     if (tasks.isEmpty()) {

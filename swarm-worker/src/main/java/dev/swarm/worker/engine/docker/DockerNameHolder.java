@@ -134,12 +134,11 @@ final class DockerNameHolder implements NameHolder, AutoCloseable {
     lingers = !obsolete.isEmpty();
     Set<String> ending = new HashSet<>(obsolete.values());
     ending.removeIf(project -> kept.containsValue(project) || !runsTasks(project));
-    obsolete.forEach(
-        (name, project) -> {
-          if (!ending.contains(project)) {
-            remove(api, name);
-          }
-        });
+    obsolete.forEach((name, project) -> {
+      if (!ending.contains(project)) {
+        remove(api, name);
+      }
+    });
     lingers = !ending.isEmpty();
     if (lingers) {
       watch();

@@ -58,12 +58,11 @@ final class DockerVolumeHolder implements VolumeHolder, AutoCloseable {
 
   @Override
   public void hold(Collection<String> volumes) {
-    locked(
-        () -> {
-          failedStarts = 0;
-          want(volumes);
-          reconcile(true);
-        });
+    locked(() -> {
+      failedStarts = 0;
+      want(volumes);
+      reconcile(true);
+    });
   }
 
   /** The deletion of a large volume takes minutes, so it runs without the lock. */
@@ -119,12 +118,11 @@ final class DockerVolumeHolder implements VolumeHolder, AutoCloseable {
 
   private void repair() {
     try {
-      locked(
-          () -> {
-            if (!wanted.isEmpty()) {
-              reconcile(false);
-            }
-          });
+      locked(() -> {
+        if (!wanted.isEmpty()) {
+          reconcile(false);
+        }
+      });
     } catch (ApiException e) {
       LOG.warn("cannot protect this node's volumes from a prune; retrying: {}", Reason.of(e));
     }

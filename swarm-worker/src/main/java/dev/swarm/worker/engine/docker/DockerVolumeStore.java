@@ -65,12 +65,11 @@ record DockerVolumeStore(
   @Override
   public Optional<String> boundPath(String name) {
     return inspect(name)
-        .flatMap(
-            volume ->
-                HostData.boundPath(
-                    volume.path("Driver").asText(),
-                    volume.at("/Options/o").asText(),
-                    volume.at("/Options/device").asText()));
+        .flatMap(volume ->
+            HostData.boundPath(
+                volume.path("Driver").asText(),
+                volume.at("/Options/o").asText(),
+                volume.at("/Options/device").asText()));
   }
 
   private Optional<JsonNode> inspect(String name) {

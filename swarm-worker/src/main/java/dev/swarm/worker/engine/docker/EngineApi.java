@@ -170,17 +170,16 @@ public final class EngineApi implements AutoCloseable {
   private <T> T within(Supplier<T> call, Consumer<T> unwanted) {
     CompletableFuture<T> result = new CompletableFuture<>();
     Future<?> caller =
-        started(
-            () -> {
-              try {
-                T value = call.get();
-                if (!result.complete(value)) {
-                  unwanted.accept(value);
-                }
-              } catch (RuntimeException | Error e) {
-                result.completeExceptionally(e);
-              }
-            });
+        started(() -> {
+          try {
+            T value = call.get();
+            if (!result.complete(value)) {
+              unwanted.accept(value);
+            }
+          } catch (RuntimeException | Error e) {
+            result.completeExceptionally(e);
+          }
+        });
     try {
       return result.get(callTimeout.toNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {

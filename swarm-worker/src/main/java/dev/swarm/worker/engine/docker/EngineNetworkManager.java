@@ -200,14 +200,13 @@ final class EngineNetworkManager {
       if (!Places.spansNodes(network) || InterfaceName.prefix(ifname).isEmpty()) {
         since.put(InterfaceName.OPTION, 28);
       }
-      since.forEach(
-          (option, version) -> {
-            if (attachment.containsDriverAttachmentOpts(option) && engineVersion() < version) {
-              warnings.add(
-                  "the option %s has no effect on network %s: it requires Docker Engine %d"
-                      .formatted(option, name, version));
-            }
-          });
+      since.forEach((option, version) -> {
+        if (attachment.containsDriverAttachmentOpts(option) && engineVersion() < version) {
+          warnings.add(
+              "the option %s has no effect on network %s: it requires Docker Engine %d"
+                  .formatted(option, name, version));
+        }
+      });
     }
     return warnings;
   }
@@ -337,12 +336,11 @@ final class EngineNetworkManager {
         .filter(other -> other.path("ConfigOnly").asBoolean() && name(other).equals(source))
         .findFirst()
         .map(LocalNetworkRequestBuilder::copyOf)
-        .orElseThrow(
-            () ->
-                new EngineException(
-                    ("cannot create network %s on this node: configuration network \"%s\" does not"
-                            + " exist; create it on this node with 'network create --config-only'")
-                        .formatted(spec.getAnnotations().getName(), source)));
+        .orElseThrow(() ->
+            new EngineException(
+                ("cannot create network %s on this node: configuration network \"%s\" does not"
+                        + " exist; create it on this node with 'network create --config-only'")
+                    .formatted(spec.getAnnotations().getName(), source)));
   }
 
   private ObjectNode overlayConfig(Network network) {

@@ -24,10 +24,9 @@ record HolderContainer(String id, String state, Set<String> volumes) {
     return api.get("/containers/json?all=1&filters=" + EngineNetworkManager.filter("label", LABEL))
         .valueStream()
         .filter(HolderContainer::isHolder)
-        .map(
-            listed ->
-                new HolderContainer(
-                    listed.path("Id").asText(), listed.path("State").asText(), volumesOf(listed)))
+        .map(listed ->
+            new HolderContainer(
+                listed.path("Id").asText(), listed.path("State").asText(), volumesOf(listed)))
         .toList();
   }
 

@@ -115,9 +115,8 @@ final class ImageInventory {
     Optional<PullFailure> failure = pull.get();
     if (failure.isEmpty()) {
       idOf(reference)
-          .filter(
-              id ->
-                  pulled.ids().contains(id) || before.filter(ids -> !ids.contains(id)).isPresent())
+          .filter(id ->
+              pulled.ids().contains(id) || before.filter(ids -> !ids.contains(id)).isPresent())
           .ifPresent(id -> pulled.add(id, reference));
     }
     return failure;

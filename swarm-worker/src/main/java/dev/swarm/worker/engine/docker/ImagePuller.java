@@ -105,12 +105,11 @@ final class ImagePuller {
       }
     }
     return CompletableFuture.allOf(pending.values().toArray(CompletableFuture[]::new))
-        .thenApply(
-            unused -> {
-              Map<String, Image> images = new LinkedHashMap<>();
-              pending.forEach((name, image) -> images.put(name, image.join()));
-              return new ResolvedTaskImages(images);
-            });
+        .thenApply(unused -> {
+          Map<String, Image> images = new LinkedHashMap<>();
+          pending.forEach((name, image) -> images.put(name, image.join()));
+          return new ResolvedTaskImages(images);
+        });
   }
 
   /** Whether the reference names a pushed image, which only its own tasks may use. */
@@ -157,13 +156,12 @@ final class ImagePuller {
       return CompletableFuture.completedFuture(recent.image());
     }
     return shared(request)
-        .thenApply(
-            found -> {
-              if (found.warning().isPresent()) {
-                fallbacks.put(key, new Fallback(found, clock.nanoTime()));
-              }
-              return found;
-            });
+        .thenApply(found -> {
+          if (found.warning().isPresent()) {
+            fallbacks.put(key, new Fallback(found, clock.nanoTime()));
+          }
+          return found;
+        });
   }
 
   /**

@@ -50,10 +50,9 @@ final class InspectedVolumes implements AnonymousVolumeFinder {
         json.path("Mounts")
             .valueStream()
             .filter(InspectedVolumes::mayHaveData)
-            .map(
-                mount ->
-                    new Volume(
-                        mount.path("Name").asText(), target(mount), mount.path("Source").asText()))
+            .map(mount ->
+                new Volume(
+                    mount.path("Name").asText(), target(mount), mount.path("Source").asText()))
             .toList();
     String task = json.at("/Config/Labels").path(DockerVolumeStore.TASK_LABEL).asText();
     if (volumes.isEmpty() || task.isEmpty() || container.isNew()) {

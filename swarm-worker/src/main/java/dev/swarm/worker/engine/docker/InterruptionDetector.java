@@ -72,10 +72,9 @@ record InterruptionDetector(EngineApi api) {
   private boolean wasOutlived(Instant exit) {
     return api.find("/containers/json?all=1").stream()
         .flatMap(JsonNode::valueStream)
-        .filter(
-            other ->
-                other.path("State").asText().equals("exited")
-                    && other.path("Created").asLong() <= exit.getEpochSecond())
+        .filter(other ->
+            other.path("State").asText().equals("exited")
+                && other.path("Created").asLong() <= exit.getEpochSecond())
         .limit(NEIGHBORS_MAX)
         .flatMap(other -> api.find("/containers/" + other.path("Id").asText() + "/json").stream())
         .anyMatch(other -> outlived(other, exit));
@@ -124,13 +123,12 @@ record InterruptionDetector(EngineApi api) {
     Instant now = currentTime();
     boolean clockWentBack = container.finishedAt().filter(now::isBefore).isPresent();
     return eventsUntil(now)
-        .map(
-            events ->
-                new History(
-                    events,
-                    !clockWentBack
-                        && events.size() < EVENTS_KEPT
-                        && startsWith(events, first.events())))
+        .map(events ->
+            new History(
+                events,
+                !clockWentBack
+                    && events.size() < EVENTS_KEPT
+                    && startsWith(events, first.events())))
         .orElse(first);
   }
 
@@ -192,9 +190,8 @@ record InterruptionDetector(EngineApi api) {
       return time.isAfter(Instant.EPOCH)
           && lines
               .filter(line -> line.startsWith(BOOT_TIME))
-              .anyMatch(
-                  line ->
-                      time.getEpochSecond() < Long.parseLong(line.substring(BOOT_TIME.length())));
+              .anyMatch(line ->
+                  time.getEpochSecond() < Long.parseLong(line.substring(BOOT_TIME.length())));
     } catch (IOException e) {
       return false;
     }

@@ -133,10 +133,9 @@ final class LogReader {
     int space = indexOfSpace(line);
     Optional<Instant> time =
         space < 0 ? Optional.empty() : parse(new String(line, 0, space, StandardCharsets.US_ASCII));
-    time.ifPresent(
-        at ->
-            message.setTimestamp(
-                Timestamp.newBuilder().setSeconds(at.getEpochSecond()).setNanos(at.getNano())));
+    time.ifPresent(at ->
+        message.setTimestamp(
+            Timestamp.newBuilder().setSeconds(at.getEpochSecond()).setNanos(at.getNano())));
     int from = time.isEmpty() ? 0 : textFrom(line, space + 1, message);
     subscriber.onNext(message.setData(ByteString.copyFrom(line, from, line.length - from)).build());
     return true;

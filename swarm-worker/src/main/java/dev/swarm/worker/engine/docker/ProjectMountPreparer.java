@@ -213,13 +213,12 @@ final class ProjectMountPreparer {
         .ofService(task.getServiceId())
         .valueStream()
         .filter(container -> !container.path("State").asText().equals("created"))
-        .filter(
-            container ->
-                container
-                    .path("Labels")
-                    .path(ContainerCreateRequest.LABEL + "task.name")
-                    .asText()
-                    .startsWith(replica))
+        .filter(container ->
+            container
+                .path("Labels")
+                .path(ContainerCreateRequest.LABEL + "task.name")
+                .asText()
+                .startsWith(replica))
         .findFirst();
   }
 

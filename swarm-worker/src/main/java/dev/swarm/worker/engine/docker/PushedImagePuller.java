@@ -117,13 +117,11 @@ final class PushedImagePuller {
       return PushedReference.isOnNode(local);
     }
     return api.find("/images/" + local + "/json")
-        .map(
-            found ->
-                Stream.concat(
-                        found.path("RepoTags").valueStream(),
-                        found.path("RepoDigests").valueStream())
-                    .map(JsonNode::asText)
-                    .toList())
+        .map(found ->
+            Stream.concat(
+                    found.path("RepoTags").valueStream(), found.path("RepoDigests").valueStream())
+                .map(JsonNode::asText)
+                .toList())
         .map(names -> !names.isEmpty() && names.stream().allMatch(PushedReference::isOnNode))
         .orElse(!ImageReference.isId(local));
   }

@@ -63,12 +63,11 @@ final class RealPaths {
       return earlier;
     }
     // A virtual thread would keep its carrier while the call hangs.
-    NodeThreads.startPlatform(
-        () -> {
-          String real = lookUp.apply(path);
-          PENDING.remove(path);
-          lookup.result().complete(real);
-        });
+    NodeThreads.startPlatform(() -> {
+      String real = lookUp.apply(path);
+      PENDING.remove(path);
+      lookup.result().complete(real);
+    });
     return lookup;
   }
 

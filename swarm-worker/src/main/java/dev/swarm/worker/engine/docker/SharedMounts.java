@@ -36,16 +36,15 @@ final class SharedMounts {
   static Map<String, Boolean> of(String mountTable, String engineRoot) {
     Map<String, Boolean> mounts = new LinkedHashMap<>();
     new TreeMap<>(MountPoints.types(mountTable))
-        .forEach(
-            (point, type) -> {
-              HostPathMount mount = new HostPathMount(point, true, false);
-              boolean shared = Storage.isSharedFileSystem(type);
-              if (HostData.isData(mount)
-                  && !mount.isInside(engineRoot)
-                  && (shared || mounts.keySet().stream().anyMatch(mount::isInside))) {
-                mounts.put(point, shared);
-              }
-            });
+        .forEach((point, type) -> {
+          HostPathMount mount = new HostPathMount(point, true, false);
+          boolean shared = Storage.isSharedFileSystem(type);
+          if (HostData.isData(mount)
+              && !mount.isInside(engineRoot)
+              && (shared || mounts.keySet().stream().anyMatch(mount::isInside))) {
+            mounts.put(point, shared);
+          }
+        });
     // A part of the map could make a local file system count as shared.
     boolean fits =
         mounts.size() <= COUNT_MAX

@@ -21,11 +21,10 @@ final class TaskNetworkMapper {
    */
   static List<ContainerNetwork> of(Task task) {
     return task.getNetworksList().stream()
-        .map(
-            attachment ->
-                attachment.getNetwork().getSpec().getIngress()
-                    ? onIngress(attachment(attachment), task)
-                    : attachment(attachment).withOptions(attachment.getDriverAttachmentOptsMap()))
+        .map(attachment ->
+            attachment.getNetwork().getSpec().getIngress()
+                ? onIngress(attachment(attachment), task)
+                : attachment(attachment).withOptions(attachment.getDriverAttachmentOptsMap()))
         .toList();
   }
 

@@ -22,12 +22,11 @@ record VolumeOptionsMismatchDetector(EngineApi api) {
   List<String> warnings(ContainerSpec spec) {
     return spec.getMountsList().stream()
         .filter(VolumeOptionsMismatchDetector::definesVolume)
-        .flatMap(
-            mount ->
-                api
-                    .find("/volumes/" + EngineApi.escape(mount.getSource()))
-                    .flatMap(volume -> warning(mount, volume))
-                    .stream())
+        .flatMap(mount ->
+            api
+                .find("/volumes/" + EngineApi.escape(mount.getSource()))
+                .flatMap(volume -> warning(mount, volume))
+                .stream())
         .distinct()
         .toList();
   }

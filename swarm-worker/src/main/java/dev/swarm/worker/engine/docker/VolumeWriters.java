@@ -15,10 +15,9 @@ record VolumeWriters(Set<String> running, Set<String> paused, Set<String> exited
           container
               .path("Mounts")
               .valueStream()
-              .anyMatch(
-                  mount ->
-                      mount.path("RW").asBoolean()
-                          && volumes.stream().anyMatch(name -> data.uses(mount, name)));
+              .anyMatch(mount ->
+                  mount.path("RW").asBoolean()
+                      && volumes.stream().anyMatch(name -> data.uses(mount, name)));
       if (writes) {
         String id = container.path("Id").asText();
         switch (container.path("State").asText()) {

@@ -70,13 +70,12 @@ public final class MountWaits {
 
     /** Ends the call. After a failure the error stays, because a retry may hang again. */
     public void end(boolean succeeded) {
-      loop.execute(
-          () -> {
-            timer.cancel();
-            if (succeeded) {
-              explain.accept(taskId, "");
-            }
-          });
+      loop.execute(() -> {
+        timer.cancel();
+        if (succeeded) {
+          explain.accept(taskId, "");
+        }
+      });
     }
   }
 }

@@ -43,20 +43,18 @@ public record HostAccounts(
 
   private static Stream<Claim> ids(List<String> lines, String what) {
     return fields(lines)
-        .flatMap(
-            each ->
-                claim(each[2], "1", each[2] + " is already the ID of the " + what + " " + each[0]));
+        .flatMap(each ->
+            claim(each[2], "1", each[2] + " is already the ID of the " + what + " " + each[0]));
   }
 
   private static Stream<Claim> subordinateIds(List<String> lines, String file, String what) {
     return fields(lines)
-        .flatMap(
-            each ->
-                claim(
-                    each[1],
-                    each[2],
-                    "%s already assigns %s %s starting at %s to %s"
-                        .formatted(file, each[2], what, each[1], each[0])));
+        .flatMap(each ->
+            claim(
+                each[1],
+                each[2],
+                "%s already assigns %s %s starting at %s to %s"
+                    .formatted(file, each[2], what, each[1], each[0])));
   }
 
   private static Stream<String[]> fields(List<String> lines) {

@@ -184,17 +184,16 @@ public final class ProcessEngine implements Engine {
     TaskProcessController process = process(task.getId());
     ProcessLogReader reader = new ProcessLogReader(process.log(), options, subscriber);
     subscriber.onSubscribe(reader.subscription());
-    executor.execute(
-        () -> {
-          try {
-            process.log().pump();
-            reader.read(() -> closed || process.isComplete());
-          } catch (IOException | EngineException e) {
-            subscriber.onError(e);
-          } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-          }
-        });
+    executor.execute(() -> {
+      try {
+        process.log().pump();
+        reader.read(() -> closed || process.isComplete());
+      } catch (IOException | EngineException e) {
+        subscriber.onError(e);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
+    });
   }
 
   @Override
@@ -272,10 +271,9 @@ public final class ProcessEngine implements Engine {
     directory.exitCode().ifPresent(code -> status.setPid(0).setExitCode(code));
     List<PortConfig> ports =
         task.getEndpoint().getPortsList().stream()
-            .filter(
-                port ->
-                    port.getPublishMode() == PortConfig.PublishMode.HOST
-                        && port.getPublishedPort() != 0)
+            .filter(port ->
+                port.getPublishMode() == PortConfig.PublishMode.HOST
+                    && port.getPublishedPort() != 0)
             .toList();
     return new Unit(status.build(), ports);
   }

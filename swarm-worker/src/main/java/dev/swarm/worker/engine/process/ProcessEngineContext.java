@@ -52,13 +52,12 @@ record ProcessEngineContext(
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx--x--x")));
     if (settings.users() instanceof TaskUsers.Range) {
       inaccessibleAncestor(settings.directory())
-          .ifPresent(
-              closed ->
-                  LOG.warn(
-                      "tasks cannot access their directories in {}: {} is not accessible to other"
-                          + " users; run chmod o+x on that directory, or choose another --data-dir",
-                      settings.directory(),
-                      closed));
+          .ifPresent(closed ->
+              LOG.warn(
+                  "tasks cannot access their directories in {}: {} is not accessible to other"
+                      + " users; run chmod o+x on that directory, or choose another --data-dir",
+                  settings.directory(),
+                  closed));
     }
     SupervisorScriptRunner supervisorScriptRunner = new SupervisorScriptRunner(settings.programs());
     return new ProcessEngineContext(

@@ -129,11 +129,10 @@ final class ProcessLogReader {
     return stream
         && options
             .since()
-            .map(
-                since ->
-                    !Instant.ofEpochSecond(
-                            message.getTimestamp().getSeconds(), message.getTimestamp().getNanos())
-                        .isBefore(since))
+            .map(since ->
+                !Instant.ofEpochSecond(
+                        message.getTimestamp().getSeconds(), message.getTimestamp().getNanos())
+                    .isBefore(since))
             .orElse(true);
   }
 

@@ -160,15 +160,14 @@ final class SupervisorScriptRunner {
 
   /** Returns a command prefix that switches to {@code user} and drops all other privileges. */
   private List<String> as(Optional<TaskUser> user) {
-    return user.map(
-            each ->
-                List.of(
-                    programs.setpriv().toString(),
-                    "--reuid=" + each.uid(),
-                    "--regid=" + each.gid(),
-                    "--clear-groups",
-                    "--no-new-privs",
-                    "--"))
+    return user.map(each ->
+            List.of(
+                programs.setpriv().toString(),
+                "--reuid=" + each.uid(),
+                "--regid=" + each.gid(),
+                "--clear-groups",
+                "--no-new-privs",
+                "--"))
         .orElseGet(List::of);
   }
 

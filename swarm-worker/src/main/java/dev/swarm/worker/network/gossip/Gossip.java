@@ -110,32 +110,29 @@ public final class Gossip implements Hearsay, AutoCloseable {
 
   /** Sets the address that this node advertises to other members. */
   public void at(String host) {
-    loop.execute(
-        () -> {
-          address = IpAddress.parse(host).filter(IpAddress::isHost);
-          follow();
-        });
+    loop.execute(() -> {
+      address = IpAddress.parse(host).filter(IpAddress::isHost);
+      follow();
+    });
   }
 
   public void keys(List<EncryptionKey> handed) {
-    loop.execute(
-        () -> {
-          keys = Keyring.of(handed);
-          follow();
-        });
+    loop.execute(() -> {
+      keys = Keyring.of(handed);
+      follow();
+    });
   }
 
   /**
    * Sets the overlay networks on which this node, {@code own}, announces its endpoints by gossip.
    */
   public void networks(NetworkView next, NodeId own) {
-    loop.execute(
-        () -> {
-          view = next;
-          self = own;
+    loop.execute(() -> {
+      view = next;
+      self = own;
 
-          follow();
-        });
+      follow();
+    });
   }
 
   @Override
@@ -169,11 +166,10 @@ public final class Gossip implements Hearsay, AutoCloseable {
   }
 
   private void take(Optional<Subscription> part) {
-    loop.execute(
-        () -> {
-          listening = part;
-          follow();
-        });
+    loop.execute(() -> {
+      listening = part;
+      follow();
+    });
   }
 
   /** Returns why this node cannot publish its endpoints, or an empty string. */
@@ -289,15 +285,14 @@ public final class Gossip implements Hearsay, AutoCloseable {
       if (!capacity.tryAcquire()) {
         return;
       }
-      loop.execute(
-          () -> {
-            capacity.release();
-            try {
-              send(member.received(message, from, now()));
-            } catch (MalformedException e) {
-              LOG.debug("ignoring a malformed gossip message from {}: {}", from, Reason.of(e));
-            }
-          });
+      loop.execute(() -> {
+        capacity.release();
+        try {
+          send(member.received(message, from, now()));
+        } catch (MalformedException e) {
+          LOG.debug("ignoring a malformed gossip message from {}: {}", from, Reason.of(e));
+        }
+      });
     }
 
     private void send(List<Sending> sendings) {
@@ -309,15 +304,14 @@ public final class Gossip implements Hearsay, AutoCloseable {
     @Override
     public Optional<Message> asked(Message message, MemberAddress from) {
       CompletableFuture<Optional<Message>> answer = new CompletableFuture<>();
-      loop.execute(
-          () -> {
-            try {
-              answer.complete(member.asked(message, from, now()));
-              send(member.take());
-            } catch (MalformedException | RuntimeException e) {
-              answer.completeExceptionally(e);
-            }
-          });
+      loop.execute(() -> {
+        try {
+          answer.complete(member.asked(message, from, now()));
+          send(member.take());
+        } catch (MalformedException | RuntimeException e) {
+          answer.completeExceptionally(e);
+        }
+      });
       try {
         return Timeouts.failAfter(answer, ANSWERED_WITHIN_SECONDS, TimeUnit.SECONDS).join();
       } catch (CompletionException e) {
@@ -328,15 +322,14 @@ public final class Gossip implements Hearsay, AutoCloseable {
 
     @Override
     public void answered(Message message, MemberAddress from) {
-      loop.execute(
-          () -> {
-            try {
-              member.answered(message, from, now());
-              send(member.take());
-            } catch (MalformedException e) {
-              LOG.debug("ignoring a malformed gossip response: {}", Reason.of(e));
-            }
-          });
+      loop.execute(() -> {
+        try {
+          member.answered(message, from, now());
+          send(member.take());
+        } catch (MalformedException e) {
+          LOG.debug("ignoring a malformed gossip response: {}", Reason.of(e));
+        }
+      });
     }
   }
 

@@ -131,14 +131,13 @@ final class DnsListener implements AutoCloseable {
       send(DnsQueryHandler.busy(forward), from);
       return;
     }
-    workers.execute(
-        () -> {
-          try {
-            send(dnsQueryHandler.forward(forward), from);
-          } finally {
-            asking.release();
-          }
-        });
+    workers.execute(() -> {
+      try {
+        send(dnsQueryHandler.forward(forward), from);
+      } finally {
+        asking.release();
+      }
+    });
   }
 
   private void send(byte[] reply, InetSocketAddress to) {

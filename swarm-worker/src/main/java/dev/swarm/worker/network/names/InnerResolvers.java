@@ -97,14 +97,13 @@ public final class InnerResolvers implements Latecomers {
   @Override
   public void runs(String attachment, long pid, String network, Ipv4 address) {
     ContainerAttachment containerAttachment = new ContainerAttachment(pid, network, address);
-    loop.execute(
-        () -> {
-          Optional.ofNullable(attachments.put(attachment, containerAttachment))
-              .ifPresent(this::release);
-          if (!byProcess.containsKey(pid)) {
-            enter(containerAttachment);
-          }
-        });
+    loop.execute(() -> {
+      Optional.ofNullable(attachments.put(attachment, containerAttachment))
+          .ifPresent(this::release);
+      if (!byProcess.containsKey(pid)) {
+        enter(containerAttachment);
+      }
+    });
   }
 
   @Override
@@ -116,25 +115,19 @@ public final class InnerResolvers implements Latecomers {
   /** Returns the containers that this serves, for {@link #resume} in another process. */
   public List<DnsHandover.LateContainer> save() {
     return attachments.entrySet().stream()
-        .map(
-            entry ->
-                DnsHandover.LateContainer.newBuilder()
-                    .setAttachmentId(entry.getKey())
-                    .setPid(entry.getValue().pid())
-                    .setNetworkId(entry.getValue().network())
-                    .setAddress(entry.getValue().address().toString())
-                    .build())
+        .map(entry ->
+            DnsHandover.LateContainer.newBuilder()
+                .setAttachmentId(entry.getKey())
+                .setPid(entry.getValue().pid())
+                .setNetworkId(entry.getValue().network())
+                .setAddress(entry.getValue().address().toString())
+                .build())
         .toList();
   }
 
   public void resume(List<DnsHandover.LateContainer> saved) {
-    saved.forEach(
-        one ->
-            runs(
-                one.getAttachmentId(),
-                one.getPid(),
-                one.getNetworkId(),
-                Ipv4.of(one.getAddress())));
+    saved.forEach(one ->
+        runs(one.getAttachmentId(), one.getPid(), one.getNetworkId(), Ipv4.of(one.getAddress())));
   }
 
   private Stream<ContainerAttachment> attachmentsOf(long pid) {
@@ -195,15 +188,11 @@ public final class InnerResolvers implements Latecomers {
 
     private Answer answer(String network, Ipv4 asking, Question question, int turn) {
       return attachmentsOf(pid)
-          .map(
-              containerAttachment ->
-                  names
-                      .get()
-                      .answer(
-                          containerAttachment.network(),
-                          containerAttachment.address(),
-                          question,
-                          turn))
+          .map(containerAttachment ->
+              names
+                  .get()
+                  .answer(
+                      containerAttachment.network(), containerAttachment.address(), question, turn))
           .filter(
               answer -> !(answer instanceof Answer.Elsewhere || answer instanceof Answer.Stranger))
           .findFirst()

@@ -85,9 +85,8 @@ final class ProxyResolvers {
 
   private void open(Path namespace, Proxy proxy) {
     DnsQueryHandler own =
-        handler.with(
-            (network, asking, question, turn) ->
-                BackendNames.answer(view, proxy.task(), question, turn, newTasks::contains));
+        handler.with((network, asking, question, turn) ->
+            BackendNames.answer(view, proxy.task(), question, turn, newTasks::contains));
     try {
       DnsListener listener =
           NamespaceSockets.in(
@@ -107,12 +106,11 @@ final class ProxyResolvers {
   }
 
   private void closeAllBut(Set<Path> wanted) {
-    listeners.forEach(
-        (namespace, listener) -> {
-          if (!wanted.contains(namespace)) {
-            listener.close();
-          }
-        });
+    listeners.forEach((namespace, listener) -> {
+      if (!wanted.contains(namespace)) {
+        listener.close();
+      }
+    });
     listeners.values().removeIf(listener -> !listener.isOpen());
     warned.retainAll(wanted);
   }

@@ -123,14 +123,13 @@ public final class Resolver implements AutoCloseable {
   }
 
   private void check() {
-    workers.execute(
-        () -> {
-          try {
-            paths.probe();
-          } finally {
-            checkLater();
-          }
-        });
+    workers.execute(() -> {
+      try {
+        paths.probe();
+      } finally {
+        checkLater();
+      }
+    });
   }
 
   private synchronized void checkLater() {
@@ -164,10 +163,8 @@ public final class Resolver implements AutoCloseable {
   /** Answers from an earlier daemon's network state, unless a reboot has removed its networks. */
   public synchronized void resume(NetworkView saved, NodeId node) {
     if (saved.networks().keySet().stream()
-        .allMatch(
-            id ->
-                NamespaceSockets.isNamespace(
-                    namespaces.resolve(NodeFacts.namespaceOf(node, id))))) {
+        .allMatch(id ->
+            NamespaceSockets.isNamespace(namespaces.resolve(NodeFacts.namespaceOf(node, id))))) {
       serve(saved, node);
     }
   }
@@ -180,17 +177,15 @@ public final class Resolver implements AutoCloseable {
     ahead = ahead.filter(later -> later != view);
     Map<String, DesiredListener> next = new HashMap<>();
     view.networks()
-        .forEach(
-            (id, state) ->
-                state
-                    .nodes()
-                    .find(node)
-                    .flatMap(NetworkNode::address)
-                    .ifPresent(
-                        own -> {
-                          Path namespace = namespaces.resolve(NodeFacts.namespaceOf(node, id));
-                          next.put(id, new DesiredListener(namespace, own));
-                        }));
+        .forEach((id, state) ->
+            state
+                .nodes()
+                .find(node)
+                .flatMap(NetworkNode::address)
+                .ifPresent(own -> {
+                  Path namespace = namespaces.resolve(NodeFacts.namespaceOf(node, id));
+                  next.put(id, new DesiredListener(namespace, own));
+                }));
     wanted = Map.copyOf(next);
     loop.execute(this::reconcileListeners);
   }

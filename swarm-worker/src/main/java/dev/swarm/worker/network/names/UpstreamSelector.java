@@ -93,11 +93,10 @@ final class UpstreamSelector {
   Optional<Path> namespace(String network, Ipv4 container) {
     return configured
         .namespace(network, container)
-        .flatMap(
-            path ->
-                NamespaceSockets.isNamespace(path)
-                    ? Optional.of(path)
-                    : defaults.engineFile(path).filter(NamespaceSockets::isNamespace));
+        .flatMap(path ->
+            NamespaceSockets.isNamespace(path)
+                ? Optional.of(path)
+                : defaults.engineFile(path).filter(NamespaceSockets::isNamespace));
   }
 
   private static List<Server> fromContainer(

@@ -30,14 +30,13 @@ final class AwaitedStartupDependency<T> {
     CompletableFuture<T> before = value;
     value = next;
     var unused =
-        next.whenComplete(
-            (there, why) -> {
-              if (why == null) {
-                before.complete(there);
-              } else {
-                before.completeExceptionally(why);
-              }
-            });
+        next.whenComplete((there, why) -> {
+          if (why == null) {
+            before.complete(there);
+          } else {
+            before.completeExceptionally(why);
+          }
+        });
   }
 
   Optional<T> getIfPresent() {

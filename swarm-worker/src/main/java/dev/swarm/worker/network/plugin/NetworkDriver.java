@@ -106,9 +106,8 @@ final class NetworkDriver {
     endpoint.ifPresent(known -> HostsFile.omit(known.sandbox().hostsFile(), known.address()));
     endpoint
         .flatMap(known -> HostsFile.unmap(known.sandbox().hostsToUnmap(), known.address()))
-        .ifPresent(
-            file ->
-                endpoints.change(id, now -> now.withSandbox(now.sandbox().withHostsToUnmap(file))));
+        .ifPresent(file ->
+            endpoints.change(id, now -> now.withSandbox(now.sandbox().withHostsToUnmap(file))));
     endpoint
         .map(EngineEndpoint::sandbox)
         .ifPresent(files -> HostsFile.putFirst(files.hostsToReorder(), files.firstHost()));

@@ -33,17 +33,16 @@ final class NetworkPluginRecordStore<V> {
     this.disk = disk;
     this.write = write;
     disk.readAll()
-        .forEach(
-            (id, bytes) -> {
-              try {
-                values.put(id, read.apply(JSON.readTree(bytes)));
-              } catch (IOException | RuntimeException e) {
-                LOG.warn(
-                    "cannot read the saved state of overlay network or endpoint {}: {}",
-                    id,
-                    Reason.of(e));
-              }
-            });
+        .forEach((id, bytes) -> {
+          try {
+            values.put(id, read.apply(JSON.readTree(bytes)));
+          } catch (IOException | RuntimeException e) {
+            LOG.warn(
+                "cannot read the saved state of overlay network or endpoint {}: {}",
+                id,
+                Reason.of(e));
+          }
+        });
   }
 
   Optional<V> get(String id) {

@@ -59,12 +59,9 @@ record PluginRequest(JsonNode fields) {
 
   static Ipv4Prefix prefix(String name, String text) {
     return Ipv4Prefix.parse(text)
-        .orElseThrow(
-            () ->
-                new PluginCallException(
-                    name
-                        + " must be an IPv4 address in CIDR notation, like 10.0.1.5/24, not "
-                        + text));
+        .orElseThrow(() ->
+            new PluginCallException(
+                name + " must be an IPv4 address in CIDR notation, like 10.0.1.5/24, not " + text));
   }
 
   List<PublishedPort> ports() {

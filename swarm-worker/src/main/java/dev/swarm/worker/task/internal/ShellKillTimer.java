@@ -86,11 +86,10 @@ public final class ShellKillTimer implements KillTimer {
   /** Reads the file, because the JDK cuts off a long command line. */
   private static List<ProcessHandle> ofEarlierDaemon(List<String> names) {
     return ProcessHandle.allProcesses()
-        .filter(
-            process -> {
-              List<String> arguments = arguments(process);
-              return arguments.contains(NAME) && names.stream().anyMatch(arguments::contains);
-            })
+        .filter(process -> {
+          List<String> arguments = arguments(process);
+          return arguments.contains(NAME) && names.stream().anyMatch(arguments::contains);
+        })
         .toList();
   }
 

@@ -150,10 +150,8 @@ public final class BackupCopy implements AutoCloseable {
         Spool files = new Spool(scratchDirectory)) {
       staged
           .files()
-          .forEach(
-              record ->
-                  files.add(
-                      prove(SavedFile.decode(record), flush.get(), originals, copies).encode()));
+          .forEach(record ->
+              files.add(prove(SavedFile.decode(record), flush.get(), originals, copies).encode()));
       parent.replace(snapshot, files, origin);
     }
   }

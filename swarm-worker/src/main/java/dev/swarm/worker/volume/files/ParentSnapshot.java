@@ -127,11 +127,10 @@ public final class ParentSnapshot {
       out.writeUTF(scope);
       out.writeUTF(snapshot);
       out.writeByte(origin.code);
-      files.forEach(
-          record -> {
-            out.writeInt(record.length);
-            out.write(record);
-          });
+      files.forEach(record -> {
+        out.writeInt(record.length);
+        out.write(record);
+      });
       out.writeInt(0);
     } catch (IOException e) {
       forget();

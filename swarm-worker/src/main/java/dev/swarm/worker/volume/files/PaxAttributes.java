@@ -32,13 +32,12 @@ final class PaxAttributes {
     // bsdtar may write both forms, and then escapes more characters in GNU's form than GNU does.
     SortedMap<String, String> xattrs = libarchive(pax, file);
     if (xattrs.isEmpty()) {
-      pax.forEach(
-          (key, value) -> {
-            if (key.startsWith(TarHeader.XATTR_PREFIX)) {
-              String encoded = key.substring(TarHeader.XATTR_PREFIX.length());
-              xattrs.put(encoded.replace("%3D", "=").replace("%25", "%"), value);
-            }
-          });
+      pax.forEach((key, value) -> {
+        if (key.startsWith(TarHeader.XATTR_PREFIX)) {
+          String encoded = key.substring(TarHeader.XATTR_PREFIX.length());
+          xattrs.put(encoded.replace("%3D", "=").replace("%25", "%"), value);
+        }
+      });
     }
     xattrs.keySet().removeIf(name -> NAMESPACES.stream().noneMatch(name::startsWith));
     for (String name : List.of(PosixAcl.ACCESS, PosixAcl.DEFAULT)) {
@@ -54,15 +53,14 @@ final class PaxAttributes {
       throws IOException {
     SortedMap<String, String> xattrs = new TreeMap<>();
     try {
-      pax.forEach(
-          (key, value) -> {
-            if (key.startsWith(LIBARCHIVE_PREFIX)) {
-              String encoded = key.substring(LIBARCHIVE_PREFIX.length()).replace("+", "%2B");
-              xattrs.put(
-                  URLDecoder.decode(encoded, ISO_8859_1),
-                  new String(Base64.getDecoder().decode(value), ISO_8859_1));
-            }
-          });
+      pax.forEach((key, value) -> {
+        if (key.startsWith(LIBARCHIVE_PREFIX)) {
+          String encoded = key.substring(LIBARCHIVE_PREFIX.length()).replace("+", "%2B");
+          xattrs.put(
+              URLDecoder.decode(encoded, ISO_8859_1),
+              new String(Base64.getDecoder().decode(value), ISO_8859_1));
+        }
+      });
     } catch (IllegalArgumentException e) {
       throw TarHeader.malformed(Entry.quote(file) + " has a damaged extended attribute");
     }

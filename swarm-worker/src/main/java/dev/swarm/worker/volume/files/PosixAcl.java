@@ -46,11 +46,8 @@ final class PosixAcl {
     rules.sort(Comparator.comparingInt(Rule::tag).thenComparingLong(Rule::id));
     ByteBuffer out =
         ByteBuffer.allocate(4 + 8 * rules.size()).order(ByteOrder.LITTLE_ENDIAN).putInt(VERSION);
-    rules.forEach(
-        rule ->
-            out.putShort((short) rule.tag)
-                .putShort((short) rule.permissions)
-                .putInt((int) rule.id));
+    rules.forEach(rule ->
+        out.putShort((short) rule.tag).putShort((short) rule.permissions).putInt((int) rule.id));
     return new String(out.array(), ISO_8859_1);
   }
 

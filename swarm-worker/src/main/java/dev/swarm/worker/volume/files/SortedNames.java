@@ -36,14 +36,13 @@ final class SortedNames implements AutoCloseable {
   }
 
   void load(Descriptor directory) throws IOException {
-    directory.list(
-        name -> {
-          names.add(name);
-          bytes += name.length() + STRING_OVERHEAD_BYTES;
-          if (bytes > RUN_BYTES) {
-            spill();
-          }
-        });
+    directory.list(name -> {
+      names.add(name);
+      bytes += name.length() + STRING_OVERHEAD_BYTES;
+      if (bytes > RUN_BYTES) {
+        spill();
+      }
+    });
     if (file != null || bytes > RETAINED_BYTES) {
       spill();
     }

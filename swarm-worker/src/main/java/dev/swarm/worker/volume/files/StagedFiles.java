@@ -95,12 +95,11 @@ final class StagedFiles implements AutoCloseable {
   }
 
   void setLookalikeTimes(TreeWriter tree, boolean altered) throws IOException {
-    lookalikes.forEach(
-        record -> {
-          Entry entry = Entry.decode(record);
-          long other = entry.seconds() == ALTERED_SECONDS ? ALTERED_SECONDS - 1 : ALTERED_SECONDS;
-          tree.setTime(entry, altered ? other : entry.seconds());
-        });
+    lookalikes.forEach(record -> {
+      Entry entry = Entry.decode(record);
+      long other = entry.seconds() == ALTERED_SECONDS ? ALTERED_SECONDS - 1 : ALTERED_SECONDS;
+      tree.setTime(entry, altered ? other : entry.seconds());
+    });
   }
 
   @Override

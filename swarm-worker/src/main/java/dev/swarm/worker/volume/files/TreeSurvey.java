@@ -136,14 +136,13 @@ public final class TreeSurvey {
   private List<String> unaskedNames(Descriptor directory, String prefix, int limit)
       throws IOException {
     List<String> names = new ArrayList<>();
-    directory.list(
-        name -> {
-          if (names.size() < limit
-              && !asked.contains(prefix + name)
-              && !name.equals(TreePatcher.TEMPORARY)) {
-            names.add(name);
-          }
-        });
+    directory.list(name -> {
+      if (names.size() < limit
+          && !asked.contains(prefix + name)
+          && !name.equals(TreePatcher.TEMPORARY)) {
+        names.add(name);
+      }
+    });
     return names;
   }
 

@@ -37,10 +37,9 @@ final class TreeWriter implements AutoCloseable {
 
   static TreeWriter open(Path emptyDirectory, Path scratchDirectory) throws IOException {
     try (Descriptor root = Descriptor.root(emptyDirectory)) {
-      root.list(
-          unused -> {
-            throw new IOException("cannot write to " + emptyDirectory + ": it is not empty");
-          });
+      root.list(unused -> {
+        throw new IOException("cannot write to " + emptyDirectory + ": it is not empty");
+      });
     }
     return overwrite(emptyDirectory, scratchDirectory);
   }
@@ -66,24 +65,23 @@ final class TreeWriter implements AutoCloseable {
     if ((own.mode() & 0700) != 0700) {
       directory.setMode((own.mode() & 07777) | 0700);
     }
-    directory.list(
-        name -> {
-          Status status = directory.status(name);
-          if (status.isMountIn(own) || depth == Entry.DEPTH_MAX) {
-            throw new IOException(
-                "cannot replace "
-                    + Entry.quote(name)
-                    + " in the old copy: it is a mount point or nested too deeply; remove that copy"
-                    + " first");
-          }
-          if (status.kind() == null) {
-            directory.unlink(name, false);
-          } else if (status.kind() == Kind.DIRECTORY) {
-            try (Descriptor child = directory.openDirectory(name)) {
-              prepare(child, depth + 1);
-            }
-          }
-        });
+    directory.list(name -> {
+      Status status = directory.status(name);
+      if (status.isMountIn(own) || depth == Entry.DEPTH_MAX) {
+        throw new IOException(
+            "cannot replace "
+                + Entry.quote(name)
+                + " in the old copy: it is a mount point or nested too deeply; remove that copy"
+                + " first");
+      }
+      if (status.kind() == null) {
+        directory.unlink(name, false);
+      } else if (status.kind() == Kind.DIRECTORY) {
+        try (Descriptor child = directory.openDirectory(name)) {
+          prepare(child, depth + 1);
+        }
+      }
+    });
   }
 
   /** Rejects what a container could not create either. */

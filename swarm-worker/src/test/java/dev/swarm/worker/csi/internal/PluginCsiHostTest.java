@@ -87,10 +87,8 @@ class PluginCsiHostTest {
     var mount = new ManagedPlugin.PropagatedMount(Path.of("/data"), published);
     List<String> types = List.of(ManagedPlugin.CSI_NODE, ManagedPlugin.CSI_CONTROLLER);
     host =
-        new PluginCsiHost(
-            () ->
-                List.of(
-                    new ManagedPlugin("disks:latest", enabled, types, socket, Optional.of(mount))));
+        new PluginCsiHost(() ->
+            List.of(new ManagedPlugin("disks:latest", enabled, types, socket, Optional.of(mount))));
   }
 
   @AfterEach

@@ -350,10 +350,9 @@ final class ContainerCreateRequestTest {
     spec.getDnsConfigBuilder().addNameservers("9.9.9.9").addOptions("ndots:2");
     List<ContainerNetwork> attachments =
         Stream.of(1, 2, 3, 4)
-            .map(
-                i ->
-                    ContainerNetwork.at("net" + i, "10.0." + i + ".9")
-                        .resolvedBy(Ipv4.of("10.0." + i + ".2"), List.of("9.9.9.9")))
+            .map(i ->
+                ContainerNetwork.at("net" + i, "10.0." + i + ".9")
+                    .resolvedBy(Ipv4.of("10.0." + i + ".2"), List.of("9.9.9.9")))
             .toList();
     JsonNode body = ContainerCreateRequest.of(task(spec).build(), List.of(), attachments);
     assertEquals(List.of("10.0.1.2", "10.0.2.2", "10.0.3.2"), texts(body.at("/HostConfig/Dns")));

@@ -108,18 +108,17 @@ final class EngineApiTest {
   @Test
   void openStreamMayIdleLongerThanCallTimeout() throws Exception {
     Thread.ofVirtual()
-        .start(
-            () -> {
-              try (SocketChannel connection = engine.accept()) {
-                connection.write(
-                    ByteBuffer.wrap("HTTP/1.1 200 OK\r\n\r\n".getBytes(StandardCharsets.US_ASCII)));
-                // Let one call timeout elapse by making another call that times out.
-                assertUnanswered(() -> api.get("/version"));
-                connection.write(ByteBuffer.wrap("x".getBytes(StandardCharsets.US_ASCII)));
-              } catch (IOException e) {
-                throw new UncheckedIOException(e);
-              }
-            });
+        .start(() -> {
+          try (SocketChannel connection = engine.accept()) {
+            connection.write(
+                ByteBuffer.wrap("HTTP/1.1 200 OK\r\n\r\n".getBytes(StandardCharsets.US_ASCII)));
+            // Let one call timeout elapse by making another call that times out.
+            assertUnanswered(() -> api.get("/version"));
+            connection.write(ByteBuffer.wrap("x".getBytes(StandardCharsets.US_ASCII)));
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        });
     try (EngineApi.Followed events = api.follow("/events")) {
       assertEquals('x', events.body().read());
     }

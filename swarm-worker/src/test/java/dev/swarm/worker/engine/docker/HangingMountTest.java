@@ -132,12 +132,11 @@ final class HangingMountTest {
       networks.remove(target.substring("/networks/".length()));
     }
     ArrayNode found = EngineApi.JSON.createArrayNode();
-    networks.forEach(
-        (name, network) -> {
-          if (target.contains("=n1") || target.contains(name)) {
-            found.add(network);
-          }
-        });
+    networks.forEach((name, network) -> {
+      if (target.contains("=n1") || target.contains(name)) {
+        found.add(network);
+      }
+    });
     return Reply.ok(found.toString());
   }
 
@@ -150,13 +149,12 @@ final class HangingMountTest {
     }
     if (request.is("GET", "/containers/json")) {
       ArrayNode found = EngineApi.JSON.createArrayNode();
-      states.forEach(
-          (id, state) -> {
-            if (target.contains("=" + id) || target.contains(networkOf.getOrDefault(id, id))) {
-              ObjectNode container = found.addObject().put("Id", id).put("State", state);
-              container.putObject("Labels").put(DockerVolumeStore.TASK_LABEL, id);
-            }
-          });
+      states.forEach((id, state) -> {
+        if (target.contains("=" + id) || target.contains(networkOf.getOrDefault(id, id))) {
+          ObjectNode container = found.addObject().put("Id", id).put("State", state);
+          container.putObject("Labels").put(DockerVolumeStore.TASK_LABEL, id);
+        }
+      });
       return Reply.ok(found.toString());
     }
     String id = target.split("[/?]", -1)[2];

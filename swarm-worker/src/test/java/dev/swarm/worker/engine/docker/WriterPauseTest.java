@@ -49,10 +49,9 @@ class WriterPauseTest {
               states.entrySet().stream()
                   .filter(
                       one -> request.target().contains("all=1") || !one.getValue().equals("exited"))
-                  .map(
-                      one ->
-                          "{'Id':'%s','State':'%s','Mounts':[{'Name':'data','RW':true}]}"
-                              .formatted(one.getKey(), one.getValue()))
+                  .map(one ->
+                      "{'Id':'%s','State':'%s','Mounts':[{'Name':'data','RW':true}]}"
+                          .formatted(one.getKey(), one.getValue()))
                   .collect(Collectors.joining(",", "[", "]"));
       case "create" -> body = "{'Id':'helper'}";
       case "helper/attach" -> body = "\1\0\0\0\0\0\0" + (char) PING.length() + PING;

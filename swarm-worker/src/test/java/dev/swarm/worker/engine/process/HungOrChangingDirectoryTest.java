@@ -40,18 +40,17 @@ final class HungOrChangingDirectoryTest {
     AtomicBoolean over = new AtomicBoolean();
     Thread other =
         Thread.ofPlatform()
-            .start(
-                () -> {
-                  try {
-                    while (!over.get()) {
-                      Path below = Files.createDirectories(directory.resolve("m/n"));
-                      Files.delete(below);
-                      Files.delete(below.getParent());
-                    }
-                  } catch (IOException e) {
-                    throw new AssertionError(e);
-                  }
-                });
+            .start(() -> {
+              try {
+                while (!over.get()) {
+                  Path below = Files.createDirectories(directory.resolve("m/n"));
+                  Files.delete(below);
+                  Files.delete(below.getParent());
+                }
+              } catch (IOException e) {
+                throw new AssertionError(e);
+              }
+            });
     try {
       for (int poll = 0; poll < 2000; poll++) {
         assertTrue(TaskCgroupManager.withGroupsBelow(directory).containsAll(lasting));

@@ -134,12 +134,11 @@ class DnsForwarderTest {
       }
     }
     try (FakeDnsServer server =
-        new FakeDnsServer(
-            query -> {
-              byte[] reply = DnsMessages.answer(query, "192.0.2.3");
-              reply[0]++; // a spoofed response with a wrong ID
-              return Optional.of(reply);
-            })) {
+        new FakeDnsServer(query -> {
+          byte[] reply = DnsMessages.answer(query, "192.0.2.3");
+          reply[0]++; // a spoofed response with a wrong ID
+          return Optional.of(reply);
+        })) {
       assertEquals(Rcode.SERVFAIL, ask(Transport.UDP, server).getRcode());
     }
   }
@@ -150,17 +149,15 @@ class DnsForwarderTest {
       throws Exception {
     CompletableFuture<Void> secondWasQueried = new CompletableFuture<>();
     try (FakeDnsServer slow =
-            new FakeDnsServer(
-                query -> {
-                  secondWasQueried.join();
-                  return Optional.of(DnsMessages.answer(query, "192.0.2.1"));
-                });
+            new FakeDnsServer(query -> {
+              secondWasQueried.join();
+              return Optional.of(DnsMessages.answer(query, "192.0.2.1"));
+            });
         FakeDnsServer fast =
-            new FakeDnsServer(
-                query -> {
-                  secondWasQueried.complete(null);
-                  return Optional.of(DnsMessages.answer(query, "192.0.2.2"));
-                })) {
+            new FakeDnsServer(query -> {
+              secondWasQueried.complete(null);
+              return Optional.of(DnsMessages.answer(query, "192.0.2.2"));
+            })) {
       assertEquals("192.0.2.1", given(ask(transport, slow, fast)));
     }
   }

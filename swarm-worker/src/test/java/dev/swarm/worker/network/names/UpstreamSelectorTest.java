@@ -48,15 +48,14 @@ class UpstreamSelectorTest {
             new DnsDefaults(proc.directory(), directory.resolve("resolv.conf"), new VirtualTime()),
             RESOLVER::equals)
         .of(new Elsewhere("overlay", Ipv4.of("10.0.1.5"), List.of(shape))).stream()
-            .map(
-                server ->
-                    server.address().getAddress().getHostAddress()
-                        + " from "
-                        + server
-                            .container()
-                            .map(path -> "container")
-                            .or(server::network)
-                            .orElse("host"))
+            .map(server ->
+                server.address().getAddress().getHostAddress()
+                    + " from "
+                    + server
+                        .container()
+                        .map(path -> "container")
+                        .or(server::network)
+                        .orElse("host"))
             .toList();
   }
 

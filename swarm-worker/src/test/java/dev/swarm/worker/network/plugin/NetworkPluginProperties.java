@@ -74,9 +74,8 @@ class NetworkPluginProperties {
             Arbitraries.of(NETWORKS),
             Arbitraries.of(ENDPOINTS),
             Arbitraries.integers().between(3, 5))
-        .as(
-            (forth, back, which, network, endpoint, host) ->
-                new Call(which == 0 ? back : forth, network, endpoint, host))
+        .as((forth, back, which, network, endpoint, host) ->
+            new Call(which == 0 ? back : forth, network, endpoint, host))
         .list()
         .ofMaxSize(40);
   }

@@ -45,12 +45,11 @@ class HostWritesTest {
       if (hostPath) {
         copy.allowHostWrites();
       }
-      copy.lastPass(
-          bytes -> {
-            if (!written.getAndSet(true)) {
-              write.run();
-            }
-          });
+      copy.lastPass(bytes -> {
+        if (!written.getAndSet(true)) {
+          write.run();
+        }
+      });
       copy.finish();
     }
   }

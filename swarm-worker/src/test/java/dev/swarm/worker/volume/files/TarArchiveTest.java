@@ -135,9 +135,8 @@ class TarArchiveTest {
     extractFromGnuTar("--format=pax", "--acls", ".");
     Map<String, Map<String, String>> expected = new TreeMap<>();
     TestTrees.xattrs(volume)
-        .forEach(
-            (path, xattrs) ->
-                expected.put(path, new TreeMap<>(xattrs).subMap("system.", "system/")));
+        .forEach((path, xattrs) ->
+            expected.put(path, new TreeMap<>(xattrs).subMap("system.", "system/")));
     assertEquals(expected, TestTrees.xattrs(copy));
   }
 

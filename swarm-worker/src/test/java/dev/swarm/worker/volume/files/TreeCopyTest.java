@@ -94,16 +94,15 @@ class TreeCopyTest {
   @Test
   void keepsEveryKindOfFileAndMetadata() throws Exception {
     TestTrees.populate(volume);
-    copyAround(
-        () -> {
-          Files.getFileAttributeView(volume.resolve("hard"), UserDefinedFileAttributeView.class)
-              .write("new", ByteBuffer.allocate(1));
-          try (Descriptor root = Descriptor.root(volume);
-              Descriptor file = root.pin("tail")) {
-            file.removeXattr("system.posix_acl_access");
-          }
-          TestTrees.run(volume, "touch", "program", "read-only");
-        });
+    copyAround(() -> {
+      Files.getFileAttributeView(volume.resolve("hard"), UserDefinedFileAttributeView.class)
+          .write("new", ByteBuffer.allocate(1));
+      try (Descriptor root = Descriptor.root(volume);
+          Descriptor file = root.pin("tail")) {
+        file.removeXattr("system.posix_acl_access");
+      }
+      TestTrees.run(volume, "touch", "program", "read-only");
+    });
     TestTrees.assertSparse(copy);
     assertEquals(Map.of("user.root", "\1"), TestTrees.xattrs(copy).get(""));
     if (TestTrees.ROOT) {
@@ -125,11 +124,10 @@ class TreeCopyTest {
       mapped.putLong(500_000, 1);
       FileTime time = Files.getLastModifiedTime(file);
       int bytes =
-          copyAround(
-              () -> {
-                mapped.putLong(500_000, 2);
-                Files.setLastModifiedTime(file, time); // a writeback may have intervened
-              });
+          copyAround(() -> {
+            mapped.putLong(500_000, 2);
+            Files.setLastModifiedTime(file, time); // a writeback may have intervened
+          });
       assertEquals(1, bytes / Manifest.BLOCK_BYTES);
     }
   }

@@ -95,11 +95,10 @@ final class ClusterAdoption {
           return adopt(machines, earlier);
         }
         ClusterRecord record =
-            earlier.orElseThrow(
-                () ->
-                    new IOException(
-                        "this machine has no unfinished 'swarm adopt --cluster': use the manager on"
-                            + " which it began"));
+            earlier.orElseThrow(() ->
+                new IOException(
+                    "this machine has no unfinished 'swarm adopt --cluster': use the manager on"
+                        + " which it began"));
         machines.connect(record);
         check(machines, record, earlier);
         if (flags.on("status")) {

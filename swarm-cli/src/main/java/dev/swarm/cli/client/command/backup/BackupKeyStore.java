@@ -42,12 +42,11 @@ final class BackupKeyStore {
    * {@code file}.
    */
   static String advice(String key, Optional<Path> file) {
-    return file.map(
-            kept ->
-                "A new encryption key was saved to "
-                    + kept
-                    + ". The backup cannot be restored without this key: store a copy elsewhere,"
-                    + " separately from the backups.\n")
+    return file.map(kept ->
+            "A new encryption key was saved to "
+                + kept
+                + ". The backup cannot be restored without this key: store a copy elsewhere,"
+                + " separately from the backups.\n")
         .orElse(
             "The key is shown only once, and the backup cannot be restored without it. Store it"
                 + " separately from the backup:\n\n"

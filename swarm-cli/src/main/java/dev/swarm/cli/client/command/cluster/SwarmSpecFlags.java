@@ -115,9 +115,8 @@ public final class SwarmSpecFlags {
         .value("autolock", Boolean::valueOf)
         .ifPresent(spec.getEncryptionConfigBuilder()::setAutoLockManagers);
     dataPathEncryption(flags)
-        .ifPresent(
-            value ->
-                spec.getAnnotationsBuilder().putLabels(DataPathEncryption.LABEL, value.text()));
+        .ifPresent(value ->
+            spec.getAnnotationsBuilder().putLabels(DataPathEncryption.LABEL, value.text()));
     applyCa(flags, spec.getCaConfigBuilder(), caCert);
   }
 

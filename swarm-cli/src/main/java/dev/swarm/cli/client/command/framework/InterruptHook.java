@@ -23,12 +23,11 @@ public final class InterruptHook implements AutoCloseable {
   /** Installs a hook that prints {@code message} on Ctrl-C and exits with {@code code}. */
   public static InterruptHook install(PrintStream out, Supplier<String> message, IntSupplier code) {
     Thread hook =
-        new Thread(
-            () -> {
-              out.print(message.get());
-              out.flush();
-              Runtime.getRuntime().halt(code.getAsInt());
-            });
+        new Thread(() -> {
+          out.print(message.get());
+          out.flush();
+          Runtime.getRuntime().halt(code.getAsInt());
+        });
     Runtime.getRuntime().addShutdownHook(hook);
     return new InterruptHook(hook);
   }

@@ -80,11 +80,10 @@ public final class HostInstaller {
     String machine = session.expectLine("machine");
     HostPlatform platform =
         HostPlatform.parse(machine)
-            .orElseThrow(
-                () ->
-                    new IOException(
-                        "cannot detect the platform of %s: unexpected uname output %s"
-                            .formatted(session.name(), TextSplitter.quoted(machine))));
+            .orElseThrow(() ->
+                new IOException(
+                    "cannot detect the platform of %s: unexpected uname output %s"
+                        .formatted(session.name(), TextSplitter.quoted(machine))));
     Duration ahead =
         Duration.ofSeconds(
             session.expectNumber("clock")

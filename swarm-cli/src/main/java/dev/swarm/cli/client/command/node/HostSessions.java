@@ -77,15 +77,14 @@ final class HostSessions implements Closeable {
       for (T item : items) {
         HostSession host = hostOf.apply(item);
         results.add(
-            threads.submit(
-                () -> {
-                  try {
-                    operation.run(host, item);
-                    return item;
-                  } catch (IOException e) {
-                    throw host.abort(e);
-                  }
-                }));
+            threads.submit(() -> {
+              try {
+                operation.run(host, item);
+                return item;
+              } catch (IOException e) {
+                throw host.abort(e);
+              }
+            }));
       }
     }
     List<Throwable> failures =

@@ -83,10 +83,8 @@ final class OverlayPathCheck {
         .path("ProblemDetails")
         .valueStream()
         .filter(problem -> List.of(kinds).contains(problem.path("Kind").asText()))
-        .map(
-            problem ->
-                Printable.of(
-                    problem.path("Summary").asText() + ": " + problem.path("Remedy").asText()))
+        .map(problem ->
+            Printable.of(problem.path("Summary").asText() + ": " + problem.path("Remedy").asText()))
         .collect(Collectors.joining("\n"));
   }
 

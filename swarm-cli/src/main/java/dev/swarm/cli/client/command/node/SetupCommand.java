@@ -172,9 +172,8 @@ public final class SetupCommand {
   private static Subnet pool(String text) {
     return Subnet.parse(text)
         .filter(pool -> pool.isIpv4() && pool.bits() <= POOL_BITS_MAX)
-        .orElseThrow(
-            () ->
-                new InvalidValueException(
-                    "an IPv4 subnet larger than /24, such as 10.20.0.0/16", text));
+        .orElseThrow(() ->
+            new InvalidValueException(
+                "an IPv4 subnet larger than /24, such as 10.20.0.0/16", text));
   }
 }

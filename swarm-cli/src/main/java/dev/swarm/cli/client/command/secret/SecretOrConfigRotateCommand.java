@@ -96,10 +96,8 @@ public final class SecretOrConfigRotateCommand {
         ServiceWaiter.await(
             commandContext,
             updates.stream()
-                .map(
-                    step ->
-                        ServiceWaiter.Watched.changed(
-                            step.getId(), step.getName(), step.getSince()))
+                .map(step ->
+                    ServiceWaiter.Watched.changed(step.getId(), step.getName(), step.getSince()))
                 .toList(),
             parsedFlags.on("quiet"));
     if (code == 0) {

@@ -48,10 +48,9 @@ public final class LabelSupportValidator {
     }
     Optional<String> added =
         LABELS.stream()
-            .filter(
-                label ->
-                    spec.getAnnotations().containsLabels(label)
-                        && !before.getAnnotations().containsLabels(label))
+            .filter(label ->
+                spec.getAnnotations().containsLabels(label)
+                    && !before.getAnnotations().containsLabels(label))
             .findFirst();
     if (CanaryPolicy.of(spec).count() > 0 && CanaryPolicy.of(before).count() == 0) {
       commandContext.require(ClusterFeature.CANARIES, "set --update-canary");

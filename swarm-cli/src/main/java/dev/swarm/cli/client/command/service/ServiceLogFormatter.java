@@ -132,16 +132,15 @@ public final class ServiceLogFormatter {
 
   private static String extra(Map<String, String> details) {
     StringBuilder extra = new StringBuilder();
-    details.forEach(
-        (key, value) -> {
-          if (!key.equals(NODE) && !key.equals(SERVICE) && !key.equals(TASK) && !key.isEmpty()) {
-            extra
-                .append(extra.isEmpty() ? "" : ",")
-                .append(Printable.of(key))
-                .append('=')
-                .append(Printable.of(value));
-          }
-        });
+    details.forEach((key, value) -> {
+      if (!key.equals(NODE) && !key.equals(SERVICE) && !key.equals(TASK) && !key.isEmpty()) {
+        extra
+            .append(extra.isEmpty() ? "" : ",")
+            .append(Printable.of(key))
+            .append('=')
+            .append(Printable.of(value));
+      }
+    });
     return extra.append(' ').toString();
   }
 

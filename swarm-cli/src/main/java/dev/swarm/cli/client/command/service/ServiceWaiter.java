@@ -49,10 +49,9 @@ public final class ServiceWaiter {
           ServiceProgress progress =
               reader
                   .read(service.request())
-                  .orElseGet(
-                      () ->
-                          ServiceConvergence.ofRemoved(
-                              service.request().getServiceId(), service.name()));
+                  .orElseGet(() ->
+                      ServiceConvergence.ofRemoved(
+                          service.request().getServiceId(), service.name()));
           printer.show(progress.toBuilder().setName(service.name()).build(), services.size() == 1);
           Progress.State state = progress.getProgress().getState();
           if (state != Progress.State.WAITING || progress.getAwaitsUser()) {
@@ -70,13 +69,12 @@ public final class ServiceWaiter {
 
   static String interruptMessage(List<Watched> open) {
     return open.stream()
-        .map(
-            service ->
-                "Service "
-                    + service.name()
-                    + " continues in the background; run 'swarm service ps "
-                    + service.name()
-                    + "' to check its progress.\n")
+        .map(service ->
+            "Service "
+                + service.name()
+                + " continues in the background; run 'swarm service ps "
+                + service.name()
+                + "' to check its progress.\n")
         .collect(Collectors.joining("", "\n", ""));
   }
 }

@@ -36,10 +36,9 @@ final class MaintenanceFlags {
     }
     parsedFlags
         .value("rebalance-after", MaintenanceFlags::delay)
-        .ifPresent(
-            delay ->
-                SchedulingLabelFlags.setLabel(
-                    spec, AutoRebalance.LABEL, delay.equals("never") ? "" : delay));
+        .ifPresent(delay ->
+            SchedulingLabelFlags.setLabel(
+                spec, AutoRebalance.LABEL, delay.equals("never") ? "" : delay));
   }
 
   /** Without the label, an embedded service may be rebalanced by default. */

@@ -50,13 +50,12 @@ final class ScheduleFlags {
     for (String flag : List.of("schedule-deadline", "schedule-time-limit")) {
       var _ = flags.value(flag, text -> text.equals(NONE) ? 0 : DurationParser.parseNanos(text));
     }
-    LABELS.forEach(
-        (flag, label) -> {
-          if (flags.has(flag)) {
-            String value = flags.text(flag);
-            SchedulingLabelFlags.setLabel(spec, label, value.equals(NONE) ? "" : value);
-          }
-        });
+    LABELS.forEach((flag, label) -> {
+      if (flags.has(flag)) {
+        String value = flags.text(flag);
+        SchedulingLabelFlags.setLabel(spec, label, value.equals(NONE) ? "" : value);
+      }
+    });
     if (flags.has("schedule-suspended")) {
       SchedulingLabelFlags.setLabel(
           spec, Schedule.SUSPENDED_LABEL, flags.on("schedule-suspended") ? "true" : "");

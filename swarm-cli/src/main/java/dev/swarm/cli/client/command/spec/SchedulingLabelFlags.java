@@ -121,13 +121,11 @@ final class SchedulingLabelFlags {
       Set<String> entries = new LinkedHashSet<>(names(List.of(spec.getLabelsOrDefault(label, ""))));
       // Only a domain's entry can continue with a path or a port.
       names(flag.removed())
-          .forEach(
-              start ->
-                  entries.removeIf(
-                      entry ->
-                          entry.equals(start)
-                              || entry.startsWith(start + "/")
-                              || entry.startsWith(start + ":")));
+          .forEach(start ->
+              entries.removeIf(entry ->
+                  entry.equals(start)
+                      || entry.startsWith(start + "/")
+                      || entry.startsWith(start + ":")));
       entries.addAll(names(flag.added()));
       setLabel(spec, label, String.join(",", entries));
     }

@@ -128,16 +128,15 @@ public final class ComposeCopyCommand {
     boolean into = path.endsWith("/") || isDirectory(context, target, path);
     String name = lastName(into ? source.replace(File.separatorChar, '/') : path);
     try (InputStream archive =
-        PipedContent.of(
-            out -> {
-              TarEncoder tar = new TarEncoder(out, false);
-              LocalTree.archive(
-                  Path.of(source),
-                  name.matches("\\.{0,2}") ? "" : LocalTree.bytes(Path.of(name)),
-                  List.of(),
-                  tar);
-              tar.finish();
-            })) {
+        PipedContent.of(out -> {
+          TarEncoder tar = new TarEncoder(out, false);
+          LocalTree.archive(
+              Path.of(source),
+              name.matches("\\.{0,2}") ? "" : LocalTree.bytes(Path.of(name)),
+              List.of(),
+              tar);
+          tar.finish();
+        })) {
       return exec(
           context,
           archive,

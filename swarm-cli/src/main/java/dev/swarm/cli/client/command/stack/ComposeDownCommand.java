@@ -99,9 +99,8 @@ public final class ComposeDownCommand {
     }
     project
         .file()
-        .ifPresent(
-            file ->
-                ProjectCopies.differences(file, project.stack(), cluster).forEach(cluster::warn));
+        .ifPresent(file ->
+            ProjectCopies.differences(file, project.stack(), cluster).forEach(cluster::warn));
     if (whole) {
       HeldNameRelease.await(cluster::volumes, new DaemonPoller(context, "the project")::pause);
     }

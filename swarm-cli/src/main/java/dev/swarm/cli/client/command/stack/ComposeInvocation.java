@@ -101,11 +101,10 @@ public record ComposeInvocation(CommandContext context, ParsedFlags flags, Input
   static List<Flag> flags(List<Flag> own) {
     return Stream.concat(
             PROJECT_FLAGS.stream()
-                .map(
-                    flag ->
-                        own.stream().anyMatch(other -> other.letter() == flag.letter())
-                            ? flag.withLetter('\0')
-                            : flag),
+                .map(flag ->
+                    own.stream().anyMatch(other -> other.letter() == flag.letter())
+                        ? flag.withLetter('\0')
+                        : flag),
             own.stream())
         .toList();
   }

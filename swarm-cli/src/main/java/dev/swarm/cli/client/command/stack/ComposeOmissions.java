@@ -24,12 +24,11 @@ final class ComposeOmissions {
   record Rule(String names, Treatment treatment, String instead) {
     Stream<Flag> flags() {
       return Stream.of(names.split(" ", -1))
-          .map(
-              text -> {
-                String name = text.replaceAll("^./|=$", "");
-                Flag flag = text.endsWith("=") ? Flag.list(name, "", "") : Flag.toggle(name, "");
-                return text.charAt(1) == '/' ? flag.withLetter(text.charAt(0)) : flag;
-              });
+          .map(text -> {
+            String name = text.replaceAll("^./|=$", "");
+            Flag flag = text.endsWith("=") ? Flag.list(name, "", "") : Flag.toggle(name, "");
+            return text.charAt(1) == '/' ? flag.withLetter(text.charAt(0)) : flag;
+          });
     }
   }
 

@@ -96,13 +96,12 @@ public final class ComposeProjectCommands {
     }
     ComposeFile file =
         new ComposeInvocation(context, flags)
-            .read(
-                reader -> {
-                  services.forEach(reader.rebuild(words)::service);
-                  if (!flags.on("with-dependencies")) {
-                    reader.withoutDependencies();
-                  }
-                });
+            .read(reader -> {
+              services.forEach(reader.rebuild(words)::service);
+              if (!flags.on("with-dependencies")) {
+                reader.withoutDependencies();
+              }
+            });
     RemoteProjectCluster cluster =
         new RemoteProjectCluster(context, ComposeInvocation.nameOf(file), flags, true);
     cluster.prefetch();

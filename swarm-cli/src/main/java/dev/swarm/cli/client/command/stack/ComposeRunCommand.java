@@ -102,10 +102,9 @@ public final class ComposeRunCommand {
             flags, operands.subList(1, operands.size()), context.clientEnvironment().environment());
     ComposeInvocation compose = new ComposeInvocation(withoutStandardOutput(context), flags);
     ComposeFile file =
-        compose.read(
-            reader ->
-                (flags.on("no-deps") ? reader.withoutDependencies() : reader)
-                    .service(operands.getFirst()));
+        compose.read(reader ->
+            (flags.on("no-deps") ? reader.withoutDependencies() : reader)
+                .service(operands.getFirst()));
     if (flags.has("name")) {
       ProjectJob.checkName(file, flags.text("name"));
     }
@@ -226,20 +225,15 @@ public final class ComposeRunCommand {
   private static ServiceSpec withLogin(ServiceSpec planned, DeployRequest request) {
     ServiceSpec.Builder spec = planned.toBuilder();
     request.getSpec().getServicesList().stream()
-        .filter(
-            each ->
-                each.getSpec()
-                    .getAnnotations()
-                    .getName()
-                    .equals(planned.getAnnotations().getName()))
+        .filter(each ->
+            each.getSpec().getAnnotations().getName().equals(planned.getAnnotations().getName()))
         .map(StackService::getRegistryAuth)
         .filter(auth -> !auth.isEmpty())
-        .forEach(
-            auth ->
-                spec.getTaskBuilder()
-                    .getContainerBuilder()
-                    .getPullOptionsBuilder()
-                    .setRegistryAuth(auth));
+        .forEach(auth ->
+            spec.getTaskBuilder()
+                .getContainerBuilder()
+                .getPullOptionsBuilder()
+                .setRegistryAuth(auth));
     return spec.build();
   }
 }

@@ -101,10 +101,9 @@ public final class ComposeServiceCommands {
     }
     if (flags.on("services")) {
       services.stream()
-          .filter(
-              service ->
-                  (flags.on("all") && statuses.isEmpty())
-                      || serviceIds.contains(Named.of(service).id()))
+          .filter(service ->
+              (flags.on("all") && statuses.isEmpty())
+                  || serviceIds.contains(Named.of(service).id()))
           .map(service -> ComposeInvocation.shortName(stack, service))
           .forEach(compose.context()::line);
     } else {

@@ -75,11 +75,10 @@ public final class ComposeStopCommands {
     running.stream()
         .filter(service -> !ProjectStops.canStop(service.getSpec()))
         .map(project::shortName)
-        .forEach(
-            job ->
-                context.warn(
-                    "%1$s: a job cannot be stopped; remove it with 'swarm compose rm --stop %1$s'"
-                        .formatted(job)));
+        .forEach(job ->
+            context.warn(
+                "%1$s: a job cannot be stopped; remove it with 'swarm compose rm --stop %1$s'"
+                    .formatted(job)));
     return 0;
   }
 

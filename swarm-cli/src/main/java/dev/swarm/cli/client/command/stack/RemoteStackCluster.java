@@ -153,11 +153,10 @@ class RemoteStackCluster implements StackCluster {
   public Optional<String> dataId(DataKind kind, String name) {
     ApiObjectIdResolver ids = new ApiObjectIdResolver(context.api());
     return Optional.ofNullable(
-        unchecked(
-                () ->
-                    kind == DataKind.DATA_KIND_SECRET
-                        ? ids.secretIds(List.of(name))
-                        : ids.configIds(List.of(name)))
+        unchecked(() ->
+                kind == DataKind.DATA_KIND_SECRET
+                    ? ids.secretIds(List.of(name))
+                    : ids.configIds(List.of(name)))
             .get(name));
   }
 
@@ -207,9 +206,8 @@ class RemoteStackCluster implements StackCluster {
       // The version also changes when an earlier update ends, which leaves the spec valid.
       return send(
           service(old.name())
-              .filter(
-                  now ->
-                      e.rejection().kind() == Rejection.Kind.STALE && now.spec().equals(old.spec()))
+              .filter(now ->
+                  e.rejection().kind() == Rejection.Kind.STALE && now.spec().equals(old.spec()))
               .orElseThrow(() -> e),
           spec);
     }
@@ -245,11 +243,10 @@ class RemoteStackCluster implements StackCluster {
   @Override
   public void remove(Service service) throws RejectedException {
     var _ =
-        orRejected(
-            () -> {
-              context.api().delete(RequestTarget.of("services", service.id().value()));
-              return service;
-            });
+        orRejected(() -> {
+          context.api().delete(RequestTarget.of("services", service.id().value()));
+          return service;
+        });
   }
 
   @Override

@@ -42,13 +42,12 @@ final class RemoteStackPlanner {
       return StackPlans.withPrediction(plan, Prediction.newBuilder().setFits(true).build());
     }
     Optional<JsonNode> simulated =
-        StackRequests.ifFound(
-            () ->
-                context
-                    .api()
-                    .post(
-                        RequestTarget.of("swarm", "whatif"),
-                        WhatIfJsonMappings.REQUEST.write(preview.changes())));
+        StackRequests.ifFound(() ->
+            context
+                .api()
+                .post(
+                    RequestTarget.of("swarm", "whatif"),
+                    WhatIfJsonMappings.REQUEST.write(preview.changes())));
     return StackPlans.withPrediction(
         plan,
         simulated.isPresent()
@@ -60,10 +59,9 @@ final class RemoteStackPlanner {
   private static Prediction estimate(CommandContext context, StackPlan plan) throws IOException {
     Map<String, TaskChange.Kind> effects = new HashMap<>();
     plan.getServicesList()
-        .forEach(
-            service ->
-                StackPlans.effectOnTasks(service)
-                    .ifPresent(kind -> effects.put(service.getName(), kind)));
+        .forEach(service ->
+            StackPlans.effectOnTasks(service)
+                .ifPresent(kind -> effects.put(service.getName(), kind)));
     Prediction.Builder prediction =
         Prediction.newBuilder()
             .setIncomplete(true)

@@ -90,13 +90,12 @@ final class RemoteStackPreview extends RemoteStackCluster {
   @Override
   public Service update(Service old, ServiceSpec spec) throws RejectedException {
     Service next =
-        StackRequests.orRejected(
-            () -> {
-              PortHostIpSupportValidator.require(context, spec);
-              SecretVariableSupportValidator.require(context, spec);
-              LabelSupportValidator.require(context, spec, old.spec());
-              return old.withSpec(spec, Endpoint.getDefaultInstance(), 0, Optional.empty());
-            });
+        StackRequests.orRejected(() -> {
+          PortHostIpSupportValidator.require(context, spec);
+          SecretVariableSupportValidator.require(context, spec);
+          LabelSupportValidator.require(context, spec, old.spec());
+          return old.withSpec(spec, Endpoint.getDefaultInstance(), 0, Optional.empty());
+        });
     changes.addServices(spec);
     services.put(next.name(), next);
     return next;

@@ -29,11 +29,8 @@ record SecretOrConfigApplier(CommandContext context, ApplyDataRequest request) {
             : SecretAndConfigJsonMappings.CONFIG_SPEC.write(request.getConfig());
     RequestTarget target = RequestTarget.of(kind.noun() + "s", "apply");
     Optional<JsonNode> reply =
-        StackRequests.ifFound(
-            () ->
-                context
-                    .api()
-                    .post(request.getDryRun() ? target.with("dryRun", "1") : target, spec));
+        StackRequests.ifFound(() ->
+            context.api().post(request.getDryRun() ? target.with("dryRun", "1") : target, spec));
     return reply.isPresent()
         ? RevisionJsonMappings.APPLIED.readResponse(ApplyDataResponse.class, reply.get())
         : withoutVersions(kind, spec).build();

@@ -36,11 +36,10 @@ public final class StackHistoryCommand {
     OptionalLong wanted = StackRollbackCommand.revision(operands);
     String format = parsedFlags.text("format");
     JsonNode revisions =
-        StackRequests.ifFound(
-                () ->
-                    commandContext
-                        .api()
-                        .get(new StackRequests(commandContext, stack.name()).revisions()))
+        StackRequests.ifFound(() ->
+                commandContext
+                    .api()
+                    .get(new StackRequests(commandContext, stack.name()).revisions()))
             .orElseThrow(
                 () -> new IOException("this swarm keeps no stack revisions: upgrade all managers"));
     if (revisions.isEmpty()) {

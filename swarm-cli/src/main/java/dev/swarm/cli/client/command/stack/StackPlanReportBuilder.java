@@ -54,9 +54,8 @@ final class StackPlanReportBuilder {
     }
     ArrayNode services = report.putArray("Services");
     plan.getServicesList()
-        .forEach(
-            service ->
-                addService(entry(services, service.getName(), service.getAction()), service));
+        .forEach(service ->
+            addService(entry(services, service.getName(), service.getAction()), service));
     ArrayNode volumes = report.putArray("Volumes");
     for (StackPlan.Volume volume : plan.getVolumesList()) {
       ObjectNode entry =
@@ -93,12 +92,11 @@ final class StackPlanReportBuilder {
             SecretAndConfigJsonMappings.CONFIG.readResponse(Config.class, stored).getSpec();
         stack.getConfigsList().stream()
             .filter(after -> after.getAnnotations().getName().equals(object.getName()))
-            .forEach(
-                after ->
-                    addLines(
-                        entry.putArray("Lines"),
-                        before.getData().toStringUtf8(),
-                        after.getData().toStringUtf8()));
+            .forEach(after ->
+                addLines(
+                    entry.putArray("Lines"),
+                    before.getData().toStringUtf8(),
+                    after.getData().toStringUtf8()));
       }
     }
   }

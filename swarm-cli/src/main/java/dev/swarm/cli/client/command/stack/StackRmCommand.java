@@ -72,13 +72,12 @@ public final class StackRmCommand {
     StackResourceFetcher selection = new StackResourceFetcher(commandContext, stackNamespace);
     // This also ends a running deploy, which could otherwise create objects after the listing.
     var _ =
-        StackRequests.ifFound(
-            () -> {
-              commandContext
-                  .api()
-                  .delete(new StackRequests(commandContext, stackNamespace.name()).revisions());
-              return true;
-            });
+        StackRequests.ifFound(() -> {
+          commandContext
+              .api()
+              .delete(new StackRequests(commandContext, stackNamespace.name()).revisions());
+          return true;
+        });
     Map<String, List<JsonNode>> found = new LinkedHashMap<>();
     for (String kind : KINDS) {
       List<JsonNode> objects = new ArrayList<>();
@@ -173,10 +172,9 @@ public final class StackRmCommand {
             // The tasks of a later deploy of the stack do not stop.
             () ->
                 TaskJsonMappings.TASK.readResponses(Task.class, selection.all("tasks")).stream()
-                    .filter(
-                        task ->
-                            removed.contains(task.getServiceId())
-                                || task.getDesiredState() == TaskState.REMOVE)
+                    .filter(task ->
+                        removed.contains(task.getServiceId())
+                            || task.getDesiredState() == TaskState.REMOVE)
                     .toList(),
             tasks -> poller.explain(display, NodeProgress.stopped(tasks)));
   }

@@ -135,10 +135,8 @@ public final class AlertCommands {
               SilenceRequest.newBuilder()
                   .setLength(
                       duration(flags, "for")
-                          .orElseThrow(
-                              () ->
-                                  UsageError.conflict(
-                                      "a silence needs a length, such as --for 2h")));
+                          .orElseThrow(() ->
+                              UsageError.conflict("a silence needs a length, such as --for 2h")));
           if (operands.contains("")) {
             throw UsageError.conflict(
                 "the receiver's name is empty: omit it to silence all receivers");

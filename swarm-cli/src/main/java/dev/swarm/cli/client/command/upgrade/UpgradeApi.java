@@ -98,14 +98,13 @@ final class UpgradeApi {
     return health
         .path("Services")
         .valueStream()
-        .map(
-            service ->
-                new Replicas(
-                    service.path("Name").asText(),
-                    service.path("DesiredTasks").asLong(),
-                    service.path("RunningTasks").asLong(),
-                    service.path("CrashLooping").asBoolean(),
-                    fenced.contains(service.path("Name").asText())))
+        .map(service ->
+            new Replicas(
+                service.path("Name").asText(),
+                service.path("DesiredTasks").asLong(),
+                service.path("RunningTasks").asLong(),
+                service.path("CrashLooping").asBoolean(),
+                fenced.contains(service.path("Name").asText())))
         .toList();
   }
 
@@ -129,14 +128,13 @@ final class UpgradeApi {
   }
 
   Operations operations() throws IOException {
-    return poller.retry(
-        () -> {
-          int level = context.featureLevel();
-          return new Operations(
-              level >= ClusterFeature.BACKUPS.level() && isBackupRunning(),
-              find("swarm", "maintenance").path("State").asText().equals("running"),
-              level >= ClusterFeature.DEPLOYS.level() ? deployingStacks() : List.of());
-        });
+    return poller.retry(() -> {
+      int level = context.featureLevel();
+      return new Operations(
+          level >= ClusterFeature.BACKUPS.level() && isBackupRunning(),
+          find("swarm", "maintenance").path("State").asText().equals("running"),
+          level >= ClusterFeature.DEPLOYS.level() ? deployingStacks() : List.of());
+    });
   }
 
   private boolean isBackupRunning() throws IOException {

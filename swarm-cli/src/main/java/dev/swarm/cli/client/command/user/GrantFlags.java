@@ -17,20 +17,19 @@ final class GrantFlags {
 
   static Stream<Flag> granting(String suffix) {
     return Stream.of(Grant.values())
-        .map(
-            kind ->
-                Flag.list(
-                    kind.noun() + suffix,
-                    "list",
-                    switch (kind) {
-                      case STACK -> "Let a deployer operate a stack; * matches any characters";
-                      case SETTING -> "Allow a deployer a denied setting, such as ulimits=memlock";
-                      case VOLUME ->
-                          "Let a deployer use a volume, cluster:VOLUME or group:GROUP outside its"
-                              + " stacks";
-                      case NETWORK, SECRET, CONFIG ->
-                          "Let a deployer use a " + kind.noun() + " outside its stacks";
-                    }));
+        .map(kind ->
+            Flag.list(
+                kind.noun() + suffix,
+                "list",
+                switch (kind) {
+                  case STACK -> "Let a deployer operate a stack; * matches any characters";
+                  case SETTING -> "Allow a deployer a denied setting, such as ulimits=memlock";
+                  case VOLUME ->
+                      "Let a deployer use a volume, cluster:VOLUME or group:GROUP outside its"
+                          + " stacks";
+                  case NETWORK, SECRET, CONFIG ->
+                      "Let a deployer use a " + kind.noun() + " outside its stacks";
+                }));
   }
 
   static Stream<Flag> removing() {

@@ -71,12 +71,11 @@ public record QueryFilters(Map<String, List<String>> values) {
     if (node.isObject()) {
       node.properties().forEach(e -> values.add(requireBoolean(name, e.getKey(), e.getValue())));
     } else if (node.isArray()) {
-      node.forEach(
-          value -> {
-            if (!value.isNull()) {
-              values.add(requireText(name, value));
-            }
-          });
+      node.forEach(value -> {
+        if (!value.isNull()) {
+          values.add(requireText(name, value));
+        }
+      });
     } else if (!node.isNull()) {
       throw ApiErrorException.badRequest(
           "invalid filter '" + name + "': its values must be a list of strings");
@@ -138,19 +137,17 @@ public record QueryFilters(Map<String, List<String>> values) {
     EnumJsonConverter names = EnumJsonConverter.of(type);
     return get(name).stream()
         .filter(value -> !value.isEmpty())
-        .mapToInt(
-            value ->
-                names
-                    .find(value)
-                    .orElseThrow(
-                        () ->
-                            ApiErrorException.badRequest(
-                                "invalid "
-                                    + name
-                                    + " filter: '"
-                                    + value
-                                    + "', must be one of "
-                                    + names.choices()))
-                    .getNumber());
+        .mapToInt(value ->
+            names
+                .find(value)
+                .orElseThrow(() ->
+                    ApiErrorException.badRequest(
+                        "invalid "
+                            + name
+                            + " filter: '"
+                            + value
+                            + "', must be one of "
+                            + names.choices()))
+                .getNumber());
   }
 }

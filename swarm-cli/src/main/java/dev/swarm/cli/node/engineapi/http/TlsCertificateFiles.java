@@ -104,11 +104,10 @@ public record TlsCertificateFiles(Optional<Path> ca, Path cert, Path key) {
 
   private void reload(SslContextFactory running, SslContextFactory fresh) throws IOException {
     try {
-      running.reload(
-          factory -> {
-            factory.setKeyStore(fresh.getKeyStore());
-            factory.setTrustStore(fresh.getTrustStore());
-          });
+      running.reload(factory -> {
+        factory.setKeyStore(fresh.getKeyStore());
+        factory.setTrustStore(fresh.getTrustStore());
+      });
     } catch (Exception e) {
       throw new IOException("the certificate in " + cert + " cannot be used: " + Reason.of(e), e);
     }

@@ -50,18 +50,16 @@ public final class VerboseNetworkInspectBuilder {
   private void services(ObjectNode out, List<Task> tasks) {
     services.values().stream()
         .sorted(Comparator.comparing(VerboseNetworkInspectBuilder::name))
-        .forEach(
-            service ->
-                virtualIp(service).ifPresent(ip -> service(out, name(service), ip, service)));
+        .forEach(service ->
+            virtualIp(service).ifPresent(ip -> service(out, name(service), ip, service)));
     tasks.stream()
         .filter(task -> task.getStatus().getStateValue() >= TaskState.ASSIGNED_VALUE)
         .filter(task -> task.getStatus().getStateValue() <= TaskState.RUNNING_VALUE)
         .sorted(Comparator.comparingLong(Task::getSlot).thenComparing(Task::getId))
-        .forEach(
-            task ->
-                task.getNetworksList().stream()
-                    .filter(this::isHere)
-                    .forEach(attachment -> task(out, task, attachment)));
+        .forEach(task ->
+            task.getNetworksList().stream()
+                .filter(this::isHere)
+                .forEach(attachment -> task(out, task, attachment)));
   }
 
   private ObjectNode service(ObjectNode out, String name, String virtualIp, Service service) {
@@ -71,11 +69,10 @@ public final class VerboseNetworkInspectBuilder {
     if (network.getSpec().getIngress()) {
       service.getEndpoint().getPortsList().stream()
           .filter(port -> port.getPublishMode() == PortConfig.PublishMode.INGRESS)
-          .forEach(
-              port ->
-                  ports.add(
-                      "Target: %d, Publish: %d"
-                          .formatted(port.getTargetPort(), port.getPublishedPort())));
+          .forEach(port ->
+              ports.add(
+                  "Target: %d, Publish: %d"
+                      .formatted(port.getTargetPort(), port.getPublishedPort())));
     }
     entry.put("LocalLBIndex", 0);
     entry.putArray("Tasks");

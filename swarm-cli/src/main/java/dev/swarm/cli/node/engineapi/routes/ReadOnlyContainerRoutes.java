@@ -93,17 +93,16 @@ final class ReadOnlyContainerRoutes {
       return longer.size() < paths.size() ? value : NullNode.getInstance();
     }
     ObjectNode kept = JsonNodeFactory.instance.objectNode();
-    value.forEachEntry(
-        (key, inner) -> {
-          List<List<String>> below =
-              longer.stream()
-                  .filter(path -> path.getFirst().equals("*") || path.getFirst().equals(key))
-                  .map(path -> path.subList(1, path.size()))
-                  .toList();
-          if (!below.isEmpty()) {
-            kept.set(key, only(below, inner));
-          }
-        });
+    value.forEachEntry((key, inner) -> {
+      List<List<String>> below =
+          longer.stream()
+              .filter(path -> path.getFirst().equals("*") || path.getFirst().equals(key))
+              .map(path -> path.subList(1, path.size()))
+              .toList();
+      if (!below.isEmpty()) {
+        kept.set(key, only(below, inner));
+      }
+    });
     return kept;
   }
 }

@@ -88,18 +88,17 @@ public final class UserConnections {
 
   /** Forgets closed connections, and closes those whose manager no longer reports revocations. */
   void prune() {
-    open.forEach(
-        (connection, watched) -> {
-          if (!connection.isOpen()
-              || !users
-                  .get()
-                  .map(ManagerUsers::authenticator)
-                  .equals(Optional.of(watched.authenticator()))) {
-            connection.close();
-            watched.watch().cancel();
-            open.remove(connection, watched);
-          }
-        });
+    open.forEach((connection, watched) -> {
+      if (!connection.isOpen()
+          || !users
+              .get()
+              .map(ManagerUsers::authenticator)
+              .equals(Optional.of(watched.authenticator()))) {
+        connection.close();
+        watched.watch().cancel();
+        open.remove(connection, watched);
+      }
+    });
   }
 
   private static EndPoint endPoint(Request request) {

@@ -64,13 +64,12 @@ public final class UserPort implements AutoCloseable {
   public void start(Server server) {
     server
         .getThreadPool()
-        .execute(
-            () -> {
-              do {
-                reconcile();
-                connections.prune();
-              } while (pause(isOpen() ? CHECK_PERIOD : CLOSED_CHECK_PERIOD));
-            });
+        .execute(() -> {
+          do {
+            reconcile();
+            connections.prune();
+          } while (pause(isOpen() ? CHECK_PERIOD : CLOSED_CHECK_PERIOD));
+        });
   }
 
   private synchronized boolean isOpen() {

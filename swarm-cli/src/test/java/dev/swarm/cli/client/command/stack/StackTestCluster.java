@@ -136,12 +136,11 @@ final class StackTestCluster implements AutoCloseable {
     @Override
     public CompletionStage<EngineOffer> describe() {
       return super.describe()
-          .thenApply(
-              offer -> {
-                var engine = offer.engine().toBuilder();
-                engine.addPluginsBuilder().setType("Network").setName("overlay");
-                return new EngineOffer(offer.platform(), offer.resources(), engine.build());
-              });
+          .thenApply(offer -> {
+            var engine = offer.engine().toBuilder();
+            engine.addPluginsBuilder().setType("Network").setName("overlay");
+            return new EngineOffer(offer.platform(), offer.resources(), engine.build());
+          });
     }
 
     @Override

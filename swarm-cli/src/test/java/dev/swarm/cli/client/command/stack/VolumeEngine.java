@@ -40,12 +40,11 @@ final class VolumeEngine extends ForwardingEngine {
   @Override
   public CompletionStage<EngineOffer> describe() {
     return super.describe()
-        .thenApply(
-            offer ->
-                new EngineOffer(
-                    offer.platform(),
-                    offer.resources(),
-                    offer.engine().toBuilder().addPlugins(ProjectLabels.PLUGIN).build()));
+        .thenApply(offer ->
+            new EngineOffer(
+                offer.platform(),
+                offer.resources(),
+                offer.engine().toBuilder().addPlugins(ProjectLabels.PLUGIN).build()));
   }
 
   @Override

@@ -18,9 +18,8 @@ record Comparison(Map<String, String> docker, Map<String, String> swarm) {
   String unexplained() {
     return differing()
         .filter(path -> reason(path).isEmpty())
-        .map(
-            path ->
-                "  %s: Docker %s, Swarm %s%n".formatted(path, docker.get(path), swarm.get(path)))
+        .map(path ->
+            "  %s: Docker %s, Swarm %s%n".formatted(path, docker.get(path), swarm.get(path)))
         .collect(Collectors.joining());
   }
 
@@ -49,11 +48,10 @@ record Comparison(Map<String, String> docker, Map<String, String> swarm) {
   private boolean isSettled() {
     return Stream.of(docker, swarm)
             .flatMap(facts -> facts.entrySet().stream())
-            .noneMatch(
-                fact ->
-                    fact.getKey().endsWith("/UpdateStatus/State")
-                        && RUNNING_UPDATES.contains(fact.getValue())
-                        && !isOfJob(fact.getKey()))
+            .noneMatch(fact ->
+                fact.getKey().endsWith("/UpdateStatus/State")
+                    && RUNNING_UPDATES.contains(fact.getValue())
+                    && !isOfJob(fact.getKey()))
         && docker.keySet().stream().noneMatch(path -> path.endsWith(CRASH_PENDING))
         && docker.keySet().stream().allMatch(this::hasItsTasks);
   }

@@ -52,10 +52,8 @@ final class EngineApiDifferentialIT {
   private static LongStream seeds() {
     return Stream.of(System.getProperty("api.seeds", TestSuite.FULL ? "1-12" : "1-2").split(","))
         .map(range -> range.split("-"))
-        .flatMapToLong(
-            ends ->
-                LongStream.rangeClosed(
-                    Long.parseLong(ends[0]), Long.parseLong(ends[ends.length - 1])));
+        .flatMapToLong(ends ->
+            LongStream.rangeClosed(Long.parseLong(ends[0]), Long.parseLong(ends[ends.length - 1])));
   }
 
   /** Writes the seed's result file, and returns the failure, if any. */

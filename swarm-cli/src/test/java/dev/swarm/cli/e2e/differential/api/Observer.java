@@ -36,30 +36,27 @@ final class Observer {
     this.withNode = withNode;
     eventsBefore = side.events().size();
     objects()
-        .forEach(
-            (path, object) -> {
-              versionsBefore.put(path, object.at("/Version/Index").asLong());
-              if (path.startsWith("services/")) {
-                tasksBefore.put(path, ids(tasks(object), "running"));
-              }
-            });
+        .forEach((path, object) -> {
+          versionsBefore.put(path, object.at("/Version/Index").asLong());
+          if (path.startsWith("services/")) {
+            tasksBefore.put(path, ids(tasks(object), "running"));
+          }
+        });
   }
 
   Map<String, String> observe() {
     Map<String, String> facts = new TreeMap<>();
     objects()
-        .forEach(
-            (path, object) -> {
-              flatten(path, object, facts);
-              long version = object.at("/Version/Index").asLong();
-              facts.put(path + "/fits 32 bits", String.valueOf(version <= Integer.MAX_VALUE));
-              facts.put(
-                  path + "/raised",
-                  String.valueOf(version > versionsBefore.getOrDefault(path, 0L)));
-              if (path.startsWith("services/")) {
-                describeTasks(path, object, facts);
-              }
-            });
+        .forEach((path, object) -> {
+          flatten(path, object, facts);
+          long version = object.at("/Version/Index").asLong();
+          facts.put(path + "/fits 32 bits", String.valueOf(version <= Integer.MAX_VALUE));
+          facts.put(
+              path + "/raised", String.valueOf(version > versionsBefore.getOrDefault(path, 0L)));
+          if (path.startsWith("services/")) {
+            describeTasks(path, object, facts);
+          }
+        });
     List<JsonNode> events = side.events();
     events.subList(eventsBefore, events.size()).forEach(event -> describeEvent(event, facts));
     return facts;

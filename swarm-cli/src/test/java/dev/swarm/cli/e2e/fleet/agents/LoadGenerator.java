@@ -79,11 +79,10 @@ public final class LoadGenerator {
     if (LoggerFactory.getLogger("ROOT") instanceof ch.qos.logback.classic.Logger root) {
       root.setLevel(ch.qos.logback.classic.Level.ERROR);
     }
-    Thread.setDefaultUncaughtExceptionHandler(
-        (_, error) -> {
-          LoggerFactory.getLogger(LoadGenerator.class).error("the load generator failed", error);
-          Runtime.getRuntime().halt(1);
-        });
+    Thread.setDefaultUncaughtExceptionHandler((_, error) -> {
+      LoggerFactory.getLogger(LoadGenerator.class).error("the load generator failed", error);
+      Runtime.getRuntime().halt(1);
+    });
     NativeCrypto.provider().ifPresent(provider -> Security.insertProviderAt(provider, 1));
     LoadGenerator generator =
         new LoadGenerator(
@@ -126,16 +125,15 @@ public final class LoadGenerator {
   private void joinAll(String manager, String token, int concurrency) {
     AtomicInteger next = new AtomicInteger();
     for (int joiner = 0; joiner < concurrency; joiner++) {
-      Thread.startVirtualThread(
-          () -> {
-            for (int i = next.getAndIncrement(); i < hosts.size(); i = next.getAndIncrement()) {
-              try {
-                join(i, manager, token);
-              } catch (CredentialException | InterruptedException e) {
-                throw new IllegalStateException("agent " + i + " cannot join", e);
-              }
-            }
-          });
+      Thread.startVirtualThread(() -> {
+        for (int i = next.getAndIncrement(); i < hosts.size(); i = next.getAndIncrement()) {
+          try {
+            join(i, manager, token);
+          } catch (CredentialException | InterruptedException e) {
+            throw new IllegalStateException("agent " + i + " cannot join", e);
+          }
+        }
+      });
     }
   }
 

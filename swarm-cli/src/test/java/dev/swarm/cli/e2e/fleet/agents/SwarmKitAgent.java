@@ -179,10 +179,8 @@ final class SwarmKitAgent {
 
     private <T> void onReply(CompletionStage<T> call, Consumer<T> action) {
       var _ =
-          call.whenComplete(
-              (reply, error) ->
-                  whileOpen(
-                      error == null ? () -> action.accept(reply) : () -> fail(error.toString())));
+          call.whenComplete((reply, error) ->
+              whileOpen(error == null ? () -> action.accept(reply) : () -> fail(error.toString())));
     }
 
     private <T> StreamReceiver<T> receiver(Consumer<T> action) {
@@ -200,12 +198,11 @@ final class SwarmKitAgent {
     }
 
     private void whileOpen(Runnable action) {
-      host.execute(
-          () -> {
-            if (!ended) {
-              action.run();
-            }
-          });
+      host.execute(() -> {
+        if (!ended) {
+          action.run();
+        }
+      });
     }
 
     private void fail(String cause) {

@@ -24,13 +24,12 @@ class ChunkedResponseStreamTest {
   private final List<Integer> writeSizes = new ArrayList<>();
   private boolean complete;
   private final ChunkedResponseStream body =
-      new ChunkedResponseStream(
-          (last, bytes, callback) -> {
-            writeSizes.add(bytes.remaining());
-            received.writeBytes(BufferUtil.toArray(bytes));
-            complete = last;
-            callback.succeeded();
-          });
+      new ChunkedResponseStream((last, bytes, callback) -> {
+        writeSizes.add(bytes.remaining());
+        received.writeBytes(BufferUtil.toArray(bytes));
+        complete = last;
+        callback.succeeded();
+      });
 
   private static JsonNode element(int number) {
     return JsonNodeFactory.instance.objectNode().put("ID", number).put("Text", "é\n😀");

@@ -107,11 +107,10 @@ public final class ClusterVolumeControl {
           Refuse.precondition(ClusterFeature.DATA_SAFETY.refusal("name a cluster volume's disk")));
     }
     return Disks.holder(state, spec)
-        .map(
-            holder ->
-                Refuse.precondition(
-                    "disk %s already belongs to cluster volume %s: mount that volume instead"
-                        .formatted(disk, holder.name())));
+        .map(holder ->
+            Refuse.precondition(
+                "disk %s already belongs to cluster volume %s: mount that volume instead"
+                    .formatted(disk, holder.name())));
   }
 
   /** The leader calls no driver while orchestration is paused. */
@@ -122,13 +121,11 @@ public final class ClusterVolumeControl {
   private static Optional<Rejection> admit(Snapshot state, VolumeSecret reference) {
     Optional<Secret> secret = secret(state, reference.getSecret());
     return Checks.refuseIf(secret.isEmpty(), "secret not found: " + reference.getSecret())
-        .or(
-            () ->
-                Checks.refuseIf(
-                    secret.orElseThrow().data().isEmpty()
-                        || !secret.orElseThrow().data().isValidUtf8(),
-                    "secret %s must have stored text as its value, to be passed to a volume's driver"
-                        .formatted(reference.getSecret())));
+        .or(() ->
+            Checks.refuseIf(
+                secret.orElseThrow().data().isEmpty() || !secret.orElseThrow().data().isValidUtf8(),
+                "secret %s must have stored text as its value, to be passed to a volume's driver"
+                    .formatted(reference.getSecret())));
   }
 
   private static Optional<Secret> secret(Snapshot state, String nameOrId) {
@@ -158,17 +155,15 @@ public final class ClusterVolumeControl {
       VolumeSpec spec = withSecretNames(draft, request.getSpec());
       Optional<Rejection> wrong =
           ClusterVolumeSpecValidator.check(spec)
-              .or(
-                  () ->
-                      Checks.refuseIf(
-                          !fixedPart(spec).equals(fixedPart(old.spec())),
-                          "only the labels and the availability of a cluster volume can be"
-                              + " updated"))
-              .or(
-                  () ->
-                      request.getVolumeVersion().getIndex() == old.meta().version()
-                          ? Checks.OK
-                          : Optional.of(Rejection.stale()));
+              .or(() ->
+                  Checks.refuseIf(
+                      !fixedPart(spec).equals(fixedPart(old.spec())),
+                      "only the labels and the availability of a cluster volume can be"
+                          + " updated"))
+              .or(() ->
+                  request.getVolumeVersion().getIndex() == old.meta().version()
+                      ? Checks.OK
+                      : Optional.of(Rejection.stale()));
       return wrong.isPresent()
           ? Verdict.reject(wrong.get())
           : stored(
@@ -258,21 +253,18 @@ public final class ClusterVolumeControl {
   private static boolean mounts(Snapshot state, Service service, ClusterVolume volume) {
     boolean owns =
         volume.state().getOwnersList().stream()
-            .anyMatch(
-                owner ->
-                    owner.getService().equals(service.name())
-                        && owner.getReplica() <= Math.max(1, service.replicas()));
+            .anyMatch(owner ->
+                owner.getService().equals(service.name())
+                    && owner.getReplica() <= Math.max(1, service.replicas()));
     List<Slot> slots =
         new ArrayList<>(state.tasksOf(service.id()).runnable().keys().stream().toList());
     slots.add(new Slot.Replica(1));
     return clusterMounts(service)
-        .flatMap(
-            mount ->
-                slots.stream().map(slot -> VolumeNames.of(mount, service.template(), slot, null)))
-        .anyMatch(
-            source ->
-                source.equals(volume.name())
-                    || (owns && source.equals(ClusterVolumes.GROUP + volume.spec().getGroup())));
+        .flatMap(mount ->
+            slots.stream().map(slot -> VolumeNames.of(mount, service.template(), slot, null)))
+        .anyMatch(source ->
+            source.equals(volume.name())
+                || (owns && source.equals(ClusterVolumes.GROUP + volume.spec().getGroup())));
   }
 
   public static Verdict<GetVolumeResponse> get(Snapshot state, GetVolumeRequest request) {
@@ -290,22 +282,19 @@ public final class ClusterVolumeControl {
     ListVolumesResponse.Builder response = ListVolumesResponse.newBuilder();
     ClusterVolumes.all(state)
         .filter(volume -> ListFilters.in(filters.getGroupsList(), volume.spec().getGroup()))
-        .filter(
-            volume ->
-                ListFilters.in(drivers, PluginName.normalize(volume.spec().getDriver().getName())))
-        .filter(
-            volume ->
-                ListFilters.all(
-                    filters.getNamesList(),
-                    filters.getNamePrefixesList(),
-                    filters.getIdPrefixesList(),
-                    filters.getLabelsMap(),
-                    volume.state().getId(),
-                    volume.spec().getAnnotations()))
-        .forEach(
-            volume ->
-                response.addVolumes(
-                    shown(volume).toBuilder().addAllServices(mounters(state, services, volume))));
+        .filter(volume ->
+            ListFilters.in(drivers, PluginName.normalize(volume.spec().getDriver().getName())))
+        .filter(volume ->
+            ListFilters.all(
+                filters.getNamesList(),
+                filters.getNamePrefixesList(),
+                filters.getIdPrefixesList(),
+                filters.getLabelsMap(),
+                volume.state().getId(),
+                volume.spec().getAnnotations()))
+        .forEach(volume ->
+            response.addVolumes(
+                shown(volume).toBuilder().addAllServices(mounters(state, services, volume))));
     return response.build();
   }
 
@@ -339,14 +328,13 @@ public final class ClusterVolumeControl {
     // A lost node may never unmount the volume, but it no longer has it.
     state.getAttachmentsList().stream()
         .filter(attachment -> !attachment.getDetached() || !attachment.getError().isEmpty())
-        .forEach(
-            attachment ->
-                shown
-                    .addPublishStatusBuilder()
-                    .setNodeId(attachment.getNodeId())
-                    .setState(shown(attachment))
-                    .putAllPublishContext(attachment.getPublishContextMap())
-                    .setMessage(attachment.getError()));
+        .forEach(attachment ->
+            shown
+                .addPublishStatusBuilder()
+                .setNodeId(attachment.getNodeId())
+                .setState(shown(attachment))
+                .putAllPublishContext(attachment.getPublishContextMap())
+                .setMessage(attachment.getError()));
     return shown.build();
   }
 

@@ -25,31 +25,25 @@ final class ClusterVolumeSpecValidator {
         .or(() -> name("name", spec.getAnnotations().getName()))
         .or(() -> spec.getDiskName().isEmpty() ? Checks.OK : name("disk name", spec.getDiskName()))
         .or(() -> spec.getGroup().isEmpty() ? Checks.OK : name("group", spec.getGroup()))
-        .or(
-            () ->
-                Checks.refuseIf(
-                    spec.getDriver().getName().isEmpty()
-                        || spec.getDriver().getName().equals("local"),
-                    "a cluster volume needs a CSI plugin as its driver"))
+        .or(() ->
+            Checks.refuseIf(
+                spec.getDriver().getName().isEmpty() || spec.getDriver().getName().equals("local"),
+                "a cluster volume needs a CSI plugin as its driver"))
         .or(() -> access(spec.getAccessMode()))
-        .or(
-            () ->
-                Checks.refuseIf(
-                    spec.getAvailability() == VolumeSpec.VolumeAvailability.UNRECOGNIZED,
-                    "the availability must be active, pause or drain"))
-        .or(
-            () ->
-                Checks.refuseIf(
-                    size.getRequiredBytes() < 0
-                        || size.getLimitBytes() < 0
-                        || (size.getLimitBytes() > 0
-                            && size.getLimitBytes() < size.getRequiredBytes()),
-                    "the required size must be from 0 to the size limit"))
-        .or(
-            () ->
-                Checks.distinct(
-                    spec.getSecretsList().stream().map(VolumeSecret::getKey).toList(),
-                    key -> "two secrets of the cluster volume have the key '" + key + "'"));
+        .or(() ->
+            Checks.refuseIf(
+                spec.getAvailability() == VolumeSpec.VolumeAvailability.UNRECOGNIZED,
+                "the availability must be active, pause or drain"))
+        .or(() ->
+            Checks.refuseIf(
+                size.getRequiredBytes() < 0
+                    || size.getLimitBytes() < 0
+                    || (size.getLimitBytes() > 0 && size.getLimitBytes() < size.getRequiredBytes()),
+                "the required size must be from 0 to the size limit"))
+        .or(() ->
+            Checks.distinct(
+                spec.getSecretsList().stream().map(VolumeSecret::getKey).toList(),
+                key -> "two secrets of the cluster volume have the key '" + key + "'"));
   }
 
   private static Optional<Rejection> name(String what, String name) {
@@ -68,21 +62,18 @@ final class ClusterVolumeSpecValidator {
     }
     return Checks.refuseIf(
             !mode.hasMount(), "a cluster volume needs the access type mount (--type mount)")
-        .or(
-            () ->
-                Checks.refuseIf(
-                    mode.getScope() == VolumeAccessMode.Scope.UNRECOGNIZED,
-                    "the scope must be single or multi"))
-        .or(
-            () ->
-                Checks.refuseIf(
-                    mode.getSharing() == VolumeAccessMode.Sharing.UNRECOGNIZED,
-                    "the sharing must be none, readonly, onewriter or all"))
-        .or(
-            () ->
-                Checks.refuseIf(
-                    mode.getScope() == VolumeAccessMode.Scope.MULTI_NODE
-                        && mode.getSharing() == VolumeAccessMode.Sharing.NONE,
-                    "the scope multi needs the sharing readonly, onewriter or all"));
+        .or(() ->
+            Checks.refuseIf(
+                mode.getScope() == VolumeAccessMode.Scope.UNRECOGNIZED,
+                "the scope must be single or multi"))
+        .or(() ->
+            Checks.refuseIf(
+                mode.getSharing() == VolumeAccessMode.Sharing.UNRECOGNIZED,
+                "the sharing must be none, readonly, onewriter or all"))
+        .or(() ->
+            Checks.refuseIf(
+                mode.getScope() == VolumeAccessMode.Scope.MULTI_NODE
+                    && mode.getSharing() == VolumeAccessMode.Sharing.NONE,
+                "the scope multi needs the sharing readonly, onewriter or all"));
   }
 }

@@ -115,11 +115,10 @@ public final class NodeDns {
 
   private List<DnsHandover.Container> containers(NetworkView view, NodeId node) {
     return view.networks().values().stream()
-        .flatMap(
-            network ->
-                network.endpoints().stream()
-                    .filter(endpoint -> endpoint.node().equals(node))
-                    .map(endpoint -> container(network.shape().id(), endpoint.address())))
+        .flatMap(network ->
+            network.endpoints().stream()
+                .filter(endpoint -> endpoint.node().equals(node))
+                .map(endpoint -> container(network.shape().id(), endpoint.address())))
         .toList();
   }
 

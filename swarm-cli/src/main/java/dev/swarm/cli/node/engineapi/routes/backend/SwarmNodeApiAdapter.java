@@ -113,11 +113,10 @@ public final class SwarmNodeApiAdapter implements LocalSwarmOperations {
   @Override
   public Optional<ManagerUsers> users() {
     return node.manager()
-        .flatMap(
-            manager ->
-                manager
-                    .listenAddress()
-                    .map(address -> new ManagerUsers(manager.users(), address.getAddress())));
+        .flatMap(manager ->
+            manager
+                .listenAddress()
+                .map(address -> new ManagerUsers(manager.users(), address.getAddress())));
   }
 
   @Override
@@ -143,11 +142,10 @@ public final class SwarmNodeApiAdapter implements LocalSwarmOperations {
       String advertise,
       String dataPath,
       boolean drill) {
-    return call(
-        () ->
-            drill
-                ? node.restoreDrill(recoveryFile, at, listen, advertise, dataPath)
-                : node.restoreFrom(recoveryFile, at, listen, advertise, dataPath));
+    return call(() ->
+        drill
+            ? node.restoreDrill(recoveryFile, at, listen, advertise, dataPath)
+            : node.restoreFrom(recoveryFile, at, listen, advertise, dataPath));
   }
 
   @Override

@@ -85,10 +85,9 @@ public final class BackupRestoreRoutes {
         recovery().describeRestore(DescribeRestoreRequest.getDefaultInstance());
     List<RestoreStatus.UnknownTask> unknown =
         response.getUnknownList().stream()
-            .map(
-                task ->
-                    new RestoreStatus.UnknownTask(
-                        task.getId(), task.getNodeId(), task.getServiceName(), task.getReason()))
+            .map(task ->
+                new RestoreStatus.UnknownTask(
+                    task.getId(), task.getNodeId(), task.getServiceName(), task.getReason()))
             .toList();
     apiExchange.reply(
         200,

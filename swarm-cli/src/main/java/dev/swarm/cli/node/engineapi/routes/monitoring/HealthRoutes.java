@@ -53,13 +53,12 @@ public final class HealthRoutes {
     }
     ArrayNode advice = report.putArray("Advice");
     node.advice()
-        .forEach(
-            one ->
-                advice
-                    .addObject()
-                    .put("Kind", one.getKind())
-                    .put("Summary", one.getSummary())
-                    .put("Remedy", one.getRemedy()));
+        .forEach(one ->
+            advice
+                .addObject()
+                .put("Kind", one.getKind())
+                .put("Summary", one.getSummary())
+                .put("Remedy", one.getRemedy()));
     apiExchange.reply(200, apiExchange.caller().role() == Role.ADMIN ? report : forViewer(report));
   }
 
@@ -139,16 +138,15 @@ public final class HealthRoutes {
     out.put("Error", manager.silence());
     manager
         .answer()
-        .ifPresent(
-            response -> {
-              trial(response.read(), "Read", out);
-              trial(response.commit(), "Commit", out);
-              if (response.disk().sizeBytes() > 0) {
-                out.put("DiskFreeBytes", response.disk().freeBytes());
-                out.put("DiskSizeBytes", response.disk().sizeBytes());
-                out.put("LogBytes", response.disk().logBytes());
-              }
-            });
+        .ifPresent(response -> {
+          trial(response.read(), "Read", out);
+          trial(response.commit(), "Commit", out);
+          if (response.disk().sizeBytes() > 0) {
+            out.put("DiskFreeBytes", response.disk().freeBytes());
+            out.put("DiskSizeBytes", response.disk().sizeBytes());
+            out.put("LogBytes", response.disk().logBytes());
+          }
+        });
   }
 
   private static void trial(ManagerHealth.Trial trial, String name, ObjectNode out) {
@@ -172,27 +170,22 @@ public final class HealthRoutes {
     }
     ArrayNode conditions = out.putArray("Conditions");
     node.conditions()
-        .forEach(
-            condition ->
-                conditions
-                    .addObject()
-                    .put("Kind", word(condition.kind()))
-                    .put("Detail", condition.detail()));
+        .forEach(condition ->
+            conditions
+                .addObject()
+                .put("Kind", word(condition.kind()))
+                .put("Detail", condition.detail()));
     node.beat()
-        .ifPresent(
-            heartbeat -> {
-              out.put("LastBeatMillis", heartbeat.ago().toMillis());
-              heartbeat
-                  .clockAhead()
-                  .ifPresent(ahead -> out.put("ClockAheadMillis", ahead.toMillis()));
-            });
+        .ifPresent(heartbeat -> {
+          out.put("LastBeatMillis", heartbeat.ago().toMillis());
+          heartbeat.clockAhead().ifPresent(ahead -> out.put("ClockAheadMillis", ahead.toMillis()));
+        });
     node.certificateUntil()
-        .ifPresent(
-            until -> {
-              out.put("CertificateUntil", until.toString());
-              long days = Duration.between(now, until).toDays();
-              out.put("CertificateDaysLeft", invalid ? Math.min(days, 0) : days);
-            });
+        .ifPresent(until -> {
+          out.put("CertificateUntil", until.toString());
+          long days = Duration.between(now, until).toDays();
+          out.put("CertificateDaysLeft", invalid ? Math.min(days, 0) : days);
+        });
   }
 
   private static void add(ServiceHealth service, ObjectNode out) {

@@ -57,12 +57,11 @@ public final class EngineNetworkLookup {
   public Optional<JsonNode> find(String name) {
     return inspect(name)
         .filter(local -> !isShortPrefix(name, local))
-        .or(
-            () ->
-                swarmInstances().stream()
-                    .filter(local -> swarmId(local).filter(id -> isId(name, id)).isPresent())
-                    .findFirst()
-                    .flatMap(this::inspectListed));
+        .or(() ->
+            swarmInstances().stream()
+                .filter(local -> swarmId(local).filter(id -> isId(name, id)).isPresent())
+                .findFirst()
+                .flatMap(this::inspectListed));
   }
 
   /** The worker removes an unused instance of a swarm network at any time, even after a listing. */

@@ -67,11 +67,10 @@ public final class NetworkAttachmentRoutes {
                 allocateAttachment(
                         new AttachmentRequest(
                             network, container, address(endpoint), aliases(endpoint)))
-                    .ifPresent(
-                        attachment -> {
-                          taken.add(attachment);
-                          rewriteNetwork(request, network, attachment);
-                        });
+                    .ifPresent(attachment -> {
+                      taken.add(attachment);
+                      rewriteNetwork(request, network, attachment);
+                    });
               }
               configureDns(request, taken);
               return taken.isEmpty() ? request : engine().post(apiExchange.target(), request);

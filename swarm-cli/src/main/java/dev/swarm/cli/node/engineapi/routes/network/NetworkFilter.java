@@ -55,21 +55,18 @@ record NetworkFilter(QueryFilters filters, Optional<Boolean> dangling, Set<Strin
         .control()
         .listServices(ListServicesRequest.getDefaultInstance())
         .getServicesList()
-        .forEach(
-            service ->
-                service
-                    .getSpec()
-                    .getTask()
-                    .getNetworksList()
-                    .forEach(network -> ids.add(network.getTarget())));
+        .forEach(service ->
+            service
+                .getSpec()
+                .getTask()
+                .getNetworksList()
+                .forEach(network -> ids.add(network.getTarget())));
     swarm
         .control()
         .listTasks(ListTasksRequest.getDefaultInstance())
         .getTasksList()
-        .forEach(
-            task ->
-                task.getNetworksList()
-                    .forEach(attachment -> ids.add(attachment.getNetwork().getId())));
+        .forEach(task ->
+            task.getNetworksList().forEach(attachment -> ids.add(attachment.getNetwork().getId())));
     return ids;
   }
 
@@ -85,11 +82,10 @@ record NetworkFilter(QueryFilters filters, Optional<Boolean> dangling, Set<Strin
         && any("type", "custom"::equals)
         && dangling.map(wanted -> wanted != used.contains(network.getId())).orElse(true)
         && filters.pairs("label").entrySet().stream()
-            .allMatch(
-                label ->
-                    labels.containsKey(label.getKey())
-                        && (label.getValue().isEmpty()
-                            || label.getValue().equals(labels.get(label.getKey()))));
+            .allMatch(label ->
+                labels.containsKey(label.getKey())
+                    && (label.getValue().isEmpty()
+                        || label.getValue().equals(labels.get(label.getKey()))));
   }
 
   /** Of a regular expression's syntax, only the anchors apply, so no filter can be slow. */

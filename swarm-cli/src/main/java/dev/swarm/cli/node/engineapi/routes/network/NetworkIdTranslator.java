@@ -52,13 +52,11 @@ public final class NetworkIdTranslator {
       return filters;
     }
     List<String> networks = new ArrayList<>(filters.get(FILTER));
-    swarmIds.forEach(
-        (engineId, swarmId) -> {
-          if (filters.get(FILTER).stream()
-              .anyMatch(text -> EngineNetworkLookup.isId(text, swarmId))) {
-            networks.add(engineId);
-          }
-        });
+    swarmIds.forEach((engineId, swarmId) -> {
+      if (filters.get(FILTER).stream().anyMatch(text -> EngineNetworkLookup.isId(text, swarmId))) {
+        networks.add(engineId);
+      }
+    });
     return filters.with(FILTER, networks);
   }
 }

@@ -150,11 +150,8 @@ public final class NetworkPruneRoute {
   private static boolean hasAll(Map<String, String> labels, List<String> wanted) {
     return wanted.stream()
         .map(label -> label.split("=", 2))
-        .allMatch(
-            pair ->
-                pair.length == 1
-                    ? labels.containsKey(pair[0])
-                    : pair[1].equals(labels.get(pair[0])));
+        .allMatch(pair ->
+            pair.length == 1 ? labels.containsKey(pair[0]) : pair[1].equals(labels.get(pair[0])));
   }
 
   /** Removes a network. Returns false if the leader reports it as in use or not found. */

@@ -338,12 +338,8 @@ public final class NetworkRoutes {
               .anyMatch(service -> ProjectLabels.isProject(service.getSpec().getAnnotations()))) {
         engineNetworks(engine.get(), "/networks", /* optional= */ true)
             .valueStream()
-            .filter(
-                local ->
-                    local
-                        .at("/Labels/com.docker.compose.project")
-                        .asText()
-                        .equals(request.getStack()))
+            .filter(local ->
+                local.at("/Labels/com.docker.compose.project").asText().equals(request.getStack()))
             .forEach(local -> names.remove(local.path("Name").asText()));
       }
       names.forEach(name -> requireUnused(name, true));

@@ -139,13 +139,11 @@ public final class ClusterVolumeRoutes {
             .body()
             .members()
             .get("Spec")
-            .filter(
-                spec ->
-                    spec.members()
-                        .get("Availability")
-                        .filter(
-                            value -> !value.node().isTextual() || !value.node().asText().isEmpty())
-                        .isPresent())
+            .filter(spec ->
+                spec.members()
+                    .get("Availability")
+                    .filter(value -> !value.node().isTextual() || !value.node().asText().isEmpty())
+                    .isPresent())
             .map(spec -> ClusterVolumeJsonMappings.CLUSTER_SPEC.readAs(VolumeSpec.class, spec));
     Volume volume = require(exchange.variable("name"));
     request
@@ -202,14 +200,12 @@ public final class ClusterVolumeRoutes {
 
   private static Optional<Volume> find(List<Volume> volumes, String name) {
     return first(volumes, volume -> volume.getId().equals(name))
-        .or(
-            () ->
-                first(volumes, volume -> volume.getSpec().getAnnotations().getName().equals(name)))
-        .or(
-            () ->
-                first(
-                    volumes,
-                    volume -> name.length() >= ID_PREFIX_MIN && volume.getId().startsWith(name)));
+        .or(() ->
+            first(volumes, volume -> volume.getSpec().getAnnotations().getName().equals(name)))
+        .or(() ->
+            first(
+                volumes,
+                volume -> name.length() >= ID_PREFIX_MIN && volume.getId().startsWith(name)));
   }
 
   private static Optional<Volume> first(List<Volume> volumes, Predicate<Volume> condition) {

@@ -40,9 +40,8 @@ record OlderLeaderWarnings(ControlBlockingStub control) {
     control
         .listNetworks(ListNetworksRequest.getDefaultInstance())
         .getNetworksList()
-        .forEach(
-            network ->
-                objects.add(new Change.Put<>(StoredKinds.NETWORKS, FromWire.network(network))));
+        .forEach(network ->
+            objects.add(new Change.Put<>(StoredKinds.NETWORKS, FromWire.network(network))));
     control
         .listServices(ListServicesRequest.getDefaultInstance())
         .getServicesList()
