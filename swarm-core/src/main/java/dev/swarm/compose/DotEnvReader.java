@@ -78,7 +78,7 @@ final class DotEnvReader {
         new VariableInterpolator(
             visible,
             ComposeDialect.PROJECT,
-            (unused, position, hasDefault) -> {
+            (_, position, hasDefault) -> {
               // The variable's name may be the rest of a password with a dollar sign.
               if (!hasDefault) {
                 warnings.warn(

@@ -68,7 +68,7 @@ final class EarlyBuild {
   void cancel() {
     endProcess();
     try {
-      var unused = imageId.get(CANCEL_SECONDS_MAX, TimeUnit.SECONDS);
+      var _ = imageId.get(CANCEL_SECONDS_MAX, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException e) {

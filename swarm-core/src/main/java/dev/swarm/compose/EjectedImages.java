@@ -162,7 +162,7 @@ final class EjectedImages {
     }
     cluster.report("Loading the layers of image " + tag);
     try {
-      var unused = load(digest);
+      var _ = load(digest);
     } catch (IOException | RuntimeException e) {
       warnings.add(
           "Cannot load the layers of %s from the managers: %s. Docker Compose can run the image, but build it again before you save or push it."

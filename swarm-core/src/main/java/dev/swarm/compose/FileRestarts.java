@@ -35,7 +35,7 @@ final class FileRestarts {
           services.add(name);
         }
         if (!after.equals("0")) {
-          labels.computeIfAbsent(name, unused -> new TreeMap<>()).put(label, after);
+          labels.computeIfAbsent(name, _ -> new TreeMap<>()).put(label, after);
         }
       }
     }

@@ -182,7 +182,7 @@ final class InPlaceFiles {
     // Engine 20.10 does not create the source of a bind mount, and newer engines can if this fails.
     for (Source source : mounted.values()) {
       if (!source.getFile()) {
-        var unused = new File(source.getPath()).mkdirs();
+        var _ = new File(source.getPath()).mkdirs();
       }
     }
   }

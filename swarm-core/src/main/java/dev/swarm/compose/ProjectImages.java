@@ -501,7 +501,7 @@ final class ProjectImages {
   }
 
   static void untag(String tag) {
-    var unused = succeeds("image", "rm", "--no-prune", tag);
+    var _ = succeeds("image", "rm", "--no-prune", tag);
   }
 
   private static boolean succeeds(String... arguments) {

@@ -139,7 +139,7 @@ public final class ProjectStops {
     Map<Integer, List<T>> stages = new TreeMap<>();
     for (T item : items) {
       stages
-          .computeIfAbsent(order.getOrDefault(service.apply(item), 0), unused -> new ArrayList<>())
+          .computeIfAbsent(order.getOrDefault(service.apply(item), 0), _ -> new ArrayList<>())
           .add(item);
     }
     return List.copyOf(stages.values());

@@ -62,7 +62,7 @@ public final class ServiceDependencies {
   void addTo(StackSpec.Builder spec) {
     spec.getServicesBuilderList().forEach(this::read);
     try {
-      var unused = DeployOrder.stages(stack, spec.getServicesList());
+      var _ = DeployOrder.stages(stack, spec.getServicesList());
     } catch (DeployOrder.InvalidDependency e) {
       throw positions
           .getOrDefault(List.of(e.service(), e.dependency()), services.position())

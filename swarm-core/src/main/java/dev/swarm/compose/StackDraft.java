@@ -127,7 +127,7 @@ final class StackDraft {
             .resolve(
                 withImages(
                     spec,
-                    pushed.keySet().stream().collect(Collectors.toMap(name -> name, unused -> ""))),
+                    pushed.keySet().stream().collect(Collectors.toMap(name -> name, _ -> ""))),
                 when);
     for (ServiceSpec each : deployed.values()) {
       String image = each.getTask().getContainer().getImage();

@@ -93,7 +93,7 @@ public final class DurableFiles {
     try {
       force(path);
     } catch (ClosedByInterruptException e) {
-      var unused = Thread.interrupted();
+      var _ = Thread.interrupted();
       try {
         forceUninterruptibly(path);
       } finally {

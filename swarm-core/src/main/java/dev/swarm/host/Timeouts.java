@@ -45,7 +45,7 @@ public final class Timeouts {
   /** Like {@link CompletableFuture#delayedExecutor(long, TimeUnit, Executor)}. */
   public static Executor delayed(long delay, TimeUnit unit, Executor executor) {
     return work -> {
-      var unused = schedule(executor, work, delay, unit);
+      var _ = schedule(executor, work, delay, unit);
     };
   }
 
@@ -66,7 +66,7 @@ public final class Timeouts {
       CompletableFuture<T> future, Runnable action, long timeout, TimeUnit unit) {
     if (!future.isDone()) {
       Future<?> timer = TIMER.schedule(action, timeout, unit);
-      var unused = future.whenComplete((result, failure) -> timer.cancel(false));
+      var _ = future.whenComplete((result, failure) -> timer.cancel(false));
     }
     return future;
   }

@@ -57,13 +57,12 @@ class ComposeRoutesTest {
     cluster.image.addPorts(3000);
     cluster.up(folder);
     ServiceSpec stored =
-        RoutePorts.resolve(
-            cluster.deployed.getFirst(), ServiceSpec.getDefaultInstance(), unused -> {});
+        RoutePorts.resolve(cluster.deployed.getFirst(), ServiceSpec.getDefaultInstance(), _ -> {});
     assertEquals(List.of("a.example.com:3000"), DomainRoute.entries(stored));
 
     cluster.deployed.set(0, stored);
     cluster.image.clear();
     cluster.up(folder);
-    assertEquals(stored, RoutePorts.resolve(cluster.deployed.getFirst(), stored, unused -> {}));
+    assertEquals(stored, RoutePorts.resolve(cluster.deployed.getFirst(), stored, _ -> {}));
   }
 }

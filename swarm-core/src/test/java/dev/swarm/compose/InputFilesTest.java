@@ -41,7 +41,7 @@ class InputFilesTest {
       assertEnvironment(spec);
 
       Map<String, String> variables = new HashMap<>();
-      var unused =
+      var _ =
           new ProjectImages(file.contents(), StackNamespace.named("app"), List.of())
               .arguments("b", "", variables);
       assertEquals(List.of("secret"), List.copyOf(variables.values()));

@@ -37,7 +37,7 @@ class ProjectRestartTest {
   @BeforeEach
   void deploy() throws IOException {
     write(MOUNTS, "== www/a\n1\n== www/b\n1\n== inner/c\n1\n== conf\n1\n");
-    var unused = cluster.up(folder);
+    var _ = cluster.up(folder);
   }
 
   @Test
@@ -51,7 +51,7 @@ class ProjectRestartTest {
   @Test
   void specWithoutEditsStaysTheSame() throws IOException {
     write(MOUNTS + ", /cache", "");
-    var unused = cluster.up(folder);
+    var _ = cluster.up(folder);
     ProjectRestart restart =
         new ProjectRestart(
             ComposeFile.project(folder).read(), cluster.deployed, ProjectOptions.DEFAULTS, cluster);

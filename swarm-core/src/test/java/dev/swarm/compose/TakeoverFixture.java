@@ -253,7 +253,7 @@ final class TakeoverFixture extends FakeProjectCluster implements TakeoverCluste
               StackLabel.IMAGE,
               service.getSpec().getTask().getContainer().getImage())
               .toBuilder();
-      var unused = ImagePinning.pin(spec, service.getImageLookup());
+      var _ = ImagePinning.pin(spec, service.getImageLookup());
       deployed.add(spec.build());
     }
     change("deploy");
@@ -343,7 +343,7 @@ final class TakeoverFixture extends FakeProjectCluster implements TakeoverCluste
   @Override
   public void export(String volume, OutputStream out) throws IOException {
     InputStream data = Objects.requireNonNull(created.get(volume)).newInput();
-    var unused = FileSync.parseDelimitedFrom(data);
+    var _ = FileSync.parseDelimitedFrom(data);
     data.transferTo(out);
     change("export " + volume);
   }

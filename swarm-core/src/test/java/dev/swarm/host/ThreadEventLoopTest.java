@@ -22,7 +22,7 @@ class ThreadEventLoopTest {
       });
       assertEquals("a bug", faults.take().getMessage());
       CompletableFuture<String> next = new CompletableFuture<>();
-      var unused = loop.schedule(Duration.ofNanos(-1), () -> next.complete("went on"));
+      var _ = loop.schedule(Duration.ofNanos(-1), () -> next.complete("went on"));
       assertEquals("went on", next.get());
     }
   }
@@ -44,11 +44,11 @@ class ThreadEventLoopTest {
       }
     });
     loop.execute(() -> ran.add("waited"));
-    var unused = loop.schedule(Duration.ofSeconds(Long.MAX_VALUE), () -> ran.add("never"));
+    var _ = loop.schedule(Duration.ofSeconds(Long.MAX_VALUE), () -> ran.add("never"));
     running.await();
     loop.close();
     loop.execute(() -> ran.add("late"));
-    var unusedCancellable = loop.schedule(Duration.ZERO, () -> ran.add("late"));
+    var _ = loop.schedule(Duration.ZERO, () -> ran.add("late"));
     closed.countDown();
     assertFalse(interrupted.get());
     assertEquals(List.of(), ran);

@@ -90,7 +90,7 @@ final class KeyRetirer implements CommitListener {
   }
 
   private void commitEntry() {
-    var unused =
+    var _ =
         ClusterCheckupGrpc.newBlockingStub(leader)
             .withDeadlineAfter(COMMIT_SECONDS_MAX, TimeUnit.SECONDS)
             .commitNothing(CommitNothingRequest.getDefaultInstance());

@@ -205,7 +205,7 @@ final class LeadershipHandler implements CommitListener {
       return;
     }
     forceNewClusterPending = false;
-    var unused = tokensRaised.get().thenRun(this::serve);
+    var _ = tokensRaised.get().thenRun(this::serve);
   }
 
   private void serve() {

@@ -304,7 +304,7 @@ public final class Manager implements AutoCloseable {
       log.onUnreachableCandidate(this::relocate);
       membershipCheck.start();
       if (measured.isOn()) {
-        var unused = leadershipHandler.ready().thenRun(checkups.monitor()::start);
+        var _ = leadershipHandler.ready().thenRun(checkups.monitor()::start);
       }
     } catch (IOException | RuntimeException e) {
       close();
@@ -341,7 +341,7 @@ public final class Manager implements AutoCloseable {
   @PublicApi.Excluded
   public static Manager start(ManagerOptions options, Measures measures, ManagedPlugins plugins)
       throws IOException {
-    try (var unused = new BorrowedThread()) {
+    try (var _ = new BorrowedThread()) {
       return new Manager(
           options,
           ManagerRaftLog.open(options, new SecureRandom(), NodeThreads::start),
@@ -449,7 +449,7 @@ public final class Manager implements AutoCloseable {
    */
   private void acceptConnectionsWhenUseful(GrpcServers servers) {
     if (log.isOnlyVoter()) {
-      var unused = leadershipHandler.ready().thenRun(servers::acceptConnections);
+      var _ = leadershipHandler.ready().thenRun(servers::acceptConnections);
     } else {
       servers.acceptConnections();
     }
@@ -736,7 +736,7 @@ public final class Manager implements AutoCloseable {
     if (closed) {
       result.completeExceptionally(closedException());
     }
-    return result.whenComplete((unused, error) -> keyWaiters.remove(result));
+    return result.whenComplete((_, error) -> keyWaiters.remove(result));
   }
 
   private long readIndex() {
@@ -870,7 +870,7 @@ public final class Manager implements AutoCloseable {
     }
     // This loop writes the key files, which the caller may delete or reuse next.
     if (memberEvents instanceof ThreadEventLoop own) {
-      var unused = own.awaitTermination(LAST_WRITE_WITHIN);
+      var _ = own.awaitTermination(LAST_WRITE_WITHIN);
     }
     keyWaiters.forEach(waiter -> waiter.completeExceptionally(closedException()));
     control.close(closedException());

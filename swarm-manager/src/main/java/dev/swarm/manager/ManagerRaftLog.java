@@ -312,7 +312,7 @@ final class ManagerRaftLog implements AutoCloseable {
   }
 
   private static void close(EventLoopGroup loops) {
-    var unused =
+    var _ =
         loops.shutdownGracefully(LOOPS_QUIET_MILLIS, LOOPS_CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS);
   }
 }

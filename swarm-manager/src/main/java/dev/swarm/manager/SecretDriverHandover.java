@@ -62,7 +62,7 @@ final class SecretDriverHandover implements CommitListener {
 
   private void transfer(NodeId successor) {
     LOG.warn("this node cannot call a secret driver, so node {} becomes the leader", successor);
-    var unused =
+    var _ =
         context
             .log()
             .transferLeadership(successor.value())

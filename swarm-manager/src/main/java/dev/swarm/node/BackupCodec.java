@@ -58,7 +58,7 @@ final class BackupCodec {
   /** The backup is valid even if the swarm cannot record it. */
   private static void record(Channel leader) {
     try {
-      var unused =
+      var _ =
           RecoveryGrpc.newBlockingStub(leader)
               .withDeadlineAfter(RECORD_SECONDS_MAX, TimeUnit.SECONDS)
               .recordBackup(RecordBackupRequest.getDefaultInstance());

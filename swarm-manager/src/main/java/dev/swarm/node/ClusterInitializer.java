@@ -151,7 +151,7 @@ final class ClusterInitializer {
               return options.withRestored(state);
             },
             leading);
-    var unused =
+    var _ =
         lifecycle.bootstrap(
             identity,
             addresses,
@@ -161,7 +161,7 @@ final class ClusterInitializer {
   private String force(InitRequest request, Membership now) {
     InitSettingsApplier settings = new InitSettingsApplier(request);
     // The request is validated before the manager is stopped.
-    var unused =
+    var _ =
         settings.spec(
             LocalManagerRunner.of(now)
                 .running()

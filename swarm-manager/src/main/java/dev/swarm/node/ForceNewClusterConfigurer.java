@@ -94,6 +94,6 @@ final class ForceNewClusterConfigurer {
   }
 
   private static void decide(Manager manager, Decision<Snapshot> decision) {
-    var unused = manager.requests().submit(decision).toCompletableFuture().join();
+    var _ = manager.requests().submit(decision).toCompletableFuture().join();
   }
 }

@@ -188,7 +188,7 @@ final class LocalManagerRunner implements ManagerRole {
       if (startup.kind() != Startup.Kind.JOIN || !started.hasStoredLog()) {
         throw e;
       }
-      var unused = Thread.interrupted();
+      var _ = Thread.interrupted();
       LOG.warn("this manager continues to join in the background: {}", e.getMessage());
     }
   }
@@ -303,9 +303,7 @@ final class LocalManagerRunner implements ManagerRole {
       return CompletableFuture.completedFuture(null);
     }
     NodeId id = nodeId();
-    return own.get()
-        .ready()
-        .thenCombine(own.get().when(now -> isReady(now, id)), (unused, now) -> now);
+    return own.get().ready().thenCombine(own.get().when(now -> isReady(now, id)), (_, now) -> now);
   }
 
   private static boolean isReady(Snapshot now, NodeId id) {

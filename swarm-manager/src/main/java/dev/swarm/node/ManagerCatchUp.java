@@ -25,8 +25,8 @@ final class ManagerCatchUp {
   private static CompletableFuture<?> startRead(Manager manager) {
     return manager
         .entered()
-        .thenCompose(unused -> manager.ready())
-        .thenCompose(unused -> manager.upToDate())
+        .thenCompose(_ -> manager.ready())
+        .thenCompose(_ -> manager.upToDate())
         .toCompletableFuture();
   }
 }

@@ -34,7 +34,7 @@ final class ManagerSelfDemoter {
         return;
       }
       Node self = get(control, nodeId);
-      var unused =
+      var _ =
           control
               .withDeadlineAfter(CALL_SECONDS_MAX, TimeUnit.SECONDS)
               .updateNode(DesiredRoles.change(self, NodeRole.WORKER));

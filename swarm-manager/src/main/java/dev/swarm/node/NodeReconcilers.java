@@ -28,7 +28,7 @@ final class NodeReconcilers {
         ReconcileLoop.start(objects, labels, reconciler, this::confirmLeadership, Optional.empty());
     loops.removeIf(ReconcileLoop::isClosed);
     loops.add(loop);
-    var unused =
+    var _ =
         RoleWatcher.start(
             node::role,
             () -> loop.isClosed() || node.phase() == NodePhase.CLOSED,

@@ -85,7 +85,7 @@ final class OtherManagersDemoter {
   /** The leader refuses a running manager's demotion until the failed managers are demoted. */
   private void demote(Node node) {
     try {
-      var unused = control().updateNode(DesiredRoles.change(node, NodeRole.WORKER));
+      var _ = control().updateNode(DesiredRoles.change(node, NodeRole.WORKER));
     } catch (StatusRuntimeException e) {
       LOG.debug("cannot demote manager {} yet, retrying", node.getId(), e);
     }

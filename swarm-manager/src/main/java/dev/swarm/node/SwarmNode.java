@@ -177,7 +177,7 @@ public final class SwarmNode implements AutoCloseable {
     adoption.recover();
     lifecycle.resume();
     if (!workloads.isEmpty()) {
-      var unused = roleListeners.add(declarer, true);
+      var _ = roleListeners.add(declarer, true);
     }
     if (bootstrap.isPresent()) {
       SecureRandom random = new SecureRandom();
@@ -772,7 +772,7 @@ public final class SwarmNode implements AutoCloseable {
     private final List<Engine> engines = new ArrayList<>();
     private final List<Supplier<Workload>> workloads = new ArrayList<>();
     private DockerRuntime docker = DockerRuntime.withoutEngine().build();
-    private Consumer<String> adoptionCheckpoint = unused -> {};
+    private Consumer<String> adoptionCheckpoint = _ -> {};
     private Optional<Bootstrap> bootstrap = Optional.empty();
     private Measures measures = Measures.NONE;
     private Supplier<List<NodeCondition>> conditions = List::of;

@@ -31,7 +31,7 @@ final class WorkerPromoter {
       long managers = nodes.stream().filter(DesiredRoles::isManager).count();
       for (Node node : nodes) {
         if (node.getId().equals(nodeId) && !DesiredRoles.isManager(node) && managers < most) {
-          var unused = control.updateNode(DesiredRoles.change(node, NodeRole.MANAGER));
+          var _ = control.updateNode(DesiredRoles.change(node, NodeRole.MANAGER));
           LOG.info(
               "promoting node {} to manager at that node's request during swarm bootstrap", nodeId);
         }

@@ -121,9 +121,9 @@ public final class Workload {
     secrets.forEach((secret, value) -> {
       SecretSpec.Builder spec = SecretSpec.newBuilder().setData(value);
       spec.getAnnotationsBuilder().setName(secret);
-      var unused = swarm.secrets().apply(spec.build(), false);
+      var _ = swarm.secrets().apply(spec.build(), false);
     });
-    var unused = swarm.services().declareChanges(service());
+    var _ = swarm.services().declareChanges(service());
   }
 
   /**

@@ -103,7 +103,7 @@ final class ObservedEngine extends ForwardingEngine {
     stage.whenComplete((value, error) -> {
       unfinished.remove(call);
       // The worker must have the result before the clock continues.
-      var unused = error == null ? result.complete(value) : result.completeExceptionally(error);
+      var _ = error == null ? result.complete(value) : result.completeExceptionally(error);
       activity.run();
       awaited.remove(call, deadline);
     });

@@ -173,7 +173,7 @@ public final class TestNode {
             .manager(this::connect)
             .build();
     running = new Running(worker, observed);
-    return worker.start().thenCompose(unused -> worker.registered());
+    return worker.start().thenCompose(_ -> worker.registered());
   }
 
   private AgentLink connect() {

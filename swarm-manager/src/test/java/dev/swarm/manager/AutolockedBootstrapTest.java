@@ -37,7 +37,7 @@ class AutolockedBootstrapTest {
             // Every later rewrite of the keys fails, so only the first write can have locked them.
             .withLock(
                 Optional.empty(),
-                unused -> {
+                _ -> {
                   throw new IOException("disk full");
                 });
 

@@ -281,7 +281,7 @@ class DeployerCallsTest {
     LoopbackCluster.done(
         manager
             .requests()
-            .submit((snapshot, context) -> Verdict.accept(List.of(running), unused -> true)));
+            .submit((snapshot, context) -> Verdict.accept(List.of(running), _ -> true)));
     ExecInput.Builder start = ExecInput.newBuilder();
     start.getStartBuilder().setTarget("shop_web").addCommand("sh");
 
@@ -293,7 +293,7 @@ class DeployerCallsTest {
   private Status.Code execFailure(Principal user, ExecInput start) throws Exception {
     var call =
         CallingUser.as(user).call(() -> ExecGrpc.newBlockingV2Stub(manager.localChannel()).run());
-    var unused = call.write(start);
+    var _ = call.write(start);
     return assertThrows(io.grpc.StatusException.class, call::read).getStatus().getCode();
   }
 }

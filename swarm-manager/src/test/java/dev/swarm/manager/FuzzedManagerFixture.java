@@ -66,9 +66,8 @@ final class FuzzedManagerFixture implements AutoCloseable {
     CreateNetworkRequest.Builder network = CreateNetworkRequest.newBuilder();
     network.getSpecBuilder().setAttachable(true).getAnnotationsBuilder().setName("net");
     network.getSpecBuilder().getDriverConfigBuilder().setName("overlay");
-    var unused = control.createNetwork(network.build());
-    var unusedResponse =
-        control.createService(CreateServiceRequest.newBuilder().setSpec(spec("web")).build());
+    var _ = control.createNetwork(network.build());
+    var _ = control.createService(CreateServiceRequest.newBuilder().setSpec(spec("web")).build());
     manager
         .when(state -> state.tasks().stream().anyMatch(task -> !task.node().isNone()))
         .toCompletableFuture()
@@ -101,8 +100,7 @@ final class FuzzedManagerFixture implements AutoCloseable {
   /** Sends a heartbeat to keep the node up, if its session is still valid. */
   private void sendHeartbeat() {
     try {
-      var unused =
-          dispatcher.heartbeat(HeartbeatRequest.newBuilder().setSessionId(session).build());
+      var _ = dispatcher.heartbeat(HeartbeatRequest.newBuilder().setSessionId(session).build());
     } catch (StatusRuntimeException e) {
       session = "";
     }
@@ -133,9 +131,9 @@ final class FuzzedManagerFixture implements AutoCloseable {
     String first =
         state().tasks().stream().map(task -> task.id().value()).sorted().findFirst().orElse("none");
     return switch (RawGrpcClient.prototype(method)) {
-      case CreateServiceRequest ignored ->
+      case CreateServiceRequest _ ->
           CreateServiceRequest.newBuilder().setSpec(spec("made")).build();
-      case UpdateServiceRequest ignored -> {
+      case UpdateServiceRequest _ -> {
         var service = state().services().stream().findFirst().orElseThrow();
         yield UpdateServiceRequest.newBuilder()
             .setServiceId(service.id().value())
@@ -143,46 +141,45 @@ final class FuzzedManagerFixture implements AutoCloseable {
             .setSpec(service.spec())
             .build();
       }
-      case DeclareServiceRequest ignored -> {
+      case DeclareServiceRequest _ -> {
         DeclareServiceRequest.Builder made = DeclareServiceRequest.newBuilder().setName("declared");
         made.getDeclarationBuilder().setSpec(spec("declared")).setChangedFieldsOnly(true);
         yield made.build();
       }
-      case UpdateNodeRequest ignored ->
+      case UpdateNodeRequest _ ->
           UpdateNodeRequest.newBuilder()
               .setNodeId(node().id().value())
               .setNodeVersion(ToWire.version(node().meta().version()))
               .setSpec(node().spec())
               .build();
-      case UpdateClusterRequest ignored ->
+      case UpdateClusterRequest _ ->
           UpdateClusterRequest.newBuilder()
               .setClusterId(cluster().id())
               .setClusterVersion(ToWire.version(cluster().meta().version()))
               .setSpec(cluster().object().getSpec())
               .build();
-      case CreateNetworkRequest ignored -> {
+      case CreateNetworkRequest _ -> {
         CreateNetworkRequest.Builder made = CreateNetworkRequest.newBuilder();
         made.getSpecBuilder().getAnnotationsBuilder().setName("made");
         made.getSpecBuilder().getIpamBuilder().addConfigsBuilder().setSubnet("10.99.0.0/24");
         yield made.build();
       }
-      case CreateSecretRequest ignored -> {
+      case CreateSecretRequest _ -> {
         CreateSecretRequest.Builder made = CreateSecretRequest.newBuilder();
         made.getSpecBuilder().setData(ByteString.copyFromUtf8("s")).getAnnotationsBuilder();
         made.getSpecBuilder().getAnnotationsBuilder().setName("made");
         yield made.build();
       }
-      case CreateConfigRequest ignored -> {
+      case CreateConfigRequest _ -> {
         CreateConfigRequest.Builder made = CreateConfigRequest.newBuilder();
         made.getSpecBuilder().setData(ByteString.copyFromUtf8("c"));
         made.getSpecBuilder().getAnnotationsBuilder().setName("made");
         yield made.build();
       }
-      case SessionRequest ignored -> description();
-      case HeartbeatRequest ignored -> HeartbeatRequest.newBuilder().setSessionId(session).build();
-      case AssignmentsRequest ignored ->
-          AssignmentsRequest.newBuilder().setSessionId(session).build();
-      case UpdateTaskStatusRequest ignored -> {
+      case SessionRequest _ -> description();
+      case HeartbeatRequest _ -> HeartbeatRequest.newBuilder().setSessionId(session).build();
+      case AssignmentsRequest _ -> AssignmentsRequest.newBuilder().setSessionId(session).build();
+      case UpdateTaskStatusRequest _ -> {
         UpdateTaskStatusRequest.Builder made =
             UpdateTaskStatusRequest.newBuilder().setSessionId(session);
         made.addUpdatesBuilder()
@@ -191,7 +188,7 @@ final class FuzzedManagerFixture implements AutoCloseable {
             .setState(docker.swarmkit.v1.TaskState.PREPARING);
         yield made.build();
       }
-      case IssueNodeCertificateRequest ignored -> {
+      case IssueNodeCertificateRequest _ -> {
         SecureRandom random = new SecureRandom();
         yield IssueNodeCertificateRequest.newBuilder()
             .setToken(cluster().object().getRootCa().getJoinTokens().getWorker())
@@ -200,22 +197,22 @@ final class FuzzedManagerFixture implements AutoCloseable {
                     CertificateRequest.create(PrivateKeys.generate(random), random).pem()))
             .build();
       }
-      case AttachNetworkRequest ignored -> {
+      case AttachNetworkRequest _ -> {
         AttachNetworkRequest.Builder made = AttachNetworkRequest.newBuilder().setContainerId("c");
         made.getConfigBuilder().setTarget("net");
         yield made.build();
       }
-      case SubscribeLogsRequest ignored -> {
+      case SubscribeLogsRequest _ -> {
         SubscribeLogsRequest.Builder made = SubscribeLogsRequest.newBuilder();
         made.getSelectorBuilder().addTaskIds(first);
         yield made.build();
       }
-      case PublishLogsMessage ignored -> {
+      case PublishLogsMessage _ -> {
         PublishLogsMessage.Builder made = PublishLogsMessage.newBuilder().setSubscriptionId("s");
         made.addMessagesBuilder().getContextBuilder().setNodeId(node().id().value());
         yield made.build();
       }
-      case ListTasksRequest ignored -> ListTasksRequest.getDefaultInstance();
+      case ListTasksRequest _ -> ListTasksRequest.getDefaultInstance();
       case Message other -> other;
     };
   }
@@ -253,8 +250,7 @@ final class FuzzedManagerFixture implements AutoCloseable {
   private void remove(byte[] created) {
     try {
       String id = CreateServiceResponse.parseFrom(created).getService().getId();
-      var unused =
-          control.removeService(RemoveServiceRequest.newBuilder().setServiceId(id).build());
+      var _ = control.removeService(RemoveServiceRequest.newBuilder().setServiceId(id).build());
     } catch (InvalidProtocolBufferException e) {
       throw new AssertionError(e);
     }

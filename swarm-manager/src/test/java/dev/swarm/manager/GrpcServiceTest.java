@@ -132,7 +132,7 @@ class GrpcServiceTest {
             certificate -> CertificateStanding.MANAGER,
             GrpcService.accessOf(services));
     Executor pool = task -> Thread.ofPlatform().name(POOL).start(task);
-    var none = new DirectCalls(List.of(), (session, unused) -> Optional.empty());
+    var none = new DirectCalls(List.of(), (session, _) -> Optional.empty());
     try (var servers =
         GrpcServers.open(
             ManagerOptions.onDisk(
@@ -149,7 +149,7 @@ class GrpcServiceTest {
             new Edge(new NodeAddresses(), pool, new SystemClock(), new RemoteLog(), none),
             new P521NodeDetector())) {
       servers.acceptConnections();
-      var unused = check(swarm.channel(machine.identity, machine));
+      var _ = check(swarm.channel(machine.identity, machine));
       return handledBy;
     }
   }

@@ -161,7 +161,7 @@ class HostileWorkerTest {
     request.getSpecBuilder().getAnnotationsBuilder().setName("web");
     request.getSpecBuilder().getTaskBuilder().getContainerBuilder().setImage("nginx");
     request.getSpecBuilder().getReplicatedBuilder().setReplicas(count);
-    var unused = control.createService(request.build());
+    var _ = control.createService(request.build());
     return manager
         .when(state ->
             state.tasks().stream().filter(t -> t.node().equals(compromised.id)).count() == count)
@@ -187,7 +187,7 @@ class HostileWorkerTest {
     CreateConfigRequest.Builder request = CreateConfigRequest.newBuilder();
     request.getSpecBuilder().setData(ByteString.copyFromUtf8("d"));
     request.getSpecBuilder().getAnnotationsBuilder().setName("c" + names++);
-    var unused = control.createConfig(request.build());
+    var _ = control.createConfig(request.build());
     assertEquals(0, manager.internalErrorCount());
   }
 
@@ -268,7 +268,7 @@ class HostileWorkerTest {
   @Test
   void callsFromRemovedWorkerAreRejected() {
     String session = register(compromised);
-    var unused =
+    var _ =
         control.removeNode(
             RemoveNodeRequest.newBuilder()
                 .setNodeId(compromised.id.value())
@@ -335,6 +335,6 @@ class HostileWorkerTest {
     streams.cancel(null);
     channels.forEach(ManagedChannel::shutdownNow);
     manager.close();
-    var unused = loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+    var _ = loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
   }
 }

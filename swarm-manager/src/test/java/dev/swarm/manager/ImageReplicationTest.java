@@ -98,8 +98,7 @@ final class ImageReplicationTest {
       web.getSpecBuilder().getAnnotationsBuilder().setName("web");
       web.getSpecBuilder().getReplicatedBuilder().setReplicas(0);
       web.getSpecBuilder().getTaskBuilder().getContainerBuilder().setImage("pushed.swarm/web");
-      var unused =
-          ControlGrpc.newBlockingStub(only.running().localChannel()).createService(web.build());
+      var _ = ControlGrpc.newBlockingStub(only.running().localChannel()).createService(web.build());
       assertFalse(reportsMissingImage(only));
 
       // A restore brings back the image's record without its layers.

@@ -314,7 +314,6 @@ final class LoopbackCluster implements AutoCloseable {
   public void close() {
     channels.forEach(ManagedChannel::shutdownNow);
     machines.values().stream().filter(m -> m.manager.isPresent()).forEach(this::stop);
-    var unused =
-        loops.shutdownGracefully(0, Duration.ofSeconds(1).toMillis(), TimeUnit.MILLISECONDS);
+    var _ = loops.shutdownGracefully(0, Duration.ofSeconds(1).toMillis(), TimeUnit.MILLISECONDS);
   }
 }

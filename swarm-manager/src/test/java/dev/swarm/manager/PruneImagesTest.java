@@ -140,7 +140,7 @@ final class PruneImagesTest {
     spec.getAnnotationsBuilder().setName("web");
     spec.getReplicatedBuilder().setReplicas(0);
     spec.getTaskBuilder().getContainerBuilder().setImage(image);
-    var unused = swarm.services().create(spec.build());
+    var _ = swarm.services().create(spec.build());
   }
 
   private static List<String> ids(ImageReport report) {

@@ -89,7 +89,7 @@ final class PushChunkOrderTest {
           writeChunks(2);
           write(4L * CHUNK, "x");
         });
-    var unused = begin();
+    var _ = begin();
     writeChunks(2, 1, 2, 0, 1, 3);
     assertEquals(0, begin().getMissingCount());
   }

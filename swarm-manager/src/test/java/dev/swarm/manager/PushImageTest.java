@@ -186,7 +186,7 @@ final class PushImageTest {
   void aPushNeverSilentlyReplacesARegistrysImage() throws IOException {
     create("earlier", "web");
     String pushed = shared.push("web", archives.image("one")).getReference();
-    var unused = swarm.services().restart("earlier");
+    var _ = swarm.services().restart("earlier");
     assertEquals("web", imageOf("earlier"));
     assertTrue(
         create("pinned", "web:latest@" + REGISTRY_DIGEST)
@@ -207,7 +207,7 @@ final class PushImageTest {
     assertEquals("[]", deploy());
     assertEquals(version, service("shop_web").specVersion());
     String second = shared.inStack("shop").push("web", archives.image("two")).getReference();
-    var unused = swarm.services().restart("shop_web");
+    var _ = swarm.services().restart("shop_web");
     assertEquals(first, imageOf("shop_web"));
     deploy();
     assertEquals(second, imageOf("shop_web"));

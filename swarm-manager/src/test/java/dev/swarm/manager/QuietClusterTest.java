@@ -64,7 +64,7 @@ class QuietClusterTest {
               .eventLoop(loop("agent timer"))
               .manager(() -> counted(manager.link(id)))
               .build();
-      await(worker.start().thenCompose(unused -> worker.registered()));
+      await(worker.start().thenCompose(_ -> worker.registered()));
     }
     pass(30_000);
   }
@@ -130,9 +130,7 @@ class QuietClusterTest {
                 Endpoint.getDefaultInstance(),
                 state().index() + 1));
     await(
-        manager
-            .requests()
-            .submit((snapshot, context) -> Verdict.accept(List.of(put), unused -> true)));
+        manager.requests().submit((snapshot, context) -> Verdict.accept(List.of(put), _ -> true)));
   }
 
   private <T> T await(CompletionStage<T> stage) {
@@ -176,7 +174,7 @@ class QuietClusterTest {
         Proxy.newProxyInstance(
             getClass().getClassLoader(),
             new Class<?>[] {AgentLink.class},
-            (unused, method, arguments) -> {
+            (_, method, arguments) -> {
               counts.merge(method.getName(), 1, Integer::sum);
               return method.invoke(link, arguments);
             });

@@ -127,7 +127,7 @@ final class RawGrpcClient {
     call.start(new ResultListener(answer), new Metadata());
     messages.forEach(call::sendMessage);
     call.cancel("gone", null);
-    var unused = answer.join();
+    var _ = answer.join();
   }
 
   private static final class ResultListener extends ClientCall.Listener<byte[]> {

@@ -88,8 +88,8 @@ final class UnfinishedMessageClient implements AutoCloseable {
             .set("te", "trailers");
     ByteBuf message = Unpooled.buffer(PREFIX_BYTES + bytes);
     message.writeByte(0).writeInt(bytes).writeZero(bytes - 1);
-    var unused = call.write(new DefaultHttp2HeadersFrame(headers));
-    var unusedFuture = call.writeAndFlush(new DefaultHttp2DataFrame(message));
+    var _ = call.write(new DefaultHttp2HeadersFrame(headers));
+    var _ = call.writeAndFlush(new DefaultHttp2DataFrame(message));
     return end;
   }
 

@@ -137,7 +137,7 @@ class UserAuthenticationTest {
 
   private static SSLContext tls(UserCredential user) {
     return UserTlsContexts.client(
-        user.key(), user.certificate(), user.authority(), new SystemClock(), unused -> {});
+        user.key(), user.certificate(), user.authority(), new SystemClock(), _ -> {});
   }
 
   private Channel dial(Machine to, Supplier<SSLContext> tls, String serverName) {
@@ -228,7 +228,7 @@ class UserAuthenticationTest {
               }
             },
             new Metadata());
-    var unused = caller(channel); // the first call's headers have arrived too
+    var _ = caller(channel); // the first call's headers have arrived too
 
     admin().users().remove(user.user());
 
@@ -458,7 +458,7 @@ class UserAuthenticationTest {
 
   @Test
   void eventsDoNotCarryTheUsersCa() {
-    var unused = create();
+    var _ = create();
     try (var events = admin().events()) {
       setAccess(false);
       admin().updateCluster(spec -> spec.getAnnotationsBuilder().putLabels("users", "" + ++users));

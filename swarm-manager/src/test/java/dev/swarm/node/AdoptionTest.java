@@ -301,7 +301,7 @@ class AdoptionTest {
         nodes.start(
             nodes
                 .builder("new")
-                .adoptionCheckpoint(unused -> {
+                .adoptionCheckpoint(_ -> {
                   throw new IllegalStateException("crash");
                 }));
     assertThrows(IllegalStateException.class, () -> node.adoption().adopt(request));
@@ -327,7 +327,7 @@ class AdoptionTest {
     SwarmNode node = nodes.start("new");
     try (FileChannel tasks =
         FileChannel.open(from.resolve("worker/tasks.db"), StandardOpenOption.WRITE)) {
-      var unused = tasks.lock();
+      var _ = tasks.lock();
       AdoptionPreview preview = node.adoption().check(request);
       assertTrue(preview.dockerRunning() && preview.report().orElseThrow().isReady());
       assertFalse(preview.isReady());

@@ -89,7 +89,7 @@ class BootstrappedCopiesTest {
             "the first reconciliation",
             () -> reconciled.stream().anyMatch(call -> call.endsWith(kept + " true")));
 
-        var unused = copies.get(lost).onRoleChange(roles::add);
+        var _ = copies.get(lost).onRoleChange(roles::add);
         await("the present role", () -> !roles.isEmpty());
         String former = copies.get(lost).id();
         copies.get(lost).close();
@@ -165,7 +165,7 @@ class BootstrappedCopiesTest {
                 List.of(
                     new Change.PutNode(
                         node.withSpec(spec.build()).withCertificate(certificate.build()))),
-                unused -> id);
+                _ -> id);
           };
       manager.manager().orElseThrow().requests().submit(expire).toCompletableFuture().get();
 

@@ -38,7 +38,7 @@ class EngineOwnershipTest {
     WorkerNode first = nodes.startWorker("first", engine);
 
     assertThrows(InvalidRequestException.class, () -> nodes.startWorker("second", engine));
-    SwarmNode third = nodes.start(nodes.builder("third").engineFactory((unused, path) -> engine));
+    SwarmNode third = nodes.start(nodes.builder("third").engineFactory((_, path) -> engine));
     assertThrows(InvalidRequestException.class, () -> third.init(""));
 
     first.close();
@@ -75,7 +75,7 @@ class EngineOwnershipTest {
         SwarmNode.builder(nodes.dataDir("node"))
             .listen(nodes.address("node"))
             .engine(engine)
-            .engineFactory((unused, path) -> own)
+            .engineFactory((_, path) -> own)
             .start()) {
       node.init("");
       node.client().services().create(container("web", "nginx")).awaitRunning(TIMEOUT);

@@ -100,7 +100,7 @@ class InProcessTasksTest {
       SwarmNode restored = nodes.start(nodes.builder("b").engine(second));
       restored.restore(
           new ByteArrayInputStream(backup.toByteArray()), made.key(), nodes.address("b"));
-      var unused =
+      var _ =
           RecoveryGrpc.newBlockingStub(restored.channel())
               .finishRestore(FinishRestoreRequest.getDefaultInstance());
       restored.client().services().create(generic("one", "work", ""));

@@ -26,7 +26,7 @@ class IncompatibleLibrariesTest {
   @TempDir Path directory;
 
   private static ClassLoader fatJarWithout(String path) {
-    return new RepackagedClassLoader(unused -> "1.0", name -> name.startsWith(path));
+    return new RepackagedClassLoader(_ -> "1.0", name -> name.startsWith(path));
   }
 
   private void startAndClose(Class<?> node, ClassLoader loader) throws Exception {
@@ -117,7 +117,7 @@ class IncompatibleLibrariesTest {
   })
   void mixedMinorVersionsAreRejected(String older, String found, String bom) {
     ClassLoader loader =
-        new RepackagedClassLoader(pkg -> pkg.equals(older) ? "1.2.0" : "1.3.0", unused -> false);
+        new RepackagedClassLoader(pkg -> pkg.equals(older) ? "1.2.0" : "1.3.0", _ -> false);
     assertRejected(WorkerNode.class, loader, "has mixed versions", found, bom);
   }
 

@@ -56,7 +56,7 @@ class JoinTest {
         nodes.start(
             nodes
                 .builder("broken")
-                .engineFactory((unused, path) -> {
+                .engineFactory((_, path) -> {
                   throw new IOException("no engine today");
                 }));
     assertFails("no engine today", () -> broken.join(token, address));

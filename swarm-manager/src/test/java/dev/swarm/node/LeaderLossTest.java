@@ -40,7 +40,7 @@ class LeaderLossTest {
         node.init("");
         byte[] token = node.client().joinTokens().manager().getBytes(StandardCharsets.UTF_8);
         DurableFiles.replace(Path.of(arguments[2]), token);
-        var unused = System.in.read();
+        var _ = System.in.read();
       }
     }
   }

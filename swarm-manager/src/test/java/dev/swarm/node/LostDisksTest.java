@@ -114,7 +114,7 @@ class LostDisksTest {
         });
     services.create(generic("old", "shard", "old").global());
     await("four tasks run", () -> running.size() == 4);
-    var unused =
+    var _ =
         survivor.onRoleChange(role -> {
           if (role.isManager()) {
             services.apply(generic("declared", "shard", "").replicas(0));

@@ -113,7 +113,7 @@ class NodeAdministrationTest {
     managersOnly.forEach(call -> assertThrows(NodeStateException.class, call));
 
     try (var watch = client.nodes().watch(Map.of());
-        var unused = worker.reconcile(client.nodes(), Map.of(), (id, cache) -> Requeue.NEVER)) {
+        var _ = worker.reconcile(client.nodes(), Map.of(), (id, cache) -> Requeue.NEVER)) {
       manager.client().nodes().promote(worker.id());
       await("the watch has both nodes", () -> watch.list().size() == 2);
     }

@@ -123,7 +123,7 @@ class NullArgumentsTest {
       Object[] defaults =
           Arrays.stream(parameters).map(each -> Array.get(Array.newInstance(each, 1), 0)).toArray();
       try {
-        var unused = method.invoke(api, defaults);
+        var _ = method.invoke(api, defaults);
         unchecked.add(method + " accepts null");
       } catch (InvocationTargetException e) {
         if (!String.valueOf(e.getCause().getMessage()).matches("\\w+ must not be null")) {

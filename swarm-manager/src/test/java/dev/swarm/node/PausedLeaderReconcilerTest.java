@@ -34,7 +34,7 @@ class PausedLeaderReconcilerTest {
                   System.out.println("call " + token);
                   return Requeue.NEVER;
                 });
-        var unused = node.onRoleChange(role -> System.out.println("role " + role));
+        var _ = node.onRoleChange(role -> System.out.println("role " + role));
         System.out.println("join " + node.client().joinTokens().manager());
         do {
           loop.trigger("key");

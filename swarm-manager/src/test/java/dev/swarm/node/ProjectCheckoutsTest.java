@@ -323,7 +323,7 @@ class ProjectCheckoutsTest {
     up(first);
     ServiceSpec original = cluster.deployed.getFirst();
     write(first, "== key\nrotated");
-    var unused = cluster.plan(first, ProjectOptions.DEFAULTS).prepare();
+    var _ = cluster.plan(first, ProjectOptions.DEFAULTS).prepare();
     assertEquals(restart, up(first).changes());
     assertEquals(UNCHANGED, up(first).changes());
     cluster.deployed.set(0, original); // a rollback

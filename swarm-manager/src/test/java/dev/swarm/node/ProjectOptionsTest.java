@@ -72,7 +72,7 @@ class ProjectOptionsTest {
               SwarmNode.builder(nodes.dataDir("one"))
                   .listen(nodes.address("one"))
                   .engine(engine(store)));
-      var unused = node.init(nodes.address("one"));
+      var _ = node.init(nodes.address("one"));
       Stacks stacks = node.client().stacks();
 
       stacks.deploy("copied", file, options).await(LIMIT);

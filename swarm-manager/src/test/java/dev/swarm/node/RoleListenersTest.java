@@ -21,7 +21,7 @@ class RoleListenersTest {
       node.init(address);
       var services = node.awaitManager(Duration.ofMinutes(1)).services();
       RoleListeners listeners = new RoleListeners(node, true);
-      var unused =
+      var _ =
           listeners.add(
               role -> services.applyChanges(Specs.generic("app", "work", "").secret("key")));
       await("the problem", () -> !listeners.conditions().isEmpty());

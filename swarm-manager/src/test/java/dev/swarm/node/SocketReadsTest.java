@@ -59,7 +59,7 @@ class SocketReadsTest {
 
   private static <Q, R> Status.Code call(SwarmNode node, MethodDescriptor<Q, R> method) {
     try {
-      var unused =
+      var _ =
           ClientCalls.blockingServerStreamingCall(
                   channel(node),
                   method,

@@ -160,7 +160,7 @@ class SwarmNodeTest {
 
   @Test
   void initOnAPortInUseLeavesTheNodeInactive() throws Exception {
-    var unused = nodes.initialized("first");
+    var _ = nodes.initialized("first");
     SwarmNode second = nodes.start(nodes.builder("second").listen(nodes.address("first")));
 
     assertThrows(SwarmException.class, () -> second.init(""));

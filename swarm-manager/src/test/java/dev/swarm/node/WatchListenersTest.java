@@ -101,7 +101,7 @@ class WatchListenersTest {
   @Test
   void roleListenerOutlivesWhateverItThrows() throws InterruptedException {
     CountDownLatch ended = new CountDownLatch(1);
-    var unused =
+    var _ =
         RoleWatcher.start(
             () -> calls.get() % 2 == 0 ? LocalRole.LEADER : LocalRole.MANAGER,
             () -> calls.get() == FAILURES.size(),

@@ -78,7 +78,7 @@ public final class WebApplication implements Callable<String> {
       use(first.client());
       use(second.client());
       first.backup().writeTo(OutputStream.nullOutputStream());
-      var unused = first.health();
+      var _ = first.health();
       registry.getMeters().forEach(meter -> meter.measure().forEach(value -> value.getValue()));
       if (!reconciled.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
         throw new AssertionError("no reconciler was called");

@@ -98,7 +98,7 @@ class WorkloadTest {
       node.init(nodes.address("a"));
       awaitRunning("1/2x", "2/2x");
     }
-    try (var unused = start("a", Workload.sharded("billing", 2, body).withSecret("key", "y"))) {
+    try (var _ = start("a", Workload.sharded("billing", 2, body).withSecret("key", "y"))) {
       awaitRunning("1/2y", "2/2y");
     }
     start("a", Workload.sharded("billing", 3, body).withSecret("key", "y"));
@@ -122,7 +122,7 @@ class WorkloadTest {
       node.init(nodes.address("a"));
       awaitRunning("right");
     }
-    try (var unused = start("a", billing.withSecret("key", "mistyped"))) {
+    try (var _ = start("a", billing.withSecret("key", "mistyped"))) {
       await("a task has failed", () -> !rejected.isEmpty());
       awaitRunning("right");
     }

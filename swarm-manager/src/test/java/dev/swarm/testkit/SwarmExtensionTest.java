@@ -46,7 +46,7 @@ class SwarmExtensionTest {
             Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {ExtensionContext.class},
-                (unused, method, arguments) ->
+                (_, method, arguments) ->
                     method.getName().equals("getExecutionException")
                         ? Optional.of(failure)
                         : method.invoke(context, arguments)));

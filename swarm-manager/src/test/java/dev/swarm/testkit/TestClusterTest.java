@@ -290,7 +290,7 @@ class TestClusterTest {
                     return super.start(task);
                   }
                 })) {
-      var unused =
+      var _ =
           CompletableFuture.runAsync(
               () -> cluster.client().services().create(container("web", "web")),
               Thread::startVirtualThread);

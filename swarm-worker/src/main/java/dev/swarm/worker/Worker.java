@@ -359,7 +359,7 @@ public final class Worker implements AutoCloseable {
   }
 
   private void releaseNames(CompletableFuture<Void> left) {
-    var unused =
+    var _ =
         volumes
             .leave()
             .whenComplete((done, failure) -> {
@@ -550,7 +550,7 @@ public final class Worker implements AutoCloseable {
         case COPY_OF_NODE -> {
           // The tasks on this disk run on the original, so they must not restart here.
           assigned = assigned.newSession();
-          var unused =
+          var _ =
               applyAssignments(
                   AssignmentsMessage.newBuilder()
                       .setType(AssignmentsMessage.Type.COMPLETE)
@@ -627,7 +627,7 @@ public final class Worker implements AutoCloseable {
      * acknowledgement replaces a lost one.
      */
     private static void acknowledge(AgentLink link, String sessionId, long index) {
-      var unused =
+      var _ =
           link.applied(AppliedRequest.newBuilder().setSessionId(sessionId).setIndex(index).build());
     }
 

@@ -237,7 +237,7 @@ final class DockerEngineManagersTest {
     loop.passMillis(500);
     assertEquals(TaskState.PREPARING, state());
 
-    var unused = descriptionAfterAvailability("no nft");
+    var _ = descriptionAfterAvailability("no nft");
     loop.passMillis(5_000);
 
     assertEquals(TaskState.REJECTED, state());

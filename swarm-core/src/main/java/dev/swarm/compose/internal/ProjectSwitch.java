@@ -39,7 +39,7 @@ public final class ProjectSwitch {
   /** With {@code restart}, the running tasks are replaced too. */
   public static List<Step> start(List<Service> services, boolean restart) throws IOException {
     Recorder recorder = new Recorder(new ArrayList<>());
-    var unused = new ProjectStart<>(recorder, restart).runUnchanged(Optional.empty(), services);
+    var _ = new ProjectStart<>(recorder, restart).runUnchanged(Optional.empty(), services);
     return recorder.steps();
   }
 
@@ -51,7 +51,7 @@ public final class ProjectSwitch {
       return new Edit(
           service,
           spec -> {
-            var unused = edit.test(spec);
+            var _ = edit.test(spec);
           });
     }
 

@@ -66,7 +66,7 @@ public final class LostChanges {
         state -> state.networks().stream().filter(network -> !network.isPredefined()),
         Network::id,
         Network::name,
-        (network, unused) -> Optional.empty());
+        (network, _) -> Optional.empty());
     lost.compareNodes();
     lost.compareCluster();
     lost.compareTasks(self);

@@ -67,10 +67,10 @@ public record ServicePins(ClusterRecord record, ClusterFacts facts) {
   private Map<String, String> labels(Node node) {
     Map<String, String> labels = new HashMap<>();
     Optional<Machine> machine = record.machine(node.getId());
-    machine.ifPresent(unused -> labels.put(NODE_LABEL, node.getId()));
+    machine.ifPresent(_ -> labels.put(NODE_LABEL, node.getId()));
     machine
         .filter(Machine::manager)
-        .ifPresent(unused -> labels.put(MANAGER_LABEL, record.coordinator()));
+        .ifPresent(_ -> labels.put(MANAGER_LABEL, record.coordinator()));
     return labels;
   }
 

@@ -87,7 +87,7 @@ public final class BackupReport {
 
   private static List<String> stacksOf(Snapshot state, VolumeBackup saved) {
     return switch (TaskData.named(saved.getName())) {
-      case TaskData.HostPath unused -> saved.getStacksList();
+      case TaskData.HostPath _ -> saved.getStacksList();
       case TaskData.Volume(String volume) -> StackVolumes.stacksOf(state, volume);
     };
   }
@@ -108,7 +108,7 @@ public final class BackupReport {
 
   private static boolean exists(Snapshot state, List<PathCopy> paths, VolumeBackup volume) {
     return switch (TaskData.named(volume.getName())) {
-      case TaskData.HostPath unused -> paths.stream().anyMatch(copy -> copy.is(volume));
+      case TaskData.HostPath _ -> paths.stream().anyMatch(copy -> copy.is(volume));
       case TaskData.Volume(String name) ->
           Volumes.find(state, name, new NodeId(volume.getNodeId())).isPresent();
     };

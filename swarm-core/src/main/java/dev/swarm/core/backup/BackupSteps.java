@@ -135,7 +135,7 @@ public record BackupSteps(String id, Phase phase) {
   static void update(
       Snapshot draft, BackupOperation.Builder operation, BackupPlan.Builder plan, Instant now) {
     store(operation.getWork().getSettings(), plan, now);
-    var unused = end(draft, operation, Phase.DONE, "The backup settings are updated.", now);
+    var _ = end(draft, operation, Phase.DONE, "The backup settings are updated.", now);
   }
 
   static void store(BackupSettings settings, BackupPlan.Builder plan, Instant now) {

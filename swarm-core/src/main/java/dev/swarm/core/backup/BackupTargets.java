@@ -271,7 +271,7 @@ public final class BackupTargets {
 
   private static Optional<Rejection> checkSchedule(BackupSettings settings) {
     try {
-      var unused = next(settings, Instant.EPOCH);
+      var _ = next(settings, Instant.EPOCH);
       return Checks.OK;
     } catch (DateTimeException e) {
       return Optional.of(Refuse.invalid("the time zone must be like UTC or Europe/Berlin"));

@@ -67,8 +67,8 @@ public final class EmptiedData {
   public static String remedy(String name) {
     String recovery =
         switch (TaskData.named(name)) {
-          case TaskData.HostPath unused -> "mount its disk or restore it";
-          case TaskData.Volume unused -> "restore it";
+          case TaskData.HostPath _ -> "mount its disk or restore it";
+          case TaskData.Volume _ -> "restore it";
         };
     return "%s, and run 'swarm backup run'; if it should be empty, run 'swarm backup run --forget %s'"
         .formatted(recovery, name);

@@ -22,8 +22,8 @@ record RestoreChoice(
     Optional<NodeVolume> source = findSource(state, saved.toBuilder().setName(name).build());
     NodeId home =
         switch (TaskData.named(name)) {
-          case TaskData.HostPath unused -> PathRestores.home(state, saved);
-          case TaskData.Volume unused ->
+          case TaskData.HostPath _ -> PathRestores.home(state, saved);
+          case TaskData.Volume _ ->
               source.map(NodeVolume::node).orElse(new NodeId(saved.getNodeId()));
         };
     return new RestoreChoice(name, saved, source, home, PathRestores.group(state, name, home));

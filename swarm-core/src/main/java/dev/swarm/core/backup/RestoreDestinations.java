@@ -112,7 +112,7 @@ final class RestoreDestinations {
         switch (TaskData.named(name)) {
           case TaskData.HostPath(String path) ->
               PathRestores.obstacle(state, path, home, node.id());
-          case TaskData.Volume unused -> RestoreFreeze.drained(state, restore);
+          case TaskData.Volume _ -> RestoreFreeze.drained(state, restore);
         };
     return ofNode
         .or(() -> OrchestrationPause.of(state).map(pause -> pause.refusal("stop tasks")))

@@ -38,8 +38,8 @@ record RestoreNotes(Snapshot state, BackupChooser chooser, BackupOperation.Build
     } else {
       add(
           switch (TaskData.named(restore.getName())) {
-            case TaskData.HostPath unused -> PathRestores.describeUnsaved(state, restore, node);
-            case TaskData.Volume unused -> describeUnsaved(restore, node);
+            case TaskData.HostPath _ -> PathRestores.describeUnsaved(state, restore, node);
+            case TaskData.Volume _ -> describeUnsaved(restore, node);
           });
     }
   }

@@ -83,7 +83,7 @@ final class RestorePlanner {
     }
     RestorePlanner trial = new RestorePlanner(state, context, operation.clone());
     List<VolumeBackup> chosen = chooser.choose(names, List.of(), request, trial.notes::add);
-    var unused = trial.replacements(choices(chosen), request);
+    var _ = trial.replacements(choices(chosen), request);
     return trial.companions;
   }
 
@@ -220,7 +220,7 @@ final class RestorePlanner {
     if (!stays || saved.isPresent()) {
       VolumeBackup backup = saved.orElse(VolumeBackup.getDefaultInstance());
       add(factory.volume(other.name(), node.id(), backup, Optional.of(other)), cause);
-      saved.ifPresent(unused -> companions.add(other));
+      saved.ifPresent(_ -> companions.add(other));
     }
   }
 
@@ -238,7 +238,7 @@ final class RestorePlanner {
     if (leaves
         || (saved.isPresent() && HeldPaths.obstacle(state, other.path(), node.id()).isPresent())) {
       add(factory.path(other.path(), other.node(), node.id(), saved), cause);
-      saved.ifPresent(unused -> companions.add(copy));
+      saved.ifPresent(_ -> companions.add(copy));
     } else {
       notes.add(
           "The same tasks use host path %s, which keeps its present data on node %s."

@@ -37,7 +37,7 @@ public final class VolumeRestores {
     Map<String, BackupJob.Builder> jobs = new LinkedHashMap<>();
     for (VolumeRestore restore : restores) {
       String key = restore.getNodeId() + " " + restore.getBackup().getEarlierRepository();
-      jobs.computeIfAbsent(key, unused -> newJob(state, operation, restore)).addRestores(restore);
+      jobs.computeIfAbsent(key, _ -> newJob(state, operation, restore)).addRestores(restore);
     }
     return jobs.values().stream().map(BackupJob.Builder::build).toList();
   }
@@ -134,8 +134,8 @@ public final class VolumeRestores {
   private static List<Change> recordInstall(
       Snapshot state, VolumeRestore restore, List<String> kept, BackupOperation.Builder operation) {
     return switch (TaskData.named(restore.getName())) {
-      case TaskData.HostPath unused -> PathRestores.installed(state, restore, kept, operation);
-      case TaskData.Volume unused -> recordVolumeInstall(state, restore, kept, operation);
+      case TaskData.HostPath _ -> PathRestores.installed(state, restore, kept, operation);
+      case TaskData.Volume _ -> recordVolumeInstall(state, restore, kept, operation);
     };
   }
 

@@ -90,7 +90,7 @@ public final class TimeRewind {
     ImageWriter.records(
         state,
         record -> {
-          var unused =
+          var _ =
               StoredTimes.map(
                   (Message) record,
                   time -> {

@@ -188,7 +188,7 @@ final class ContainerOptionGate {
                   .formatted(composeKey(option), why)));
     }
     List<String> kept = entries.stream().filter(dropped.negate()).toList();
-    labels.compute(option.label(), (key, unused) -> kept.isEmpty() ? null : option.join(kept));
+    labels.compute(option.label(), (key, _) -> kept.isEmpty() ? null : option.join(kept));
     cluster.warn(
         "ignoring %s of service %s: %s"
             .formatted(composeKey(option), spec.getAnnotations().getName(), why));

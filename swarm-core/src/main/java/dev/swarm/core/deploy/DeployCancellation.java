@@ -97,7 +97,7 @@ public final class DeployCancellation {
             .setAccess(RollbackAccess.ROLLBACK_ACCESS_KEEP)
             .setTimeout(deploy.getTimeout())
             .build();
-    var unused = cluster.submit(StackTakeovers.rollBack(restore, Optional.of(rollback)));
+    var _ = cluster.submit(StackTakeovers.rollBack(restore, Optional.of(rollback)));
     return DeployControl.find(cluster.snapshot(), stack, rollback);
   }
 

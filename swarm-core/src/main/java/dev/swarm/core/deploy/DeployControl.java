@@ -114,7 +114,7 @@ public final class DeployControl {
         Change put =
             StoredDeploys.putPart(
                 request.getStack(), request.getId(), key, run.part(key).orElseThrow());
-        uploads.add((unused, context) -> Verdict.accept(List.of(put), ignored -> true));
+        uploads.add((_, context) -> Verdict.accept(List.of(put), _ -> true));
       }
     }
     return uploads;
@@ -156,8 +156,7 @@ public final class DeployControl {
     for (Change detach : ExternalData.detach(request, draft, caller)) {
       // A change holds the object's data. The next deploy detaches the objects that do not fit.
       if (!cluster.isFull()) {
-        var unused =
-            cluster.submit((snapshot, ignored) -> Verdict.accept(List.of(detach), next -> true));
+        var _ = cluster.submit((snapshot, _) -> Verdict.accept(List.of(detach), next -> true));
       }
     }
     // The controller applies a stack whose changes need several Raft entries.

@@ -116,7 +116,7 @@ public final class DeployRequests {
     try {
       require(request.getStack().length() <= NAME_LENGTH_MAX, "the name of the stack is too long");
       stack = StackNamespace.named(request.getStack());
-      var unused = DeployOrder.stages(stack, request.getSpec().getServicesList());
+      var _ = DeployOrder.stages(stack, request.getSpec().getServicesList());
     } catch (IllegalArgumentException e) {
       throw new RejectedException(Refuse.invalid(String.valueOf(e.getMessage())));
     }

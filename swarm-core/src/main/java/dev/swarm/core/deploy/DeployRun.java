@@ -86,10 +86,7 @@ public final class DeployRun {
   static Deployment cancel(Deployment deploy, StackCluster cluster, Instant now) {
     DeployRun run =
         new DeployRun(
-            deploy.toBuilder().setCancelled(true).build(),
-            cluster,
-            unused -> Optional.empty(),
-            now);
+            deploy.toBuilder().setCancelled(true).build(), cluster, _ -> Optional.empty(), now);
     run.fail(
         List.of(
             ServiceProgress.newBuilder()

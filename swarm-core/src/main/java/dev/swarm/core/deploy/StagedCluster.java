@@ -193,8 +193,7 @@ final class StagedCluster implements StackCluster {
                       + " create the network with --scope swarm and declare it as external")
                   .formatted(driver)));
     }
-    var unused =
-        submit(NetworkControl.create(CreateNetworkRequest.newBuilder().setSpec(spec).build()));
+    var _ = submit(NetworkControl.create(CreateNetworkRequest.newBuilder().setSpec(spec).build()));
     warnings.addAll(NetworkWarnings.of(spec));
   }
 
@@ -214,7 +213,7 @@ final class StagedCluster implements StackCluster {
   private void createVolume(CreateVolumeRequest request) throws RejectedException {
     VolumeSpec declared = request.getSpec();
     VolumeSpec spec = DeclaredVolumes.withDisk(snapshot(), declared);
-    var unused = submit(ClusterVolumeControl.create(request.toBuilder().setSpec(spec).build()));
+    var _ = submit(ClusterVolumeControl.create(request.toBuilder().setSpec(spec).build()));
     if (!spec.equals(declared)) {
       warnings.add(DeclaredVolumes.newDiskWarning(spec));
     }

@@ -111,7 +111,7 @@ record StepRunner(
     // A failed deploy that changed nothing must not mark the running revision as failed.
     if (deploy.getRevision() != 0 && (succeeded || deploy.getRevision() != deploy.getBaseline())) {
       try {
-        var unused =
+        var _ =
             recorded(
                 cluster.finish(
                     FinishRevisionRequest.newBuilder()

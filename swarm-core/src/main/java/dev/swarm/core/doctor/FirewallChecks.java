@@ -141,19 +141,19 @@ public final class FirewallChecks {
             new Firewall(
                 "iptables",
                 linesWith(host.output("iptables", "-S").orElse(input), "-j ACCEPT"),
-                unused -> "accept these ports from the other nodes in the INPUT chain"));
+                _ -> "accept these ports from the other nodes in the INPUT chain"));
   }
 
   private static Optional<Firewall> nftables(Host host) {
     return host.output("nft", "list", "chains")
         .filter(
             chains -> chains.lines().anyMatch(line -> line.matches(".*hook input .*policy drop.*")))
-        .flatMap(unused -> host.output("nft", "--terse", "list", "ruleset"))
+        .flatMap(_ -> host.output("nft", "--terse", "list", "ruleset"))
         .map(rules ->
             new Firewall(
                 "nftables",
                 linesWith(rules, " accept"),
-                unused ->
+                _ ->
                     "accept these ports from the other nodes in the input chain whose policy is"
                         + " drop"));
   }

@@ -81,7 +81,7 @@ public final class DrainRisks {
         .filter(service -> leavesData || !PathHomes.appliesTo(snapshot, service))
         .flatMap(service ->
             MountWarnings.ofMove(service.spec())
-                .filter(unused ->
+                .filter(_ ->
                     !(stopPinned
                         ? risks.isPinned(service.name())
                         : risks.matchesNoOtherNode(service)))

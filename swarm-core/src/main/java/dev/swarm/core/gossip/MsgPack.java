@@ -97,7 +97,7 @@ record MsgPack(Map<String, Object> fields) {
           "MessagePack values in the gossip message are nested too deeply");
     }
     for (int i = 0; i < size; i++) {
-      var unused = value(from, depth);
+      var _ = value(from, depth);
     }
     return NIL;
   }

@@ -111,7 +111,7 @@ final class NetworkMemberships {
 
   /** Merges a peer's list of which members are on which networks, received in a push/pull sync. */
   void receive(NetworkPushPull state, long now) {
-    var unused = isNewer(state.getNodeName(), state.getLTime());
+    var _ = isNewer(state.getNodeName(), state.getLTime());
     for (NetworkEntry entry : state.getNetworksList()) {
       receive(entry.getNodeName(), entry.getNetworkId(), entry.getLTime(), entry.getLeaving(), now);
     }

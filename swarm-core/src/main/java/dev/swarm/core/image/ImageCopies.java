@@ -22,7 +22,7 @@ public record ImageCopies(Map<NodeId, StoredImages> byManager) {
   public Map<String, Integer> counts() {
     return byManager.values().stream()
         .flatMap(own -> own.getDigestsList().stream())
-        .collect(Collectors.toMap(digest -> digest, unused -> 1, Integer::sum));
+        .collect(Collectors.toMap(digest -> digest, _ -> 1, Integer::sum));
   }
 
   public List<PushedImage> lost(Snapshot state) {

@@ -147,6 +147,6 @@ record NamespaceUpdatePlanner(
     SortedMapDiffer.only(
         have.addresses(), want.addresses(), one -> into.accept(new DeleteAddress(name, one)));
     SortedMapDiffer.surplus(
-        have.links(), want.links(), (link, unused) -> into.accept(new DeleteLink(name, link)));
+        have.links(), want.links(), (link, _) -> into.accept(new DeleteLink(name, link)));
   }
 }

@@ -227,8 +227,8 @@ public record NodeFacts(
     SortedMap<Ipv4, String> before = portsOn(network);
     SortedMap<Ipv4, String> after = later.portsOn(network);
     Set<Ipv4> changed = new HashSet<>();
-    SortedMapDiffer.missing(before, after, (address, unused) -> changed.add(address));
-    SortedMapDiffer.surplus(before, after, (address, unused) -> changed.add(address));
+    SortedMapDiffer.missing(before, after, (address, _) -> changed.add(address));
+    SortedMapDiffer.surplus(before, after, (address, _) -> changed.add(address));
     return changed;
   }
 

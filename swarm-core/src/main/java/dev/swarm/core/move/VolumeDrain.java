@@ -37,7 +37,7 @@ public record VolumeDrain(Snapshot snapshot, NodeId node) {
     return VolumeChanges.refusalOfLevel(snapshot)
         .or(() ->
             MoveObstacles.ofNode(snapshot, node)
-                .filter(unused -> !evicted().isEmpty())
+                .filter(_ -> !evicted().isEmpty())
                 .map(why -> Refuse.precondition("cannot move volumes: " + why)));
   }
 

@@ -81,8 +81,7 @@ public final class UnreachableNodes {
   public boolean record(Set<NodeId> unanswered) {
     Set<NodeId> before = nodes();
     misses.keySet().retainAll(unanswered);
-    unanswered.forEach(
-        node -> misses.merge(node, 1, (count, unused) -> Math.min(count + 1, MISSES)));
+    unanswered.forEach(node -> misses.merge(node, 1, (count, _) -> Math.min(count + 1, MISSES)));
     return !before.equals(nodes());
   }
 

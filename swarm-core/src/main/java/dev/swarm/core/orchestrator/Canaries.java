@@ -112,7 +112,7 @@ public record Canaries(Snapshot snapshot, Service service) {
             ServiceAdmission.promoted(snapshot, service, now).withUpdateStatus(rolling)));
     Optional<Slot> owner =
         AnonymousVolumeRule.owner(snapshot, service)
-            .filter(unused -> AnonymousVolumeRule.hasKeptVolumes(service));
+            .filter(_ -> AnonymousVolumeRule.hasKeptVolumes(service));
     Stream<Slot> replaced = old.stream().filter(slot -> owner.filter(slot::equals).isEmpty());
     changes.addAll(UpdateRules.removals(snapshot, service, replaced.limit(surplus)));
     return changes;

@@ -153,7 +153,7 @@ public final class ScheduleController implements Controller<ScheduleKey> {
       List<Command> commands = new ArrayList<>(plan.build().commands());
       commands.addFirst(
           new Command.Draw(
-              (unused, context) -> List.of(runs.change(context.index())), Cause.Plain.SCHEDULED));
+              (_, context) -> List.of(runs.change(context.index())), Cause.Plain.SCHEDULED));
       return new Plan(commands, Instant.MAX, true);
     }
     JobRuns.next(job).ifPresent(plan::wakeAt);

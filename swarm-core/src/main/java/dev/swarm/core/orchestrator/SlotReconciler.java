@@ -179,7 +179,7 @@ public final class SlotReconciler {
       return;
     }
     switch (slot) {
-      case Slot.Replica ignored -> {
+      case Slot.Replica _ -> {
         if (left.isPresent()) {
           replace(service, left.get(), NodeId.NONE, because);
         } else if (ended.isPresent()) {

@@ -132,7 +132,7 @@ record ChangeRules(Scope scope) {
       scope.requireOwn("network", annotations(stored(state.networks().find(remove.id()))));
     } else if (kind.equals(StoredKinds.VOLUME_OPERATIONS)) {
       // --move-volumes repeats a failed move.
-      var unused =
+      var _ =
           stored(
               state
                   .table(StoredKinds.VOLUME_OPERATIONS)

@@ -147,7 +147,7 @@ record VolumeRules(Scope scope) {
     return scope
         .ownership()
         .nameProblem(
-            plain.replace(VARIES, "*"), Optional.of(name.text()).filter(unused -> name.isPrefix()))
+            plain.replace(VARIES, "*"), Optional.of(name.text()).filter(_ -> name.isPrefix()))
         .or(() -> administratorsUse(Name.of(rendered), type));
   }
 

@@ -38,7 +38,7 @@ public final class Promises {
   private <T> CompletableFuture<T> track(CompletableFuture<T> promise) {
     // Register first: otherwise a close between the check and the registration would be missed.
     open.add(promise);
-    var unused = promise.whenComplete((value, error) -> open.remove(promise));
+    var _ = promise.whenComplete((value, error) -> open.remove(promise));
     Throwable why = end;
     if (why != null) {
       promise.completeExceptionally(why);

@@ -135,10 +135,10 @@ public final class RequestPreview {
           preview.addAllNotes(
               submit(BackupDates.byClock(clock, backups.restoreVolume(it))).getNotesList());
       case UpdateDomainRequest it -> {
-        var unused = submit(ProxyControl.update(it));
+        var _ = submit(ProxyControl.update(it));
       }
       case UpdateActionRequest it -> {
-        var unused = submit(updateAction(kind, it));
+        var _ = submit(updateAction(kind, it));
       }
       case PromoteStackRequest it ->
           preview.addNotes(

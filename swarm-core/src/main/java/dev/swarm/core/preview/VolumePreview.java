@@ -50,7 +50,7 @@ record VolumePreview(StagedChanges staged, Preview.Builder preview) {
   void remove(RemoveVolumeRequest request) throws RejectedException {
     VolumeControl copy = copy(request.getVolume());
     Refuse.ifPresent(copy.refusalOfRemoval(staged.snapshot(), request.getForce()));
-    var unused = staged.submit(copy.removed());
+    var _ = staged.submit(copy.removed());
   }
 
   void resolve(ResolveVolumeRequest request) throws RejectedException {

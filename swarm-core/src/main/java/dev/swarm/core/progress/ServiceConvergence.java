@@ -384,7 +384,7 @@ public final class ServiceConvergence {
       return "another client requested the rollback";
     }
     return seen.taskNamedIn(update.getMessage())
-        .filter(unused -> update.getState() == UpdateState.ROLLBACK_STARTED)
+        .filter(_ -> update.getState() == UpdateState.ROLLBACK_STARTED)
         .or(() ->
             newestSinceChange(
                     task -> ServiceObservation.hasExited(task) && !seen.isCurrent().test(task))

@@ -97,7 +97,7 @@ final class CaddyOptions {
       setHeaders(handlers, options.headers()).put("deferred", true);
       if (!access.passwords().isEmpty()) {
         // Caddy skips deferred changes when it rejects a password.
-        var unused = setHeaders(handlers, options.headers());
+        var _ = setHeaders(handlers, options.headers());
       }
     }
     protectOtherPaths(handlers, backend);

@@ -105,7 +105,7 @@ final class ProxyOptions {
       return;
     }
     try {
-      var unused = CertificateChain.parse(settings.getAcmeCaBytes().toByteArray());
+      var _ = CertificateChain.parse(settings.getAcmeCaBytes().toByteArray());
     } catch (CredentialException e) {
       throw invalid("cannot read the ACME directory's CA: " + e.getMessage());
     }

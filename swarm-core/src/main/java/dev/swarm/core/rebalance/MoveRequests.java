@@ -63,7 +63,7 @@ public final class MoveRequests {
       response.addAllFailures(failures(snapshot, service, request.getSinceMillis()));
     }
     ListMovesResponse reply = response.build();
-    return Verdict.accept(List.of(), unused -> reply);
+    return Verdict.accept(List.of(), _ -> reply);
   }
 
   private static List<String> failures(Snapshot snapshot, Service service, long since) {

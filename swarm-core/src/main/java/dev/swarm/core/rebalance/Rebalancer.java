@@ -145,7 +145,7 @@ public final class Rebalancer {
     // Only the operator knows whether a host directory is shared between nodes.
     boolean asked = named || AutoRebalance.delay(service.spec()).isPresent();
     return Storage.writtenHostPath(spec)
-        .filter(unused -> !asked)
+        .filter(_ -> !asked)
         .map(
             "its tasks write to the host path %s; name the service to move them anyway"::formatted);
   }

@@ -95,7 +95,7 @@ final class ServiceBalancer {
                 : tasks.size();
         int others = onNode.load().active() - tasks.size() - departing.getOrDefault(node.id(), 0);
         Room room = new Room(node, onNode.load(), service.id());
-        hosts.add(new Host(room, receives ? filters::admit : unused -> false, staying, others));
+        hosts.add(new Host(room, receives ? filters::admit : _ -> false, staying, others));
       }
     }
     return hosts;

@@ -84,7 +84,7 @@ public final class ServiceRestarter {
               Refuse.precondition(
                   "cannot start service %s: more than %d tasks have exited; use 'swarm service update --force %1$s'"
                       .formatted(service.name(), MoveRequests.MOVES_MAX)))
-          : Verdict.accept(changes, unused -> reply);
+          : Verdict.accept(changes, _ -> reply);
     };
   }
 
@@ -144,6 +144,6 @@ public final class ServiceRestarter {
       }
     }
     MovePlan reply = plan.build();
-    return Verdict.accept(changes, unused -> reply);
+    return Verdict.accept(changes, _ -> reply);
   }
 }

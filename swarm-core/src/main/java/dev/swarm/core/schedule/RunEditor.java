@@ -101,7 +101,7 @@ public final class RunEditor {
       } else if (active().isPresent() && !schedule.replaces()) {
         skip(latest, "the previous run had not ended");
       } else {
-        var unused = queue(JobRun.newBuilder().setScheduledAt(Durations.toWire(latest)).build());
+        var _ = queue(JobRun.newBuilder().setScheduledAt(Durations.toWire(latest)).build());
       }
     }
     checked();

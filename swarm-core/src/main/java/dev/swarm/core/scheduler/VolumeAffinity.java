@@ -246,7 +246,7 @@ final class VolumeAffinity {
     return switch (concerns(task) ? choose(task) : ANYWHERE) {
       case Choice.Wait wait -> Optional.of(wait.reason());
       case Choice.TimedOut(Optional<String> reason) -> reason;
-      case Choice.Return unused -> Optional.empty();
+      case Choice.Return _ -> Optional.empty();
       case Choice.Anywhere anywhere -> Optional.empty();
     };
   }
@@ -301,7 +301,7 @@ final class VolumeAffinity {
     return clusterVolumes
         .nodeOfPredecessor(task)
         .filter(node -> isUsable(node.id()) && clusterObstacle(task, node).isEmpty())
-        .map(node -> place(task, node, needs, unused -> ANYWHERE))
+        .map(node -> place(task, node, needs, _ -> ANYWHERE))
         .filter(choice -> choice instanceof Choice.Wait);
   }
 
@@ -357,7 +357,7 @@ final class VolumeAffinity {
     }
     return byData instanceof Choice.Wait
         ? byData
-        : byWriters(task, unused -> true)
+        : byWriters(task, _ -> true)
             .or(() -> homes(task).isEmpty() ? byPredecessor(task) : Optional.empty())
             .or(() -> homes(task).isEmpty() ? byHostPath(task) : Optional.empty())
             .orElse(byData);
@@ -483,7 +483,7 @@ final class VolumeAffinity {
   /** A replica stays with the host paths that it writes, unless the operator chose its node. */
   private Optional<Choice> byHostPath(Task task) {
     return Storage.writtenHostPath(task.template().spec())
-        .filter(unused -> task.node().isNone() && needs.hostPaths().home().isEmpty())
+        .filter(_ -> task.node().isNone() && needs.hostPaths().home().isEmpty())
         .flatMap(path ->
             VolumeNodes.ofHostPaths(snapshot, service.id(), task.slot())
                 .flatMap(snapshot.nodes()::find)
@@ -632,7 +632,7 @@ final class VolumeAffinity {
             node.isDrained() || needs.system(),
             needs.hostPaths(),
             needs.outboundBlock()),
-        unused -> wait);
+        _ -> wait);
   }
 
   private Choice place(Task task, Node node, Needs wanted, Function<String, Choice> otherwise) {

@@ -95,7 +95,7 @@ record VolumeTimeouts(Snapshot snapshot, Service service, VolumeRule rule, Insta
     Instant until = delay.endsAt(start);
     return now.isBefore(until)
         ? new Choice.Wait(reason, until)
-        : new Choice.TimedOut(Optional.of(reason).filter(unused -> !node.isDown()));
+        : new Choice.TimedOut(Optional.of(reason).filter(_ -> !node.isDown()));
   }
 
   /**

@@ -87,14 +87,14 @@ public final class VirtualTime implements Clock, EventLoop {
 
   /** Like {@link #schedule}, for a task that is never cancelled. */
   public void after(Duration delay, Runnable task) {
-    var unused = schedule(delay, task);
+    var _ = schedule(delay, task);
   }
 
   /**
    * Runs {@code task} when {@link #nanoTime} reaches {@code atNanos}, or soon if it already has.
    */
   public void at(long atNanos, Runnable task) {
-    var unused = add(atNanos, task);
+    var _ = add(atNanos, task);
   }
 
   private Event add(long atNanos, Runnable task) {

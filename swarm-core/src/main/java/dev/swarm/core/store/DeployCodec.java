@@ -58,7 +58,7 @@ final class DeployCodec {
         FromWire.meta(record.getMeta()),
         record.getEndedList(),
         Optional.of(record.getCompleted()).filter(spec -> record.hasCompleted()),
-        Optional.of(record.getResubmission()).filter(unused -> record.hasResubmission()));
+        Optional.of(record.getResubmission()).filter(_ -> record.hasResubmission()));
   }
 
   static ProjectRecord encode(Project project) {

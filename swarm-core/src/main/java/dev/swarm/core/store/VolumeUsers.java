@@ -94,7 +94,7 @@ public final class VolumeUsers {
    * would otherwise build an index that no later version inherits.
    */
   static void index(Table<ServiceId, Service> services) {
-    var unused = services.groups(MOUNTERS);
+    var _ = services.groups(MOUNTERS);
   }
 
   public static VolumeUsers of(Table<ServiceId, Service> services) {

@@ -56,7 +56,7 @@ public final class ExternalVolumes {
     return snapshot
         .table(StoredKinds.UNMARKED_VOLUMES)
         .find(node.idText())
-        .filter(unused -> node.runsDaemon());
+        .filter(_ -> node.runsDaemon());
   }
 
   private boolean reportsAll(Node node) {

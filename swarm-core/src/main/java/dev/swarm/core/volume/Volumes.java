@@ -102,8 +102,7 @@ public final class Volumes {
     return VolumeUsers.of(snapshot.services())
         .whyPerNode(name)
         .or(() ->
-            Optional.of("it has data on " + data.size() + " nodes")
-                .filter(unused -> data.size() > 1));
+            Optional.of("it has data on " + data.size() + " nodes").filter(_ -> data.size() > 1));
   }
 
   /** Returns the kind of a volume that a service mounts. */

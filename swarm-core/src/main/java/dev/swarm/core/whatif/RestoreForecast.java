@@ -103,7 +103,7 @@ public final class RestoreForecast {
   private static Snapshot finished(Snapshot paused, List<Returned> nodes, Instant now) {
     Simulation simulation = new Simulation(Simulation.Start.of(paused, now));
     while (simulation.snapshot().holdsStill()) {
-      var unused = simulation.submit(Restoration.finish(nodes));
+      var _ = simulation.submit(Restoration.finish(nodes));
     }
     simulation.apply(
         paused.nodes().stream()
@@ -115,7 +115,7 @@ public final class RestoreForecast {
                         new Node.Status(
                             Node.State.DOWN, "", node.status().addr(), simulation.now()))))
             .toList());
-    var unused = simulation.settle(() -> false);
+    var _ = simulation.settle(() -> false);
     return simulation.snapshot();
   }
 

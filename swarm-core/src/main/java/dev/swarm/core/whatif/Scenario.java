@@ -133,7 +133,7 @@ record Scenario(
           .submit(drain(simulation.snapshot(), node))
           .ifPresent(why -> errors.add(Deployment.rejected("node", node.name(), why)));
     }
-    var unused = simulation.submit(NodeDecisions.down(List.copyOf(lost), "simulated failure"));
+    var _ = simulation.submit(NodeDecisions.down(List.copyOf(lost), "simulated failure"));
     deployment.applyTo(simulation, errors::add);
     return errors;
   }

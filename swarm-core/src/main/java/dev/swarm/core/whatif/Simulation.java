@@ -164,7 +164,7 @@ final class Simulation {
         VolumeOperations.all(snapshot).filter(VolumeOperation::isTransferring).findFirst();
     next.ifPresent(move -> {
       MoveSteps steps = MoveSteps.of(move);
-      var unused =
+      var _ =
           submit(move.phase() == VolumeOperation.Phase.COPYING ? steps.freeze() : steps.commit())
               .flatMap(why -> submit(steps.fail(why.message())));
     });
@@ -195,7 +195,7 @@ final class Simulation {
     for (DriverCall call : calls) {
       DriverResult.Builder result = DriverResult.newBuilder().setAttaches(true);
       result.getInfoBuilder().setVolumeId(call.getId());
-      var unused = submit(DriverCalls.record(call, result.build()));
+      var _ = submit(DriverCalls.record(call, result.build()));
     }
     return !calls.isEmpty();
   }

@@ -14,7 +14,7 @@ public final class BorrowedThread implements AutoCloseable {
 
   /** Runs {@code work} as one section. */
   public static void run(Runnable work) {
-    try (var unused = new BorrowedThread()) {
+    try (var _ = new BorrowedThread()) {
       work.run();
     }
   }

@@ -21,7 +21,7 @@ public final class BorrowedThreadCall<Q, R> extends SimpleForwardingClientCall<Q
 
   public static <Q, R> ClientCall<Q, R> of(
       MethodDescriptor<Q, R> method, CallOptions options, Channel channel) {
-    try (var unused = new BorrowedThread()) { // an idle channel connects here
+    try (var _ = new BorrowedThread()) { // an idle channel connects here
       return new BorrowedThreadCall<>(channel.newCall(method, withBorrowedCallbacks(options)));
     }
   }

@@ -74,7 +74,7 @@ public final class BulkConnections {
     Http2LocalFlowController flow = http2.decoder().flowController();
     Http2Stream whole = http2.connection().connectionStream();
     flow.incrementWindowSize(whole, Math.max(0, WINDOW_BYTES - flow.initialWindowSize(whole)));
-    var unused =
+    var _ =
         http2
             .encoder()
             .writeSettings(

@@ -71,8 +71,7 @@ class ClusterPlannerTest {
       service = proxy.build();
       setAside = facts();
       record =
-          ClusterSurvey.begin(
-              facts(), "n0", Optional.of("ssh://s").filter(unused -> spare), workers);
+          ClusterSurvey.begin(facts(), "n0", Optional.of("ssh://s").filter(_ -> spare), workers);
     }
 
     static Node node(String id) {

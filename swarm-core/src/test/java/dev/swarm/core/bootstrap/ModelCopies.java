@@ -46,7 +46,7 @@ final class ModelCopies implements Voters {
 
   void start(String name, List<String> list) {
     running.put(name, list);
-    cluster.state(disks.computeIfAbsent(name, unused -> join()), Node.State.READY);
+    cluster.state(disks.computeIfAbsent(name, _ -> join()), Node.State.READY);
   }
 
   private NodeId join() {
@@ -83,7 +83,7 @@ final class ModelCopies implements Voters {
       return;
     }
     Set<NodeId> before = changing();
-    var unused = cluster.accept(VoterChange.decide(survey(leader()), this, this::isUp));
+    var _ = cluster.accept(VoterChange.decide(survey(leader()), this, this::isUp));
     assertTrue(changing().size() <= Math.max(1, before.size()), "one voter changes at a time");
     running.keySet().stream()
         .filter(name -> !manages(name) && survey(name).isListedAgain())
@@ -93,7 +93,7 @@ final class ModelCopies implements Voters {
   void finishRoleChanges() {
     for (NodeId id : changing()) {
       NodeRole role = cluster.node(id).spec().getDesiredRole();
-      var unused = cluster.accept(RoleDecisions.record(id, role));
+      var _ = cluster.accept(RoleDecisions.record(id, role));
       if (role == NodeRole.MANAGER) {
         voters.add(id);
         candidates.remove(id);

@@ -40,7 +40,7 @@ class ComposeReferencesTest {
             Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {StackCluster.class},
-                (unused, method, arguments) ->
+                (_, method, arguments) ->
                     method.getName().equals("pushedImage")
                         ? Optional.empty()
                         : Optional.of("id-" + arguments[arguments.length - 1]));

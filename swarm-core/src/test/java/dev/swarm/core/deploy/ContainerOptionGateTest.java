@@ -73,7 +73,7 @@ class ContainerOptionGateTest {
             Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {StackCluster.class},
-                (unused, method, arguments) ->
+                (_, method, arguments) ->
                     switch (method.getName()) {
                       case "featureLevel" -> level;
                       case "nodes" -> nodes;

@@ -254,8 +254,7 @@ class DeployControllerTest {
     var cluster =
         new StagedCluster(
             STACK, stack.snapshot(), StoredDeploys.trial(stack.snapshot(), late), Permissions.ALL);
-    DeployStatus end =
-        DeployRun.advance(inClient, cluster, unused -> Optional.empty(), late).status();
+    DeployStatus end = DeployRun.advance(inClient, cluster, _ -> Optional.empty(), late).status();
 
     assertEquals(State.SUPERSEDED, end.getDeployment().getState());
     assertEquals(List.of(), cluster.changes());

@@ -33,7 +33,7 @@ class UnchangedDeployTest {
   }
 
   private void awaitRunning() {
-    stack.runUntil(unused -> running().isPresent());
+    stack.runUntil(_ -> running().isPresent());
   }
 
   private void crashAfter(int seconds) {

@@ -30,12 +30,12 @@ class GossipCodecProperties {
 
   private static void read(byte[] bytes) {
     try {
-      var unused = MessageCodec.datagram(bytes);
+      var _ = MessageCodec.datagram(bytes);
     } catch (MalformedException e) {
       assertEquals(MalformedException.class, e.getClass());
     }
     try {
-      var unused = MessageCodec.stream(bytes);
+      var _ = MessageCodec.stream(bytes);
     } catch (MalformedException e) {
       assertEquals(MalformedException.class, e.getClass());
     }

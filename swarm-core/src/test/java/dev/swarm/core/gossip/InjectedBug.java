@@ -56,7 +56,7 @@ enum InjectedBug {
   List<Message> received(Message sent, String self, long now) {
     return switch (this) {
       case OLD_NAME, NEWEST_KEY -> List.of(sent);
-      case STANDING_CLOCK -> changed(sent, (event, unused) -> Optional.of(event.setLTime(1)));
+      case STANDING_CLOCK -> changed(sent, (event, _) -> Optional.of(event.setLTime(1)));
       case STALE_ROW ->
           changed(
               sent,
@@ -70,7 +70,7 @@ enum InjectedBug {
       case ENDLESS_TOMBSTONE ->
           changed(
               sent,
-              (event, unused) ->
+              (event, _) ->
                   Optional.of(lives(event) ? event : event.setResidualReapTime(TOMBSTONE_SECONDS)));
       case NO_REFUTATION -> unaccused(sent, self);
       case UNSEEN_LEAVING -> List.of(sent instanceof Exchange all ? withoutLeaving(all) : sent);

@@ -27,8 +27,8 @@ class LastWriterWinsProperties {
   void olderUpdateNeverOverridesNewerOne(@ForAll long seed) throws MalformedException {
     Random random = new Random(seed);
     GossipMember member = new GossipMember("self", GossipSimulation.address(1), random, 0);
-    var unused = member.have(new TreeMap<>(Map.of(NETWORK, List.of())), 0);
-    var unusedList = member.received(new Alive(1, OWNER, OTHER), OTHER, 0);
+    var _ = member.have(new TreeMap<>(Map.of(NETWORK, List.of())), 0);
+    var _ = member.received(new Alive(1, OWNER, OTHER), OTHER, 0);
     NetworkEvent.Builder there = NetworkEvent.newBuilder().setType(NetworkEvent.Type.JOIN);
     there.setLTime(1).setNodeName(OWNER).setNetworkId(NETWORK);
     hear(member, GossipMessage.Type.NETWORK_EVENT, there.build().toByteString());
@@ -55,7 +55,7 @@ class LastWriterWinsProperties {
   private static void hear(GossipMember member, GossipMessage.Type type, ByteString data)
       throws MalformedException {
     GossipMessage message = GossipMessage.newBuilder().setType(type).setData(data).build();
-    var unused = member.received(new Message.User(message.toByteString()), OTHER, 0);
+    var _ = member.received(new Message.User(message.toByteString()), OTHER, 0);
   }
 
   /** Returns a random update whose type and value depend only on its Lamport time. */

@@ -259,7 +259,7 @@ class HostHealthTest {
   }
 
   private void joinIngress() {
-    var unused =
+    var _ =
         cluster.network(
             NetworkSpec.newBuilder()
                 .setAnnotations(Annotations.newBuilder().setName("ingress"))

@@ -20,11 +20,11 @@ class SnapshotHealthFactsTest {
   @Test
   void pendingTasksAreCountedByReason() {
     clusterFixture.node("a");
-    var unused =
+    var _ =
         clusterFixture.service(
             ServiceSpecFixtures.constraint(
                 ServiceSpecFixtures.replicated("web", 3), "node.labels.disk==ssd"));
-    var unusedId = clusterFixture.service(ServiceSpecFixtures.replicated("runs", 2));
+    var _ = clusterFixture.service(ServiceSpecFixtures.replicated("runs", 2));
     clusterFixture.settle();
     List<PendingTasks> pending = PendingTasks.of(clusterFixture.snapshot());
     assertEquals(1, pending.size());
@@ -52,12 +52,12 @@ class SnapshotHealthFactsTest {
   @Test
   void networkReportsItsAddressCapacityAndNodeCount() {
     NodeId node = clusterFixture.makeDockerEngineNode(clusterFixture.node("a"));
-    var unused =
+    var _ =
         clusterFixture.network(
             NetworkSpec.newBuilder()
                 .setAnnotations(Annotations.newBuilder().setName("blue"))
                 .build());
-    var unusedId =
+    var _ =
         clusterFixture.service(
             ServiceSpecFixtures.network(ServiceSpecFixtures.replicated("web", 2), "blue"));
     clusterFixture.settle();

@@ -66,7 +66,7 @@ final class MaintenanceFixture implements MaintenanceFacts {
                     id,
                     id,
                     id.equals(leader),
-                    answer.filter(unused -> !unresponsive.contains(id)),
+                    answer.filter(_ -> !unresponsive.contains(id)),
                     ""))
             .toList();
     return HealthFacts.of(

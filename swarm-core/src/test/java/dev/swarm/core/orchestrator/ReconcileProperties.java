@@ -173,7 +173,7 @@ class ReconcileProperties {
                       || make.change() instanceof Change.AdvanceTask
                       || (make.change() instanceof Change.Put<?> put
                           && put.object() instanceof RolloutHistory);
-              case dev.swarm.core.plan.Command.Draw ignored -> false;
+              case dev.swarm.core.plan.Command.Draw _ -> false;
             });
   }
 

@@ -125,8 +125,7 @@ class DeployerFieldsTest {
             service.template(),
             Optional.empty());
     Decision<Boolean> put =
-        (snapshot, context) ->
-            Verdict.accept(List.of(new Change.PutService(changed)), unused -> true);
+        (snapshot, context) -> Verdict.accept(List.of(new Change.PutService(changed)), _ -> true);
     return shop.api.decide(DEPLOYER.guard(put)) instanceof Verdict.Rejected<Boolean> rejected
         ? Optional.of(rejected.rejection().message())
         : Optional.empty();

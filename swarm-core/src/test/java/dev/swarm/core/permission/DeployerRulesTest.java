@@ -157,7 +157,7 @@ class DeployerRulesTest {
         "this change",
         (Decision<Boolean>)
             (snapshot, context) ->
-                Verdict.accept(List.of(new Change.RemoveNode(new NodeId("n"))), unused -> true));
+                Verdict.accept(List.of(new Change.RemoveNode(new NodeId("n"))), _ -> true));
     deniedCheck("WhatIfRequest", () -> admit(WhatIfRequest.getDefaultInstance()));
   }
 
@@ -439,7 +439,7 @@ class DeployerRulesTest {
 
     shop.allowed(shop.update("shop_web", spec -> container(spec).clearMounts()));
     Task plain = task(2);
-    var unused = admit(logs.build());
+    var _ = admit(logs.build());
     DEPLOYER.requireInside(plain, shop.api.snapshot);
     deniedCheck("mounts.type", () -> DEPLOYER.requireInside(privileged, shop.api.snapshot));
     SubscribeLogsMessage.Builder lines = SubscribeLogsMessage.newBuilder();

@@ -28,7 +28,7 @@ class OverlayFailureFilterTest {
   @Test
   void failedNodeKeepsItsTasksAndGetsOnlyTasksWithoutOverlaysUntilItRecovers() {
     NodeId node = clusterFixture.makeNativeNode(clusterFixture.node("a"));
-    var unused = clusterFixture.network(NetworkPlan.ingress()).orElseThrow();
+    var _ = clusterFixture.network(NetworkPlan.ingress()).orElseThrow();
     ServiceId running =
         clusterFixture.service(
             ServiceSpecFixtures.meshPort(ServiceSpecFixtures.replicated("running", 1), 81));

@@ -204,7 +204,7 @@ class ScheduledJobsTest {
   @Test
   void unfinishedRunSkipsLaterTimesAndRejectsRequests() {
     create(HOURLY);
-    IntStream.range(0, 4).forEach(unused -> pass(HOUR));
+    IntStream.range(0, 4).forEach(_ -> pass(HOUR));
     assertRuns(RUNNING, SKIPPED);
     assertEquals(3, runs().getLast().getTimes());
     assertTrue(health().missedRun().isPresent());

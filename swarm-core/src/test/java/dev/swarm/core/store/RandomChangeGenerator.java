@@ -218,7 +218,7 @@ final class RandomChangeGenerator {
     Move.Kind kind = Move.Kind.values()[dice.nextInt(Move.Kind.values().length)];
     Move move = new Move(kind, task.id(), task.node(), target, dice.nextBoolean());
     return new Change.PutMove(
-        task.serviceId(), task.slot(), Optional.of(move).filter(unused -> dice.nextInt(4) > 0));
+        task.serviceId(), task.slot(), Optional.of(move).filter(_ -> dice.nextInt(4) > 0));
   }
 
   private static Drain drain(Random dice) {

@@ -523,7 +523,7 @@ class AnonymousVolumeTest extends DataSafetyScenario {
   private void report(NodeId node, AnonymousVolume volume) {
     VolumeInventory.Builder disk =
         disks
-            .computeIfAbsent(node, unused -> VolumeInventory.newBuilder())
+            .computeIfAbsent(node, _ -> VolumeInventory.newBuilder())
             .putMarks(volume.getName(), VolumeMark.newBuilder().setDataId(7).build())
             .addAnonymous(volume);
     accept(InventoryControl.record(node, disk.build()));

@@ -100,7 +100,7 @@ class TwoHistoriesTest extends BackupScenario {
     }
 
     void failAfterUpload() {
-      var unused = upload();
+      var _ = upload();
       take(step().fail("the store is unreachable"));
     }
 
@@ -304,7 +304,7 @@ class TwoHistoriesTest extends BackupScenario {
       manager.failAfterUpload();
     }
     Map<String, Saved> failed = Map.copyOf(store);
-    var unused = restored("", Instant.MAX);
+    var _ = restored("", Instant.MAX);
     for (int night = 0; night < 45; night++) {
       nights(1, manager);
       // The uploads end after the clean-up that should have removed them.

@@ -41,7 +41,7 @@ class RacingExportTest {
 
   private void export(ExportedImage.Export whole) throws IOException {
     try (RacingExport export = new RacingExport(image("pushed", pushed), slow, whole)) {
-      var unused = export.config();
+      var _ = export.config();
       export.send(0, (content, size) -> {});
       pushed.complete(null);
     }

@@ -45,7 +45,7 @@ class SelectiveExportTest implements SelectiveExport.Pusher {
                     .substring(0, 3));
       }
     }
-    var unused = call(port, "PUT", "manifests/latest", MANIFEST);
+    var _ = call(port, "PUT", "manifests/latest", MANIFEST);
   }
 
   private String call(int port, String method, String path, String body) throws IOException {
@@ -81,7 +81,7 @@ class SelectiveExportTest implements SelectiveExport.Pusher {
           (content, size) ->
               events.add(
                   "read "
-                      + ByteString.readFrom(new SizedStream(content, size, unused -> {}))
+                      + ByteString.readFrom(new SizedStream(content, size, _ -> {}))
                           .toStringUtf8()));
     }
   }

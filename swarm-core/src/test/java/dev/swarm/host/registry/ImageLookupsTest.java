@@ -39,7 +39,7 @@ final class ImageLookupsTest {
         UnsupportedOperationException.class,
         () ->
             lookUp(
-                unused -> {
+                _ -> {
                   throw new UnsupportedOperationException();
                 },
                 "a:1"));
@@ -55,7 +55,6 @@ final class ImageLookupsTest {
           .getContainerBuilder()
           .setImage(image);
     }
-    return new ImageLookups(registry, unused -> "")
-        .addTo(stack.build(), ResolveImage.ALWAYS, List::of);
+    return new ImageLookups(registry, _ -> "").addTo(stack.build(), ResolveImage.ALWAYS, List::of);
   }
 }

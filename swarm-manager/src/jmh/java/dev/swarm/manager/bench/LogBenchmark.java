@@ -72,7 +72,7 @@ public class LogBenchmark {
                 "bench",
                 new Peer("bench", "localhost:2377"),
                 RaftOptions.Start.NEW_CLUSTER),
-            new KeyRing(DataKeys.create(random), unused -> {}, random),
+            new KeyRing(DataKeys.create(random), _ -> {}, random),
             peer -> {
               throw new IllegalStateException("there is no other manager");
             });

@@ -89,7 +89,7 @@ public final class AlertMonitor implements CommitListener {
   @Override
   public void restored(Snapshot snapshot) {
     if (!snapshot.table(StoredKinds.ALERT_RECEIVERS).isEmpty() && !running.getAndSet(true)) {
-      var unused = events.schedule(PERIOD, this::check);
+      var _ = events.schedule(PERIOD, this::check);
     }
   }
 
@@ -163,7 +163,7 @@ public final class AlertMonitor implements CommitListener {
 
   private CompletionStage<AlertOutbox> deliver(
       OutboxId id, AlertReceiver receiver, AlertOutbox outbox) {
-    AlertDelivery delivery = deliveries.computeIfAbsent(id, unused -> new AlertDelivery());
+    AlertDelivery delivery = deliveries.computeIfAbsent(id, _ -> new AlertDelivery());
     Optional<List<Alert>> changedAlerts =
         delivery.next(outbox, receiver.isHeartbeat(), clock.nanoTime());
     if (changedAlerts.isEmpty() || receiver.isSilenced(clock.now())) {

@@ -377,7 +377,7 @@ public final class ControlService extends UnsupportedControlMethods {
       Replies.submit(requests, request, observer);
       return;
     }
-    var unused =
+    var _ =
         Timeouts.completeAfter(
                 when.apply(condition).toCompletableFuture(), now, seconds, TimeUnit.SECONDS)
             .whenCompleteAsync(

@@ -132,7 +132,7 @@ public final class DeploysService extends DeploysGrpc.DeploysImplBase {
   private CompletionStage<DeployResponse> deploy(
       DeployRequest request, Permissions caller, RetriedRequest retried) {
     return findPaths(request, caller)
-        .thenCompose(findings -> upload(request, caller, findings).thenApply(unused -> findings))
+        .thenCompose(findings -> upload(request, caller, findings).thenApply(_ -> findings))
         .thenCompose(findings ->
             requests.submit(
                 retried.whileExists(
@@ -185,7 +185,7 @@ public final class DeploysService extends DeploysGrpc.DeploysImplBase {
         .thenCompose(uploads ->
             uploads.stream()
                 .map(requests::submit)
-                .reduce(nothing, (all, next) -> all.thenCompose(unused -> next)));
+                .reduce(nothing, (all, next) -> all.thenCompose(_ -> next)));
   }
 
   @Override

@@ -49,7 +49,7 @@ public final class DrainService extends DrainsGrpc.DrainsImplBase {
 
   @Override
   public void drainNode(DrainNodeRequest request, StreamObserver<DrainStatus> observer) {
-    var unused =
+    var _ =
         requests
             .read()
             .whenCompleteAsync(
@@ -71,7 +71,7 @@ public final class DrainService extends DrainsGrpc.DrainsImplBase {
       startUnless(invalid, retried, request, observer);
       return;
     }
-    var unused =
+    var _ =
         whatIf
             .simulate((state, timedOut) ->
                 DrainControl.check(state, request)

@@ -73,7 +73,7 @@ public final class RevisionsService extends RevisionsGrpc.RevisionsImplBase {
             : CompletableFuture.completedStage(true);
     Replies.answer(
         superseded.thenCompose(
-            unused -> requests.submit(caller.guard(StackRevisionControl.record(request)))),
+            _ -> requests.submit(caller.guard(StackRevisionControl.record(request)))),
         observer);
   }
 

@@ -29,7 +29,7 @@ record SecretDriverCheck(ManagedPlugins plugins) {
 
   private Optional<Rejection> refusal(String driver) {
     try {
-      var unused = plugins.require(ManagedPlugin.SECRET_PROVIDER, driver);
+      var _ = plugins.require(ManagedPlugin.SECRET_PROVIDER, driver);
       return Checks.OK;
     } catch (IOException e) {
       return Optional.of(

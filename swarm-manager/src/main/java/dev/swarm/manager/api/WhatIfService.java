@@ -100,7 +100,7 @@ public final class WhatIfService extends WhatIfGrpc.WhatIfImplBase {
               }
             },
             executor)
-        .whenComplete((unused, error) -> admitted.release());
+        .whenComplete((_, error) -> admitted.release());
   }
 
   private <R> R runAlone(Simulation<R> simulation, Snapshot snapshot, Context call)

@@ -163,12 +163,12 @@ final class JobPoller {
       int lane = lanes.computeIfAbsent(node.apply(item), key -> lanes.size() % NODES_AT_A_TIME);
       CompletableFuture<R> result =
           last.getOrDefault(lane, CompletableFuture.completedFuture(item))
-              .thenCompose(unused -> work.apply(item));
+              .thenCompose(_ -> work.apply(item));
       last.put(lane, result);
       results.add(result);
     }
     return CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new))
-        .thenApply(unused -> results.stream().map(CompletableFuture::join).toList());
+        .thenApply(_ -> results.stream().map(CompletableFuture::join).toList());
   }
 
   /** Completes when nothing is awaited any more, and shows what is until then. */
@@ -190,7 +190,7 @@ final class JobPoller {
   }
 
   private void later(Duration delay, Runnable task) {
-    var unused =
+    var _ =
         events.schedule(
             delay,
             () -> {

@@ -154,7 +154,7 @@ public final class ManagerBackupHost implements BackupHost {
   private <R> CompletionStage<R> async(Callable<R> work) {
     return CompletableFuture.completedFuture(work)
         .thenApplyAsync(
-            unused -> {
+            _ -> {
               try {
                 return work.call();
               } catch (Exception e) {

@@ -103,7 +103,7 @@ final class PhaseRun {
 
   CompletionStage<?> start() {
     return CompletableFuture.completedStage(start)
-        .thenCompose(unused -> work().thenApply(done -> start));
+        .thenCompose(_ -> work().thenApply(done -> start));
   }
 
   private CompletionStage<?> work() {

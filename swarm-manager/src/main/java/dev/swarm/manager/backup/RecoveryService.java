@@ -99,7 +99,7 @@ public final class RecoveryService extends RecoveryGrpc.RecoveryImplBase {
       DescribeRestoreRequest request, StreamObserver<DescribeRestoreResponse> observer) {
     // The forecast takes too long for the dispatcher's thread, which completes the stage.
     CompletableFuture<List<Returned>> nodes = returned.get().toCompletableFuture();
-    nodes.handle((unused, error) -> true).join();
+    nodes.handle((_, error) -> true).join();
     Replies.answer(nodes.thenApply(this::describe), observer);
   }
 

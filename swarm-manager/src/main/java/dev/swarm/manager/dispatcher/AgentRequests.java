@@ -78,7 +78,7 @@ public final class AgentRequests {
         events.schedule(
             timeout,
             () -> session.removeRequest(id).ifPresent(late -> late.completeExceptionally(late())));
-    var unused = to.whenComplete((answer, error) -> timer.cancel());
+    var _ = to.whenComplete((answer, error) -> timer.cancel());
     session.messages.next(
         SessionMessage.newBuilder().setSessionId(session.id).setRequest(request.setId(id)).build());
   }

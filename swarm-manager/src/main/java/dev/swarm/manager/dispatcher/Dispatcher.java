@@ -325,7 +325,7 @@ public final class Dispatcher implements CommitListener {
     failureDetector.registers(node);
     engineRestarts.registers(control.snapshot(), node, request);
     if (request.getSessionId().isEmpty() && MaintenanceRecord.watches(control.snapshot(), node)) {
-      var unused = control.submit(MaintenanceRecord.agentStarted(node));
+      var _ = control.submit(MaintenanceRecord.agentStarted(node));
     }
     control
         .submit(NodeReturn.awaitingReports(node, NodeDecisions.register(node, description, addr)))
@@ -471,12 +471,12 @@ public final class Dispatcher implements CommitListener {
     return new Following() {
       @Override
       public void resume() {
-        var unused = feed.thenAccept(opened -> events.execute(() -> nativeUpdates.resume(opened)));
+        var _ = feed.thenAccept(opened -> events.execute(() -> nativeUpdates.resume(opened)));
       }
 
       @Override
       public void cancel() {
-        var unused = feed.thenAccept(opened -> events.execute(() -> stop(node, opened)));
+        var _ = feed.thenAccept(opened -> events.execute(() -> stop(node, opened)));
       }
     };
   }
@@ -572,7 +572,7 @@ public final class Dispatcher implements CommitListener {
     if (request.hasEnded()) {
       return control
           .submit(NodeDecisions.tasksEnded(node, request.getEnded()))
-          .thenApply(unused -> TakeBreakResponse.getDefaultInstance());
+          .thenApply(_ -> TakeBreakResponse.getDefaultInstance());
     }
     AgentSession session = sessions.get(node, request.getSessionId());
     if (session == null) {
@@ -658,7 +658,7 @@ public final class Dispatcher implements CommitListener {
           .submit(InventoryControl.record(node, request.getVolumes()))
           .thenCombine(
               control.report(node, statuses),
-              (recorded, unused) ->
+              (recorded, _) ->
                   UpdateTaskStatusResponse.newBuilder().setVolumesRecorded(recorded).build());
     }
     if (!news && leading) {

@@ -49,7 +49,7 @@ final class DockerEngineRestarts {
             .map(Task::id)
             .collect(Collectors.toSet());
     interrupted.put(node, running);
-    var unused = events.schedule(REPORTED_WITHIN, () -> interrupted.remove(node, running));
+    var _ = events.schedule(REPORTED_WITHIN, () -> interrupted.remove(node, running));
   }
 
   TaskStatus corrected(Task task, TaskStatus status) {

@@ -211,7 +211,7 @@ final class DriverSecrets implements SentAssignmentsTracker.DriverValues {
     if (now != null
         && now.state().isBefore(TaskState.STARTING)
         && !now.status().err().equals(error)) {
-      var unused = control.report(now.node(), Map.of(now.id(), now.status().withErr(error)));
+      var _ = control.report(now.node(), Map.of(now.id(), now.status().withErr(error)));
     }
   }
 }

@@ -24,7 +24,7 @@ final class GrpcStreamAdapter<T, W> implements StreamReceiver<T> {
 
   static <T, S extends Cancellable> void stream(
       StreamObserver<T> out, Function<StreamReceiver<T>, S> open) {
-    stream(out, Function.identity(), open, unused -> {});
+    stream(out, Function.identity(), open, _ -> {});
   }
 
   /**

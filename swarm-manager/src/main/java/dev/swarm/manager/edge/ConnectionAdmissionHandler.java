@@ -60,7 +60,7 @@ final class ConnectionAdmissionHandler extends ChannelDuplexHandler {
       switch (limiter.admit(remote.getAddress())) {
         case ConnectionLimiter.Admission.Refused(String why) -> {
           log.note(address, "was refused a connection: " + why);
-          var unused = ctx.close();
+          var _ = ctx.close();
         }
         case ConnectionLimiter.Admission.Admitted(
                 ConnectionLimiter.ConnectionPermit ownPermit,
@@ -81,7 +81,7 @@ final class ConnectionAdmissionHandler extends ChannelDuplexHandler {
             onHandshakeDone(ctx, tls);
           }
         });
-    var unused =
+    var _ =
         ctx.executor()
             .schedule(
                 () -> closeIfUnauthenticated(ctx),
@@ -90,8 +90,7 @@ final class ConnectionAdmissionHandler extends ChannelDuplexHandler {
     if (waitNanos == 0) {
       release(ctx);
     } else {
-      var unusedFuture =
-          ctx.executor().schedule(() -> release(ctx), waitNanos, TimeUnit.NANOSECONDS);
+      var _ = ctx.executor().schedule(() -> release(ctx), waitNanos, TimeUnit.NANOSECONDS);
     }
   }
 
@@ -104,7 +103,7 @@ final class ConnectionAdmissionHandler extends ChannelDuplexHandler {
 
   private void closeIfUnauthenticated(ChannelHandlerContext ctx) {
     if (kind == PeerKind.UNAUTHENTICATED) {
-      var unused = ctx.close();
+      var _ = ctx.close();
     }
   }
 
@@ -118,7 +117,7 @@ final class ConnectionAdmissionHandler extends ChannelDuplexHandler {
     if (permit != null && peer.isPresent() && !permit.assignToNode(peer.get().nodeId())) {
       log.note(
           address, "was disconnected: node " + peer.get().nodeId() + " has too many connections");
-      var unused = ctx.close();
+      var _ = ctx.close();
       return;
     }
     // A revoked or expired user keeps a stranger's limits, which suffice to read the error.
@@ -129,7 +128,7 @@ final class ConnectionAdmissionHandler extends ChannelDuplexHandler {
       if (!permit.assignToUser(quotaKey(user.get()))) {
         log.note(
             address, "was disconnected: user " + user.get().name() + " has too many connections");
-        var unused = ctx.close();
+        var _ = ctx.close();
         return;
       }
     }
@@ -174,14 +173,14 @@ final class ConnectionAdmissionHandler extends ChannelDuplexHandler {
 
   @Override
   public void channelRead(ChannelHandlerContext ctx, Object message) {
-    try (var ignored = MDC.putCloseable(RemoteLog.REMOTE, address)) {
+    try (var _ = MDC.putCloseable(RemoteLog.REMOTE, address)) {
       ctx.fireChannelRead(message);
     }
   }
 
   @Override
   public void channelReadComplete(ChannelHandlerContext ctx) {
-    try (var ignored = MDC.putCloseable(RemoteLog.REMOTE, address)) {
+    try (var _ = MDC.putCloseable(RemoteLog.REMOTE, address)) {
       ctx.fireChannelReadComplete();
     }
   }
@@ -191,7 +190,7 @@ final class ConnectionAdmissionHandler extends ChannelDuplexHandler {
     if (permit != null) {
       permit.release();
     }
-    try (var ignored = MDC.putCloseable(RemoteLog.REMOTE, address)) {
+    try (var _ = MDC.putCloseable(RemoteLog.REMOTE, address)) {
       ctx.fireChannelInactive();
     }
   }

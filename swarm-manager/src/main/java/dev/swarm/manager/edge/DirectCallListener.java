@@ -114,7 +114,7 @@ final class DirectCallListener extends Http2FrameListenerDecorator {
           endOfStream ? start(call.method(), data) : Optional.empty();
       if (reply.isPresent()) {
         held = null;
-        var unused =
+        var _ =
             reply.get().whenComplete((message, error) -> respond(ctx, streamId, message, error));
         return data.readableBytes() + padding;
       }
@@ -167,13 +167,12 @@ final class DirectCallListener extends Http2FrameListenerDecorator {
       byte[] bytes = Objects.requireNonNull(reply).toByteArray();
       ByteBuf frame = ctx.alloc().buffer(PREFIX_BYTES + bytes.length);
       frame.writeByte(0).writeInt(bytes.length).writeBytes(bytes);
-      var unused = out.writeHeaders(ctx, streamId, RESPONSE_HEADERS, 0, false, ctx.newPromise());
-      var unusedFuture = out.writeData(ctx, streamId, frame, 0, false, ctx.newPromise());
-      var unusedChannelFuture =
-          out.writeHeaders(ctx, streamId, OK_TRAILERS, 0, true, ctx.newPromise());
+      var _ = out.writeHeaders(ctx, streamId, RESPONSE_HEADERS, 0, false, ctx.newPromise());
+      var _ = out.writeData(ctx, streamId, frame, 0, false, ctx.newPromise());
+      var _ = out.writeHeaders(ctx, streamId, OK_TRAILERS, 0, true, ctx.newPromise());
     } else {
       Http2Headers failure = trailersOnly(Replies.status(error));
-      var unused = out.writeHeaders(ctx, streamId, failure, 0, true, ctx.newPromise());
+      var _ = out.writeHeaders(ctx, streamId, failure, 0, true, ctx.newPromise());
     }
     http2.flush(ctx);
   }

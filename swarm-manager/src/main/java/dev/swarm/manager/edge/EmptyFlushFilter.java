@@ -15,7 +15,7 @@ final class EmptyFlushFilter extends ChannelOutboundHandlerAdapter {
   @Override
   public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
     written = true;
-    var unused = ctx.write(message, promise);
+    var _ = ctx.write(message, promise);
   }
 
   @Override

@@ -54,7 +54,7 @@ final class Http2FrameLimitHandler extends ChannelInboundHandlerAdapter {
       return;
     }
     // Later handlers log protocol errors, which should name the client's address.
-    try (var ignored = MDC.putCloseable(RemoteLog.REMOTE, address)) {
+    try (var _ = MDC.putCloseable(RemoteLog.REMOTE, address)) {
       ctx.fireChannelRead(message);
     }
   }
@@ -85,7 +85,7 @@ final class Http2FrameLimitHandler extends ChannelInboundHandlerAdapter {
     if (!ended) {
       ended = true;
       log.note(address, why + " and was disconnected");
-      var unused = ctx.close();
+      var _ = ctx.close();
     }
   }
 }

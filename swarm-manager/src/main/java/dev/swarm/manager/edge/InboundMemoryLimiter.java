@@ -61,7 +61,7 @@ final class InboundMemoryLimiter extends ServerStreamTracer.Factory {
                 .filter(peer -> peer.role() != NodeRole.MANAGER)
                 .map(PeerIdentity::nodeId)
                 .or(() -> UserCertificate.of(session).map(ConnectionAdmissionHandler::quotaKey))
-                .map(key -> held.get(key, unused -> new AtomicLong())));
+                .map(key -> held.get(key, _ -> new AtomicLong())));
     session.putValue(SESSION_BUDGET, budget);
     return budget;
   }

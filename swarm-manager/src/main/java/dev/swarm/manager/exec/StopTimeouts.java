@@ -32,7 +32,7 @@ public record StopTimeouts(Requests state, AgentRequests agents) {
                 .distinct()
                 .map(node -> ask(node, request, warnings))
                 .toArray(CompletableFuture[]::new))
-        .thenApply(unused -> StopTimeoutResponse.newBuilder().addAllWarnings(warnings).build());
+        .thenApply(_ -> StopTimeoutResponse.newBuilder().addAllWarnings(warnings).build());
   }
 
   private CompletableFuture<?> ask(NodeId node, StopTimeout request, Set<String> warnings) {

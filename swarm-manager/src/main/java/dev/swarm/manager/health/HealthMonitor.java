@@ -52,7 +52,7 @@ public final class HealthMonitor {
   }
 
   private void check() {
-    var unused = diagnose.get().whenComplete(this::checked);
+    var _ = diagnose.get().whenComplete(this::checked);
   }
 
   private void checked(@Nullable Diagnosis diagnosis, @Nullable Throwable failure) {

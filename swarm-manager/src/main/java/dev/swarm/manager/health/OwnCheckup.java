@@ -133,7 +133,7 @@ public final class OwnCheckup {
     long start = clock.nanoTime();
     String failure = "";
     try {
-      var unused =
+      var _ =
           call.to(
               ClusterCheckupGrpc.newBlockingStub(leader)
                   .withDeadlineAfter(TRIAL_MILLIS_MAX, TimeUnit.MILLISECONDS));

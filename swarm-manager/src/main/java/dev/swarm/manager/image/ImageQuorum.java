@@ -55,7 +55,7 @@ record ImageQuorum(
   /** Returns the failure, if there is one. */
   private Optional<String> hold(Peer peer, ImageContent image) {
     try {
-      var unused =
+      var _ =
           peers
               .stub(peer, ImageReplica.COPY_TIMEOUT)
               .holdImage(

@@ -185,7 +185,7 @@ public final class ImageStorage implements CommitListener {
   <R> CompletionStage<R> call(String operation, Work<R> work) {
     return CompletableFuture.completedFuture(work)
         .thenApplyAsync(
-            unused -> {
+            _ -> {
               try {
                 return work.run();
               } catch (RejectedException e) {

@@ -51,7 +51,7 @@ public record ImageVolumeFinder(AgentRequests agents, ImageStorage pushed, Execu
             .toList();
     return CompletableFuture.allOf(services.toArray(CompletableFuture[]::new))
         .thenApplyAsync(
-            unused ->
+            _ ->
                 plan.toBuilder()
                     .clearServices()
                     .addAllServices(services.stream().map(CompletableFuture::join).toList())

@@ -61,6 +61,6 @@ public final class OutdatedImages {
             .toArray(CompletableFuture[]::new);
     // A node that cannot answer is skipped.
     return CompletableFuture.allOf(asked)
-        .handleAsync((unused, error) -> query.warnings(answers), executor);
+        .handleAsync((_, error) -> query.warnings(answers), executor);
   }
 }

@@ -378,7 +378,7 @@ public final class ControlLoop implements Requests {
     Snapshot state = snapshot();
     try {
       // An entry that throws would stop every manager.
-      var unused = TimeRewind.apply(state, to);
+      var _ = TimeRewind.apply(state, to);
     } catch (RuntimeException | Error failure) {
       faults.contain("cannot move the swarm's stored times back to the leader's clock", failure);
       return;
@@ -386,7 +386,7 @@ public final class ControlLoop implements Requests {
     LOG.warn("the last Raft entry is dated {}: moving the stored times back to {}", state.at(), to);
     rewinding = true;
     committed(TimeRewind.entry(state, to), false)
-        .whenComplete((unused, error) ->
+        .whenComplete((_, error) ->
             events.execute(() -> {
               rewinding = false;
               wakeUp();

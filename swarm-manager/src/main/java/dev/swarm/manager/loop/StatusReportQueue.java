@@ -80,7 +80,7 @@ final class StatusReportQueue {
       return false;
     }
     calls++;
-    var unused = reportCall.reply.whenComplete((done, failure) -> calls--);
+    var _ = reportCall.reply.whenComplete((done, failure) -> calls--);
     reportCall.left = statuses.size();
     statuses.forEach((task, status) ->
         put(new Report(node, task, status, new ArrayList<>(List.of(reportCall)))));

@@ -35,7 +35,7 @@ final class TzifReader {
   static NavigableMap<Long, Integer> offsets(byte[] bytes, int lastYear) throws IOException {
     try {
       ByteBuffer file = ByteBuffer.wrap(bytes);
-      var unused = readBlock(file, Integer.BYTES);
+      var _ = readBlock(file, Integer.BYTES);
       NavigableMap<Long, Integer> offsets = readBlock(file, Long.BYTES);
       Matcher footer = FOOTER.matcher(StandardCharsets.US_ASCII.decode(file));
       if (!footer.matches()) {

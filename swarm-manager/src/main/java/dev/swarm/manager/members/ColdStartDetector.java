@@ -99,7 +99,7 @@ public final class ColdStartDetector implements CommitListener {
             .filter(peer -> now.self() || peer.id().equals(now.leaderId()))
             .map(this::answerOf)
             .toList();
-    var unused =
+    var _ =
         CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
             .thenCompose(all -> {
               if (running.isDone() || !now.self() || !now.equals(leadership)) {

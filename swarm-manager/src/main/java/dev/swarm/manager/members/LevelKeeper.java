@@ -83,7 +83,7 @@ public final class LevelKeeper implements CommitListener {
                     ? CompletableFuture.completedFuture(known)
                     : ask.apply(peer).toCompletableFuture())
             .toList();
-    var unused =
+    var _ =
         CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
             .thenApply(all -> answers.stream().map(CompletableFuture::join).toList())
             .whenComplete((levels, failure) ->

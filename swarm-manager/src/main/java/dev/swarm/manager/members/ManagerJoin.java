@@ -198,7 +198,7 @@ public final class ManagerJoin {
             .setAddr(self.address())
             .setFeatureLevel(FeatureLevel.known())
             .build();
-    var unused =
+    var _ =
         ask(
             Duration.ZERO,
             stub -> stub.withDeadlineAfter(ENTER_SECONDS_MAX, TimeUnit.SECONDS).enter(request));

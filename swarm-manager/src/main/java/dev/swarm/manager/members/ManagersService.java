@@ -157,7 +157,7 @@ public final class ManagersService extends ManagersGrpc.ManagersImplBase {
   private Optional<String> probe(Peer peer) {
     ManagedChannel channel = dial.apply(peer);
     try {
-      var unused =
+      var _ =
           HealthGrpc.newBlockingStub(channel)
               .withDeadlineAfter(DIAL_SECONDS_MAX, TimeUnit.SECONDS)
               .check(HealthCheckRequest.getDefaultInstance());
@@ -203,7 +203,7 @@ public final class ManagersService extends ManagersGrpc.ManagersImplBase {
 
   private static Optional<Rejection> malformed(String address) {
     try {
-      var unused = HostPort.exact(address);
+      var _ = HostPort.exact(address);
       return Optional.empty();
     } catch (IllegalArgumentException e) {
       return Optional.of(

@@ -73,7 +73,7 @@ final class PendingCall<Q, R> {
 
   /** Cancels the timer {@code end} when this call stops waiting for a leader. */
   void endsWith(Cancellable end) {
-    var unused = released.thenRun(end::cancel);
+    var _ = released.thenRun(end::cancel);
   }
 
   private void over() {

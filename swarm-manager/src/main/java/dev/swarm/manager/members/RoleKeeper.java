@@ -258,10 +258,7 @@ public final class RoleKeeper implements CommitListener {
       }
       case LEAVE_LOG_THEN_RECORD_WORKER ->
           Optional.of(
-              mayLeave
-                  .apply(id)
-                  .thenCompose(unused -> leave(id))
-                  .thenCompose(done -> recordWorker(id)));
+              mayLeave.apply(id).thenCompose(_ -> leave(id)).thenCompose(done -> recordWorker(id)));
       case LEAVE_LOG -> Optional.of(leave(id));
     };
   }

@@ -40,7 +40,7 @@ public final class HttpEnvironment {
         Stream.of(("localhost,127.0.0.0/8,::1," + variable("no_proxy").orElse("")).split("[,\\s]+"))
             .anyMatch(entry -> matches(entry.toLowerCase(Locale.ROOT), url));
     return variable(url.getScheme() + "_proxy")
-        .filter(unused -> !direct)
+        .filter(_ -> !direct)
         .map(text -> URI.create(text.contains("://") ? text : "http://" + text))
         .map(proxy ->
             new InetSocketAddress(proxy.getHost(), proxy.getPort() < 0 ? 80 : proxy.getPort()));

@@ -66,7 +66,7 @@ final class EarlyElectionTrigger {
   void watch(ScheduledExecutorService timer) {
     long waitMillis = Math.max(CHECK_INTERVAL.toMillis(), leaderTimeout.toMillis() - checkLeader());
     try {
-      var unused = timer.schedule(() -> watch(timer), waitMillis, TimeUnit.MILLISECONDS);
+      var _ = timer.schedule(() -> watch(timer), waitMillis, TimeUnit.MILLISECONDS);
     } catch (RejectedExecutionException ignored) {
       // The log is closed.
     }
@@ -123,7 +123,7 @@ final class EarlyElectionTrigger {
     AtomicBoolean begun = new AtomicBoolean();
     for (RaftPeerId peer : candidates) {
       if (!peer.equals(server.getId())) {
-        var unused =
+        var _ =
             transport
                 .vote(preVoteRequest(peer, last))
                 .thenAccept(reply -> {
@@ -172,7 +172,7 @@ final class EarlyElectionTrigger {
       return;
     }
     try {
-      var unused =
+      var _ =
           server.startLeaderElection(
               StartLeaderElectionRequestProto.newBuilder()
                   .setServerRequest(from(lost, server.getId()))

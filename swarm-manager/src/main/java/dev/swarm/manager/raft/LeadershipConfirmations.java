@@ -71,7 +71,7 @@ final class LeadershipConfirmations {
       }
       waiting.add(read);
     }
-    var unused = read.confirmed().whenComplete((done, failure) -> forget(read));
+    var _ = read.confirmed().whenComplete((done, failure) -> forget(read));
     replicators.forEach(LogAppender::triggerHeartbeat);
     return read.confirmed();
   }

@@ -78,7 +78,7 @@ final class LogSegmentVerifier {
   static void read(Path file, Consumer<LogEntryProto> reader) throws IOException {
     var scan = new LogSegmentVerifier(file);
     scan.reader = reader;
-    var unused = scan.readablePrefixEnd();
+    var _ = scan.readablePrefixEnd();
   }
 
   private int readablePrefixEnd() {

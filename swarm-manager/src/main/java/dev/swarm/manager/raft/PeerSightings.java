@@ -40,7 +40,7 @@ final class PeerSightings {
   void candidateCalled(RequestVoteRequestProto request, String address) {
     Peer candidate = new Peer(request.getServerRequest().getRequestorId().toStringUtf8(), address);
     if (!address.isEmpty()) {
-      var unused = HostPort.exact(address);
+      var _ = HostPort.exact(address);
       listener.accept(candidate);
     }
     TermIndex last = TermIndex.valueOf(request.getCandidateLastEntry());

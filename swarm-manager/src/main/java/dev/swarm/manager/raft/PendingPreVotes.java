@@ -31,6 +31,6 @@ final class PendingPreVotes {
             request.getCandidateTerm(),
             TermIndex.valueOf(request.getCandidateLastEntry()));
     replies.values().removeIf(CompletableFuture::isDone);
-    return replies.computeIfAbsent(question, unused -> send.get()).copy();
+    return replies.computeIfAbsent(question, _ -> send.get()).copy();
   }
 }

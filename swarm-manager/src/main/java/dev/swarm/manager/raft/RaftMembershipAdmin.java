@@ -163,7 +163,7 @@ final class RaftMembershipAdmin {
                 failure instanceof TimeoutException
                     ? new IOException("too few of the other managers respond to keep a quorum")
                     : failure))
-        .thenCompose(unused -> set(left, SetConfigurationRequest.Mode.SET_UNCONDITIONALLY));
+        .thenCompose(_ -> set(left, SetConfigurationRequest.Mode.SET_UNCONDITIONALLY));
   }
 
   private CompletableFuture<Void> set(List<RaftPeer> peers, SetConfigurationRequest.Mode mode) {

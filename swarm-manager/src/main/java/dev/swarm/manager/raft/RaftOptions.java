@@ -59,7 +59,7 @@ public record RaftOptions(
 
   public RaftOptions {
     require(!clusterId.isEmpty(), "the cluster ID must not be empty");
-    var unused = HostPort.exact(self.address());
+    var _ = HostPort.exact(self.address());
     require(
         electionTimeoutMin.toMillis() >= 50, "the Raft election timeout must be at least 50 ms");
     require(

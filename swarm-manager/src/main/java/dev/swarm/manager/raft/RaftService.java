@@ -146,7 +146,7 @@ final class RaftService extends RaftGrpc.RaftImplBase {
     CompletableFuture<?> previous = raft.equals(lastServer) ? lastAppend : done(raft);
     CompletableFuture<AppendEntriesReplyProto> reply =
         previous.thenComposeAsync(
-            unused -> {
+            _ -> {
               try {
                 return append(raft, request);
               } catch (IOException e) {

@@ -197,7 +197,7 @@ final class RaftTransport implements RaftServerRpc {
     if (!peerId.equals(self.toString())) {
       try {
         for (TrafficClass trafficClass : TrafficClass.values()) {
-          var unused = connections.to(peerId, trafficClass).getState(true);
+          var _ = connections.to(peerId, trafficClass).getState(true);
         }
       } catch (IOException e) {
         LOG.debug("cannot connect to manager {} yet", peerId, e);

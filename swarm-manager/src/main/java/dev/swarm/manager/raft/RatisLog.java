@@ -338,8 +338,8 @@ public final class RatisLog implements ReplicatedLog {
     executors.close();
     keys.close();
     state.ended(false);
-    var unused =
-        ratisClosed.whenComplete((ignored, error) -> {
+    var _ =
+        ratisClosed.whenComplete((_, error) -> {
           directory.ifPresent(RaftLogDirectory::close);
           released.complete(null);
         });

@@ -88,9 +88,9 @@ final class RatisRequestTracker {
             () ->
                 requests
                     .submitClientRequestAsync(request)
-                    .thenCombine(confirmed, (reply, unused) -> reply),
+                    .thenCombine(confirmed, (reply, _) -> reply),
             timeout);
-    var unusedFuture = result.whenComplete((done, failure) -> confirmed.cancel(false));
+    var _ = result.whenComplete((done, failure) -> confirmed.cancel(false));
     return result;
   }
 

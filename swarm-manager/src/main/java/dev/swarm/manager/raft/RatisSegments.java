@@ -19,7 +19,7 @@ record RatisSegments(RaftServer.Division division) {
    */
   long closeOpenSegment() throws IOException {
     RaftLogBase log = (RaftLogBase) division.getRaftLog();
-    try (var unused = log.writeLock()) {
+    try (var _ = log.writeLock()) {
       log.checkLogState();
       Object cache = RatisTimers.field(log, "cache").get(log);
       @Nullable LogSegment open = (LogSegment) method(cache, "getOpenSegment").invoke(cache);
@@ -49,7 +49,7 @@ record RatisSegments(RaftServer.Division division) {
   long deleteUpTo(long index) throws IOException {
     long first = division.getRaftLog().getStartIndex();
     if (first >= 0 && first <= index) {
-      var unused = IoFutures.await(division.getRaftLog().purge(index));
+      var _ = IoFutures.await(division.getRaftLog().purge(index));
       first = division.getRaftLog().getStartIndex();
     }
     DurableFiles.force(division.getRaftStorage().getStorageDir().getCurrentDir().toPath());

@@ -129,7 +129,7 @@ final class RatisStateMachineAdapter extends BaseStateMachine implements Snapsho
     this.learn = learn;
     this.listener = listener;
     this.catchUpTracker = catchUpTracker;
-    var unused = catchUpTracker.reached().thenRun(() -> loop.execute(machine::current));
+    var _ = catchUpTracker.reached().thenRun(() -> loop.execute(machine::current));
   }
 
   @Override
@@ -372,14 +372,14 @@ final class RatisStateMachineAdapter extends BaseStateMachine implements Snapsho
     } while (!isDoneSoon(written));
     long covered = written.join().index();
     snapshots.deleteBefore(covered);
-    var unused = IoFutures.await(lastPurge);
+    var _ = IoFutures.await(lastPurge);
     keys.dropUnusedFrom(Math.min(segments.deleteUpTo(closed), covered));
   }
 
   private static boolean isDoneSoon(CompletableFuture<?> work) throws IOException {
     return IoFutures.await(
         Timeouts.completeAfter(
-            work.thenApply(unused -> true), false, SNAPSHOT_WAIT_SECONDS, TimeUnit.SECONDS));
+            work.thenApply(_ -> true), false, SNAPSHOT_WAIT_SECONDS, TimeUnit.SECONDS));
   }
 
   @Override

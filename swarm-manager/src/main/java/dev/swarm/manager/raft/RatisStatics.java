@@ -36,7 +36,7 @@ final class RatisStatics {
     ClassLoader before = thread.getContextClassLoader();
     thread.setContextClassLoader(RatisStatics.class.getClassLoader());
     try {
-      var unused = ReflectionUtils.getClassLoader();
+      var _ = ReflectionUtils.getClassLoader();
     } finally {
       thread.setContextClassLoader(before);
     }
@@ -64,7 +64,7 @@ final class RatisStatics {
 
     @Override
     public void schedule(TimerTask task, long delayMillis) {
-      var unused = Timeouts.schedule(threads, task, delayMillis, TimeUnit.MILLISECONDS);
+      var _ = Timeouts.schedule(threads, task, delayMillis, TimeUnit.MILLISECONDS);
     }
   }
 }

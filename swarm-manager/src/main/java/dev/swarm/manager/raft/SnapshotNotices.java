@@ -64,7 +64,7 @@ final class SnapshotNotices {
       return;
     }
     try {
-      var unused =
+      var _ =
           deliver(
               raft,
               InstallSnapshotRequestProto.newBuilder()

@@ -111,7 +111,7 @@ public final class OpenCalls implements ServerInterceptor, CommitListener {
                     stream.end(
                         (why.retry() ? Status.UNAVAILABLE : Status.UNAUTHENTICATED)
                             .withDescription(why.message())));
-    context.addListener(unused -> watch.cancel(), Runnable::run);
+    context.addListener(_ -> watch.cancel(), Runnable::run);
   }
 
   /** Returns the number of open streams that {@code node} started or forwarded. */

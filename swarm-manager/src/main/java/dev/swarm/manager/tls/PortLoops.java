@@ -56,8 +56,7 @@ public final class PortLoops implements AutoCloseable {
    */
   public static void afterNextPoll(EventExecutor loop, Runnable task) {
     loop.execute(() -> {
-      var unused =
-          loop.schedule(() -> {}, 0, TimeUnit.NANOSECONDS).addListener(future -> task.run());
+      var _ = loop.schedule(() -> {}, 0, TimeUnit.NANOSECONDS).addListener(future -> task.run());
     });
   }
 
@@ -74,7 +73,7 @@ public final class PortLoops implements AutoCloseable {
   /** Waits until the loops have stopped reading, for up to 3 s. */
   @Override
   public void close() {
-    var unused = accepting.shutdownGracefully(0, CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
+    var _ = accepting.shutdownGracefully(0, CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
     reading
         .shutdownGracefully(0, CLOSE_SECONDS_MAX, TimeUnit.SECONDS)
         .awaitUninterruptibly(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);

@@ -141,7 +141,7 @@ public final class UserAuthenticator implements CommitListener {
    */
   public AuthenticatedUser authenticate(UserCertificate certificate) throws CredentialException {
     if (!accepts(certificate)) {
-      var unused =
+      var _ =
           Timeouts.completeAfter(
                   upToDate.get().handle((snapshot, error) -> true).toCompletableFuture(),
                   false,
@@ -161,7 +161,7 @@ public final class UserAuthenticator implements CommitListener {
   /** Whether this manager's state has a valid user with this certificate. Never blocks. */
   public boolean accepts(UserCertificate certificate) {
     try {
-      var unused = lookUp(certificate);
+      var _ = lookUp(certificate);
       return true;
     } catch (CredentialException e) {
       return false;
@@ -183,7 +183,7 @@ public final class UserAuthenticator implements CommitListener {
   private synchronized void startPolling() {
     if (!polling && !watches.isEmpty()) {
       polling = true;
-      var unused = timers.schedule(CHECK_PERIOD, this::poll);
+      var _ = timers.schedule(CHECK_PERIOD, this::poll);
     }
   }
 

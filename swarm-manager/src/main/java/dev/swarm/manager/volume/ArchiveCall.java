@@ -101,7 +101,7 @@ public final class ArchiveCall implements AutoCloseable {
    * @throws io.grpc.StatusRuntimeException if the archive is rejected; the volume is unchanged
    */
   public void upload(InputStream archive) throws IOException {
-    var unused = exchange(archive, false);
+    var _ = exchange(archive, false);
   }
 
   private ByteString exchange(InputStream archive, boolean hasResult) throws IOException {

@@ -83,7 +83,7 @@ record ArchiveSession(
     }
     VolumeInvitation.Builder invitation =
         ExportPlanner.invitation(state.snapshot(), request, copy.node());
-    TransferBroker.relay(start(copy, invitation), client.frames, unused -> {});
+    TransferBroker.relay(start(copy, invitation), client.frames, _ -> {});
     LOG.info("exported volume {} from node {}", copy.name(), nodeName(copy));
   }
 
@@ -97,8 +97,8 @@ record ArchiveSession(
     VolumeControl copy = finder.currentCopy(snapshot, request.getVolume());
     Refuse.ifPresent(copy.refusalOfSync(snapshot));
     VolumeStream node = start(copy, VolumeInvitation.newBuilder().setRole(Role.SYNC));
-    TransferBroker.relay(client.frames, node, unused -> {});
-    TransferBroker.relay(node, client.frames, unused -> {});
+    TransferBroker.relay(client.frames, node, _ -> {});
+    TransferBroker.relay(node, client.frames, _ -> {});
     Refuse.ifPresent(copy.refusalOfSync(finder.read()));
   }
 
@@ -111,7 +111,7 @@ record ArchiveSession(
     VolumeControl copy = finder.onlyCopy(snapshot, volume);
     Refuse.ifPresent(copy.refusalOfImport(snapshot));
     VolumeStream node = start(copy, VolumeInvitation.newBuilder().setRole(role));
-    TransferBroker.relay(client.frames, node, unused -> {});
+    TransferBroker.relay(client.frames, node, _ -> {});
     node.receive(KindCase.DONE);
     Refuse.ifPresent(copy.refusalOfImport(finder.read()));
     node.send(VolumeProtocol.INSTALL);

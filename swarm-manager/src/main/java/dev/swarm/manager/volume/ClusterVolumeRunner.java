@@ -89,7 +89,7 @@ public final class ClusterVolumeRunner extends LeaderListener {
     if (hasWork || !changed.isEmpty()) {
       hasWork = true;
       events.execute(() -> {
-        changed.forEach(name -> unsettled.computeIfAbsent(name, unused -> new Work()));
+        changed.forEach(name -> unsettled.computeIfAbsent(name, _ -> new Work()));
         advance();
       });
     }
@@ -120,13 +120,13 @@ public final class ClusterVolumeRunner extends LeaderListener {
   }
 
   private static Retry retry(Work work, DriverCall call) {
-    return work.retries.computeIfAbsent(call, unused -> new Retry());
+    return work.retries.computeIfAbsent(call, _ -> new Retry());
   }
 
   private void make(Work work, DriverCall call) {
     Retry retry = retry(work, call);
     work.calling = true;
-    var unused =
+    var _ =
         state
             // A deposed leader must not act on its outdated state.
             .read()
@@ -175,7 +175,7 @@ public final class ClusterVolumeRunner extends LeaderListener {
     if (!succeeded) {
       retry.failures++;
       retry.waiting = true;
-      var unused =
+      var _ =
           events.schedule(
               retry.delay,
               () -> {

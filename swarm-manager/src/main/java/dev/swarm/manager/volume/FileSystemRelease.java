@@ -50,7 +50,7 @@ final class FileSystemRelease {
               .formatted(lacking.size(), NodeNames.argument(snapshot, node)));
     }
     try {
-      var unused = ask(node, true).join();
+      var _ = ask(node, true).join();
     } catch (CompletionException e) {
       throw refusal(
           "node %s did not confirm: %s"

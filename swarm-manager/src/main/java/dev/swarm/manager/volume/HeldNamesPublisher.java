@@ -120,7 +120,7 @@ final class HeldNamesPublisher implements CommitListener {
               .addAllVolumes(volumes.getOrDefault(node.id(), Collections.emptySortedSet()))
               .build();
       if (holdsNames(node) && !names.equals(sent.put(node.id(), names))) {
-        var unused =
+        var _ =
             agents
                 .apply(node.id(), names)
                 .whenComplete((answer, failure) ->

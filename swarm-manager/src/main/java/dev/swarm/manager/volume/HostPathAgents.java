@@ -40,7 +40,7 @@ public record HostPathAgents(
                         answers.put(node, HostPathsResponse.getDefaultInstance());
                       }
                     })))
-        .handle((unused, failure) -> answers);
+        .handle((_, failure) -> answers);
   }
 
   private static boolean cannotCheck(Throwable failure) {

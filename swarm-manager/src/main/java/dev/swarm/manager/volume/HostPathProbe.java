@@ -108,7 +108,7 @@ public final class HostPathProbe extends LeaderListener {
     if (!due.isEmpty()) {
       asking = true;
       // The next survey repeats one that could not be recorded.
-      var unused =
+      var _ =
           HostPathAgents.all(due.stream().map(this::askAndRecord))
               .whenComplete((done, failure) -> events.execute(this::surveyed));
     }

@@ -79,14 +79,14 @@ final class KeptVolumeRemover extends LeaderListener {
       }
     }
     if (!KeptVolumeCleanup.finished(snapshot).isEmpty()) {
-      var unused = state.submit(KeptVolumeCleanup.forgetFinished());
+      var _ = state.submit(KeptVolumeCleanup.forgetFinished());
     }
     checkSoon();
   }
 
   private void delete(NodeVolume copy) {
     VolumeReference volume = VolumeReference.newBuilder().setName(copy.name()).build();
-    var unused =
+    var _ =
         agents
             .ask(copy.node(), VolumeProtocol.REMOVE, volume, TIME_LIMIT)
             .thenCompose(

@@ -91,7 +91,7 @@ public final class LastWriteProbe implements CommitListener {
     ListVolumesRequest request =
         ListVolumesRequest.newBuilder().setName(copy.name()).setSizes(true).build();
     // If the node cannot answer, health says that the time is unknown.
-    var unused =
+    var _ =
         broker
             .agents()
             .ask(node.id(), VolumeProtocol.LIST, request, TIME_LIMIT)

@@ -226,11 +226,11 @@ public final class MoveRunner implements CommitListener {
           transfer.invite(move.destination(), invitation.setCompares(volume.getCompares()));
       VolumeTransferStarted receiver = destination.receive(KindCase.STARTED).getStarted();
       if (receiver.getCompares()) {
-        TransferBroker.relay(destination, source, unused -> {});
+        TransferBroker.relay(destination, source, _ -> {});
       }
       if (receiver.getHasRecord()) {
         source.send(VolumeFrame.newBuilder().setSendRecord(true).build());
-        TransferBroker.relay(source, destination, unused -> {});
+        TransferBroker.relay(source, destination, _ -> {});
       }
       Progress counter = new Progress(volume.getSizeBytes(), new AtomicLong());
       counters.put(name, counter);

@@ -198,8 +198,8 @@ public final class TransferBroker implements CommitListener {
                   abort(prefix + "the node did not start the transfer in time");
                 }
               });
-      var unused = stream.frames.ended().thenAccept(this::abort);
-      var unusedFuture =
+      var _ = stream.frames.ended().thenAccept(this::abort);
+      var _ =
           ended.thenAccept(why -> {
             timer.cancel();
             invitations.remove(invited);
@@ -246,7 +246,7 @@ public final class TransferBroker implements CommitListener {
     /** Waits for {@code stage}, unless the transfer ends first. */
     <T> T await(CompletionStage<T> stage) throws IOException {
       CompletableFuture<T> result = stage.toCompletableFuture().copy();
-      var unused = ended.thenAccept(why -> result.completeExceptionally(new IOException(why)));
+      var _ = ended.thenAccept(why -> result.completeExceptionally(new IOException(why)));
       try {
         return result.get();
       } catch (ExecutionException e) {

@@ -104,7 +104,7 @@ public final class AdoptionWorkflow implements Adoption, AutoCloseable {
   public void recover() throws IOException {
     if (context.engine().isConfigured() && Files.notExists(lifecycle.directory().root())) {
       // A data root that dockerd gets as a flag is unknown once dockerd has stopped.
-      var unused = context.engine().inspectProcess();
+      var _ = context.engine().inspectProcess();
     }
     Optional<JournalEntry> entry;
     try {

@@ -115,7 +115,7 @@ final class ManagerTakeover implements PreparedAdoption {
     return context
         .engine()
         .overlayLimitation(docker.nodes().size() > 1)
-        .filter(unused -> docker.tasks().stream().anyMatch(this::isLocalOverlayTask))
+        .filter(_ -> docker.tasks().stream().anyMatch(this::isLocalOverlayTask))
         .map(limitation ->
             "this node's tasks use overlay networks, but %s: change the daemon's options, or drain this node first"
                 .formatted(limitation));

@@ -141,7 +141,7 @@ final class OrchestrationHold implements AutoCloseable {
 
   private void resume(Manager manager, List<String> missing) {
     // The call reaches the leader even if a promoted manager leads by now.
-    var unused =
+    var _ =
         RecoveryGrpc.newBlockingStub(manager.localChannel())
             .withDeadlineAfter(CALL_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
             .finishRestore(FinishRestoreRequest.getDefaultInstance());
@@ -173,7 +173,7 @@ final class OrchestrationHold implements AutoCloseable {
     if (running.isPresent()) {
       running.get().interrupt();
       try {
-        var unused = running.get().join(CALL_TIMEOUT);
+        var _ = running.get().join(CALL_TIMEOUT);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       }

@@ -84,7 +84,7 @@ final class RevertCheck {
   /** Whether the manager has applied every committed entry, which requires a leader. */
   private static boolean isCurrent(Manager manager) {
     try {
-      var unused = Waits.await(manager.upToDate(), READ_TIMEOUT, "the swarm has no leader");
+      var _ = Waits.await(manager.upToDate(), READ_TIMEOUT, "the swarm has no leader");
       return true;
     } catch (IOException e) {
       return false;

@@ -67,7 +67,7 @@ public final class Alerts {
     if (!AdviceLabels.KINDS.contains(kind)) {
       throw new IllegalArgumentException("the kind of advice must be one of " + AdviceLabels.KINDS);
     }
-    var unused =
+    var _ =
         swarm.updateCluster(
             spec -> AdviceLabels.dismiss(kind, dismissed, spec.getAnnotationsBuilder()));
   }
@@ -79,7 +79,7 @@ public final class Alerts {
    */
   public void add(ReceiverSpec receiver) {
     Arguments.notNull("receiver", receiver);
-    var unused = call(alerts -> alerts.addReceiver(receiver));
+    var _ = call(alerts -> alerts.addReceiver(receiver));
   }
 
   /**
@@ -108,7 +108,7 @@ public final class Alerts {
    */
   public void test(String name) {
     ReceiverName request = named(name);
-    var unused = call(alerts -> alerts.testReceiver(request));
+    var _ = call(alerts -> alerts.testReceiver(request));
   }
 
   /** Holds back all alerts for up to 30 days. Zero ends a silence. */
@@ -121,7 +121,7 @@ public final class Alerts {
     Arguments.notNull("name", name, "length", length);
     SilenceRequest request =
         SilenceRequest.newBuilder().setName(name).setLength(Durations.toWire(length)).build();
-    var unused = call(alerts -> alerts.silenceReceivers(request));
+    var _ = call(alerts -> alerts.silenceReceivers(request));
   }
 
   private static ReceiverName named(String name) {

@@ -71,7 +71,7 @@ public final class ApplicationCopy implements Supplier<Channel> {
         if (connection.featureLevel() < ClusterFeature.VERSIONED_DECLARATIONS.level()) {
           return false;
         }
-        var unused = ServiceDeclarer.send(connection, request);
+        var _ = ServiceDeclarer.send(connection, request);
       } catch (UnavailableException e) {
         return false;
       } catch (SwarmException e) {

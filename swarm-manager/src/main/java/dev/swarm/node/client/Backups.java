@@ -110,7 +110,7 @@ public final class Backups {
 
   /** Stops taking backups, and forgets the credentials. The repository stays. */
   public void disable() {
-    var unused = start(stub -> stub.disableBackups(DisableBackupsRequest.getDefaultInstance()));
+    var _ = start(stub -> stub.disableBackups(DisableBackupsRequest.getDefaultInstance()));
   }
 
   /** Starts a backup. */

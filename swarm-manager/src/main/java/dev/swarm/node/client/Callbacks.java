@@ -13,7 +13,7 @@ public final class Callbacks {
     } catch (Throwable e) {
       warn(log, failureMessage, e);
     }
-    var unused = Thread.interrupted(); // would end every later wait immediately
+    var _ = Thread.interrupted(); // would end every later wait immediately
   }
 
   /** An exception's {@code getMessage} is application code too. */

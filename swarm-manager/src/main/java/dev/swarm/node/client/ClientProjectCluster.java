@@ -111,7 +111,7 @@ record ClientProjectCluster(SwarmClient client, RetryingManagerConnection connec
 
   @Override
   public void updateProject(UpdateProjectRequest request) {
-    var unused =
+    var _ =
         connection.callService(DeploysGrpc::newBlockingStub, stub -> stub.updateProject(request));
   }
 
@@ -150,7 +150,7 @@ record ClientProjectCluster(SwarmClient client, RetryingManagerConnection connec
   @Override
   public void stop(List<String> services) {
     services.forEach(name -> edit(name, ProjectStops::stop));
-    var unused =
+    var _ =
         ConditionPoller.await(
             connection,
             STOP_TIMEOUT,
@@ -175,7 +175,7 @@ record ClientProjectCluster(SwarmClient client, RetryingManagerConnection connec
 
   @Override
   public void handOver(HandOverVolumeRequest request) {
-    var unused =
+    var _ =
         connection.callService(VolumesGrpc::newBlockingStub, stub -> stub.handOverVolume(request));
   }
 
@@ -186,7 +186,7 @@ record ClientProjectCluster(SwarmClient client, RetryingManagerConnection connec
 
   @Override
   public void export(String volume, OutputStream out) throws IOException {
-    var unused = client.volumes().withSparseExports().exportStoppedTo(volume, out);
+    var _ = client.volumes().withSparseExports().exportStoppedTo(volume, out);
   }
 
   @Override

@@ -146,7 +146,7 @@ public final class ClusterVolumes {
     Arguments.notNull("nameOrId", nameOrId, "timeout", timeout);
     Volume volume = get(nameOrId);
     remove(volume, false);
-    var unused = await(volume, timeout, "delete", ClusterVolumeProgress::ofRemoval);
+    var _ = await(volume, timeout, "delete", ClusterVolumeProgress::ofRemoval);
   }
 
   /**
@@ -163,7 +163,7 @@ public final class ClusterVolumes {
         RemoveVolumeRequest.newBuilder().setVolumeId(volume.getId()).setForce(force).build();
     AtomicBoolean maybeRemoved = new AtomicBoolean();
     try {
-      var unused =
+      var _ =
           connection.call(control -> control.removeVolume(request), () -> maybeRemoved.set(true));
     } catch (NotFoundException e) {
       if (!maybeRemoved.get()) {

@@ -52,7 +52,7 @@ record DeployCalls(RetryingManagerConnection connection) {
   void requireKeepsData(ProjectDeploy project) {
     // A plan warns of every loss.
     if (connection.keepData() != KeepData.KEEP_DATA_NONE || project.plan().getWarningsCount() > 0) {
-      var unused = keepingData(project.request().toBuilder().clearInspect().build(), this::plan);
+      var _ = keepingData(project.request().toBuilder().clearInspect().build(), this::plan);
     }
   }
 
@@ -105,11 +105,11 @@ record DeployCalls(RetryingManagerConnection connection) {
                   stub.getChannel(), method, stub.getCallOptions());
           try {
             for (DeployRequest part : parts) {
-              var unused = call.write(part); // if the call has ended, the read reports why
+              var _ = call.write(part); // if the call has ended, the read reports why
             }
             call.halfClose();
             R response = call.read();
-            var unused = call.hasNext(); // receives the call's status
+            var _ = call.hasNext(); // receives the call's status
             return Objects.requireNonNull(response);
           } catch (StatusException e) {
             throw e.getStatus().asRuntimeException();

@@ -61,7 +61,7 @@ public final class HttpsProxy {
 
   /** Removes the proxy's service. The certificates stay. */
   public void disable() {
-    var unused =
+    var _ =
         connection.callService(
             ProxyGrpc::newBlockingStub,
             stub -> stub.disableProxy(DisableProxyRequest.getDefaultInstance()));
@@ -95,8 +95,7 @@ public final class HttpsProxy {
             .setCertificateSecret(certificateSecret)
             .setKeySecret(keySecret)
             .build();
-    var unused =
-        connection.callService(ProxyGrpc::newBlockingStub, stub -> stub.updateDomain(request));
+    var _ = connection.callService(ProxyGrpc::newBlockingStub, stub -> stub.updateDomain(request));
   }
 
   /**
@@ -108,7 +107,7 @@ public final class HttpsProxy {
    */
   public void awaitServing(String domain, Duration timeout) {
     Arguments.notNull("domain", domain, "timeout", timeout);
-    var unused =
+    var _ =
         ConditionPoller.await(
             connection,
             timeout,

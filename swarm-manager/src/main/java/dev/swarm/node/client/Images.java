@@ -102,7 +102,7 @@ public final class Images {
   }
 
   private void set(Setting setting, String value) {
-    var unused = swarm.updateCluster(spec -> setting.apply(value, spec.getAnnotationsBuilder()));
+    var _ = swarm.updateCluster(spec -> setting.apply(value, spec.getAnnotationsBuilder()));
   }
 
   private ImageReport call(Function<ImagesBlockingStub, ImageReport> request) {

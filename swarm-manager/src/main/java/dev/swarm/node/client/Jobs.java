@@ -77,7 +77,7 @@ public final class Jobs {
 
   private void setSuspended(String job, boolean suspended) {
     Arguments.notNull("job", job);
-    var unused =
+    var _ =
         new Services(connection)
             .update(
                 job,

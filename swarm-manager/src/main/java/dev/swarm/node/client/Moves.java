@@ -104,7 +104,7 @@ public final class Moves {
     Arguments.notNull("plan", plan, "timeout", timeout);
     PolledMoves moves = new PolledMoves(plan);
     var request = ListMovesRequest.newBuilder().setSinceMillis(plan.getStartedAtMillis());
-    var unused =
+    var _ =
         ConditionPoller.await(
             connection,
             timeout,

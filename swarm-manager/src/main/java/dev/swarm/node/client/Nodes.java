@@ -217,7 +217,7 @@ public final class Nodes extends SwarmObjects<Node> {
   public void awaitDrained(String nameOrId, Duration timeout) {
     Arguments.notNull("nameOrId", nameOrId, "timeout", timeout);
     Node before = get(nameOrId);
-    var unused =
+    var _ =
         ConditionPoller.await(
             connection,
             timeout,

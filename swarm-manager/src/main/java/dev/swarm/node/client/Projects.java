@@ -124,7 +124,7 @@ public final class Projects {
     ClientProjectCluster cluster = cluster(project);
     connection.require(ClusterFeature.START_EXITED);
     ProjectOutline outline = new ProjectOutline(project);
-    var unused =
+    var _ =
         new ProjectStart<>(new Requests(cluster, timeout), restart)
             .run(
                 project,

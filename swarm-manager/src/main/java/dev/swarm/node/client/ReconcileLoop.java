@@ -149,7 +149,7 @@ public final class ReconcileLoop implements AutoCloseable {
       Optional<EventLoop> clock) {
     ReconcileLoop loop = new ReconcileLoop(objects, labels, reconciler, confirmLeadership, clock);
     loop.metrics = loop.measures.reconcilerStarted(loop.metricsName, loop::count);
-    var unused = loop.watch.start();
+    var _ = loop.watch.start();
     return loop;
   }
 

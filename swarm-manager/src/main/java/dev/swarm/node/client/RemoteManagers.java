@@ -83,7 +83,7 @@ final class RemoteManagers extends Channel implements Supplier<Channel>, AutoClo
               return users.getCaller(GetCallerRequest.getDefaultInstance());
             }));
     long period = refreshPeriod.toMillis();
-    var unused = loops.scheduleWithFixedDelay(this::refresh, period, period, TimeUnit.MILLISECONDS);
+    var _ = loops.scheduleWithFixedDelay(this::refresh, period, period, TimeUnit.MILLISECONDS);
   }
 
   /**
@@ -142,7 +142,7 @@ final class RemoteManagers extends Channel implements Supplier<Channel>, AutoClo
     }
     if (current == null) {
       next %= addresses.size();
-      try (var unused = new BorrowedThread()) {
+      try (var _ = new BorrowedThread()) {
         current = open(addresses.get(next++));
       }
     }
@@ -227,11 +227,11 @@ final class RemoteManagers extends Channel implements Supplier<Channel>, AutoClo
       last = current;
       current = null;
     }
-    try (var unusedThread = new BorrowedThread()) {
+    try (var _ = new BorrowedThread()) {
       if (last != null) {
         last.channel().shutdownNow();
       }
-      var unused =
+      var _ =
           loops
               .shutdownGracefully(0, 1, TimeUnit.SECONDS)
               .awaitUninterruptibly(2, TimeUnit.SECONDS);

@@ -232,7 +232,7 @@ final class RetryingManagerConnection {
   <S extends AbstractStub<S>, R> void remove(Function<Channel, S> factory, Function<S, R> request) {
     AtomicBoolean mayBeRemoved = new AtomicBoolean();
     try {
-      var unused = retry(factory, request, () -> mayBeRemoved.set(true));
+      var _ = retry(factory, request, () -> mayBeRemoved.set(true));
     } catch (NotFoundException e) {
       if (!mayBeRemoved.get()) {
         throw e;

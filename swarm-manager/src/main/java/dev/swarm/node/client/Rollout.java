@@ -182,7 +182,7 @@ public final class Rollout {
 
   /** Waits as the CLI does, for which a project's task may also exit successfully. */
   void awaitConverged(Duration timeout) {
-    var unused = await(timeout, ServiceProgressRequest.Goal.CONVERGED, "start");
+    var _ = await(timeout, ServiceProgressRequest.Goal.CONVERGED, "start");
   }
 
   private List<Task> await(Duration timeout, ServiceProgressRequest.Goal goal, String verb) {

@@ -139,7 +139,7 @@ public final class Secrets extends SwarmObjects<Secret> {
    */
   private boolean hasData(Secret secret, ByteString data) {
     try {
-      var unused = write(secret.getId(), spec -> spec.setData(data));
+      var _ = write(secret.getId(), spec -> spec.setData(data));
       return true;
     } catch (InvalidRequestException e) {
       return false;

@@ -210,7 +210,7 @@ public final class Services extends SwarmObjects<Service> {
    */
   public void retire(String name) {
     Arguments.notNull("name", name);
-    var unused = new ServiceDeclarer(connection).declare(name, VersionDeclaration.newBuilder());
+    var _ = new ServiceDeclarer(connection).declare(name, VersionDeclaration.newBuilder());
   }
 
   private Rollout declare(ServiceSpec declared, long version) {

@@ -257,7 +257,7 @@ public final class Stacks {
             .setNumber(revision)
             .setSucceeded(succeeded)
             .build();
-    var unused = calls.call(stub -> stub.finishRevision(request));
+    var _ = calls.call(stub -> stub.finishRevision(request));
   }
 
   /**
@@ -339,7 +339,7 @@ public final class Stacks {
     client.secrets().list(label).forEach(each -> removeSecret(each.getId()));
     client.configs().list(label).forEach(each -> client.configs().remove(each.getId()));
     client.networks().list(label).forEach(each -> client.networks().remove(each.getId()));
-    var unused =
+    var _ =
         ConditionPoller.await(
             connection,
             timeout,
@@ -367,7 +367,7 @@ public final class Stacks {
   public void removeHistory(String stack) {
     Arguments.notNull("stack", stack);
     var request = RemoveRevisionsRequest.newBuilder().setStack(stack).build();
-    var unused = calls.call(stub -> stub.removeRevisions(request));
+    var _ = calls.call(stub -> stub.removeRevisions(request));
   }
 
   private ListRevisionsResponse list(String stack) {

@@ -114,7 +114,7 @@ public final class SwarmClient implements AutoCloseable {
       throw new IOException(
           "cannot use " + credentialFile + ": it needs a line 'grpc: HOST:PORT' for a manager");
     }
-    try (var unused = new BorrowedThread()) {
+    try (var _ = new BorrowedThread()) {
       return connect(credential);
     }
   }
@@ -339,7 +339,7 @@ public final class SwarmClient implements AutoCloseable {
    * @throws InvalidRequestException if no restore is in progress
    */
   public void finishRestore() {
-    var unused =
+    var _ =
         retryingManagerConnection.callService(
             RecoveryGrpc::newBlockingStub,
             recovery -> recovery.finishRestore(FinishRestoreRequest.getDefaultInstance()));

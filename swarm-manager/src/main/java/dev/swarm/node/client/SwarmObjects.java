@@ -168,8 +168,7 @@ public abstract sealed class SwarmObjects<T extends Message>
     String id = idOf.apply(get(nameOrId));
     AtomicBoolean maybeRemoved = new AtomicBoolean();
     try {
-      var unused =
-          connection.call(control -> request.apply(control, id), () -> maybeRemoved.set(true));
+      var _ = connection.call(control -> request.apply(control, id), () -> maybeRemoved.set(true));
     } catch (NotFoundException e) {
       if (!maybeRemoved.get()) {
         throw e;

@@ -50,7 +50,7 @@ public final class Updates {
         ServiceProgress.newBuilder()
             .setProgress(Progresses.failed("the leader is too old to run canaries"))
             .build();
-    var unused =
+    var _ =
         ConditionPoller.await(
             connection,
             timeout,
@@ -93,7 +93,7 @@ public final class Updates {
    * @throws NotFoundException if the service does not exist
    */
   public void pause(String service) {
-    var unused = send(service, UpdatesBlockingStub::pauseUpdate);
+    var _ = send(service, UpdatesBlockingStub::pauseUpdate);
   }
 
   /**
@@ -115,7 +115,7 @@ public final class Updates {
     var request = UpdateActionRequest.newBuilder().setServiceId(service.getId()).build();
     AtomicBoolean maybeApplied = new AtomicBoolean();
     try {
-      var unused =
+      var _ =
           connection.retry(
               UpdatesGrpc::newBlockingStub,
               stub -> method.apply(stub, request),

@@ -122,7 +122,7 @@ public final class Volumes {
     AtomicBoolean maybeRemoved = new AtomicBoolean();
     Deadline deadline = connection.deadline();
     try {
-      var unused =
+      var _ =
           connection.retry(
               VolumesGrpc::newBlockingStub,
               stub -> stub.withDeadline(deadline).removeVolume(request),

@@ -155,10 +155,9 @@ class AuditLogTest {
                   role,
                   List.of("bank"),
                   List.of()));
-      var unused =
-          revisions.listRevisions(ListRevisionsRequest.newBuilder().setStack("shop").build());
+      var _ = revisions.listRevisions(ListRevisionsRequest.newBuilder().setStack("shop").build());
       if (role == Role.ADMIN) {
-        var unusedResponse = revisions.applyData(apply.build());
+        var _ = revisions.applyData(apply.build());
       } else {
         assertThrows(StatusRuntimeException.class, () -> revisions.applyData(apply.build()));
       }

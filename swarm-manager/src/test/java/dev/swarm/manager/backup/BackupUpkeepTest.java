@@ -165,7 +165,7 @@ class BackupUpkeepTest {
 
   @Test
   void eachOverduePartIsReadAndOneListingServesTwoPhases() {
-    var unused = lead();
+    var _ = lead();
     assertCompletesWith("SAVE_DIRECTORY", "LIST", "VERIFY 1/28", "VERIFY 2/28", "VERIFY 3/28");
   }
 
@@ -177,7 +177,7 @@ class BackupUpkeepTest {
     started.clear();
     slowPart = "none";
 
-    var unused = lead();
+    var _ = lead();
     assertCompletesWith("VERIFY 2/28", "VERIFY 3/28", "LIST");
   }
 }

@@ -57,7 +57,7 @@ class ClonedNodeTest {
     }
 
     void heartbeat() {
-      var unused =
+      var _ =
           manager.dispatcher.heartbeat(
               node, HeartbeatRequest.newBuilder().setSessionId(session).build());
     }

@@ -29,7 +29,7 @@ final class DockerEngineRestartTest {
         .addPluginsBuilder()
         .setType("Network")
         .setName("overlay");
-    var unused =
+    var _ =
         fixture.dispatcher.session(
             node,
             "192.0.2.9",
@@ -61,7 +61,7 @@ final class DockerEngineRestartTest {
 
     register(restarted ? "" : session, bootId);
     for (int i = 0; i < seconds; i++) {
-      var unused =
+      var _ =
           fixture.dispatcher.heartbeat(
               node, HeartbeatRequest.newBuilder().setSessionId(session).build());
       fixture.time.pass(Duration.ofSeconds(1));
@@ -73,7 +73,7 @@ final class DockerEngineRestartTest {
         .setTaskId(task.value())
         .getStatusBuilder()
         .setState(docker.swarmkit.v1.TaskState.COMPLETE);
-    var unused = fixture.dispatcher.updateTaskStatus(node, report.build());
+    var _ = fixture.dispatcher.updateTaskStatus(node, report.build());
     fixture.time.pass(DispatcherFixture.SOON);
 
     assertEquals(expected, fixture.snapshot().tasks().find(task).orElseThrow().state());

@@ -189,7 +189,7 @@ final class FakeNodeUpdateReceiver implements StreamReceiver<NodeUpdate> {
   }
 
   void apply(long index) {
-    var unused =
+    var _ =
         fixture.dispatcher.applied(
             node, AppliedRequest.newBuilder().setSessionId(session).setIndex(index).build());
   }

@@ -78,7 +78,7 @@ final class ImageRequestsTest {
               .setSessionId(requests.getLast().getSessionId())
               .setRequestId(requests.getLast().getRequest().getId())
               .setPayload(payload.toByteString());
-      var unused = manager.dispatcher.requests().answer(node, answer.build());
+      var _ = manager.dispatcher.requests().answer(node, answer.build());
       manager.time.pass(SOON);
     }
   }

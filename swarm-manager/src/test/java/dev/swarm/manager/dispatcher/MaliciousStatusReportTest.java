@@ -95,7 +95,7 @@ class MaliciousStatusReportTest {
         .getPlatformBuilder()
         .setOs("linux")
         .setArchitecture("amd64");
-    var unused =
+    var _ =
         dispatcher.session(
             NODE,
             "192.0.2.9",

@@ -49,7 +49,7 @@ class NodeUpdatesProperties {
     switch (dice.nextInt(8)) {
       case 0, 1 -> {
         List<String> networks = new ArrayList<>(List.of("a", "b"));
-        networks.removeIf(unused -> dice.nextInt(3) == 0);
+        networks.removeIf(_ -> dice.nextInt(3) == 0);
         fixture.service(
             "s" + dice.nextInt(3),
             dice.nextInt(6),

@@ -159,12 +159,12 @@ class PackedUpdatesProperties {
                 Sha256.hex(task.value() + dice.nextInt(2)).substring(0, 12),
                 "ABCDEF012345",
                 "@" + dice.nextInt(3))
-            .filter(unused -> dice.nextInt(4) > 0)
+            .filter(_ -> dice.nextInt(4) > 0)
             .toList();
     return new NetworkEndpoint(
         task,
         new Ipv4(random.nextBoolean() ? random.nextInt(4) : random.nextInt()),
-        Optional.of(new MacAddress(1 + random.nextInt(9))).filter(unused -> dice.nextInt(9) == 0),
+        Optional.of(new MacAddress(1 + random.nextInt(9))).filter(_ -> dice.nextInt(9) == 0),
         node,
         service,
         names,

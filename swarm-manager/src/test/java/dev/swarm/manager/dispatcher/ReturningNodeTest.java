@@ -22,7 +22,7 @@ final class ReturningNodeTest {
   private String session = "";
 
   private void register(NodeId id) {
-    var unused =
+    var _ =
         fixture.dispatcher.session(
             id,
             "192.0.2.9",
@@ -45,7 +45,7 @@ final class ReturningNodeTest {
     UpdateTaskStatusRequest.Builder report =
         UpdateTaskStatusRequest.newBuilder().setSessionId(session);
     report.addUpdatesBuilder().setTaskId(task.value()).getStatusBuilder().setState(state);
-    var unused = fixture.dispatcher.updateTaskStatus(node, report.build());
+    var _ = fixture.dispatcher.updateTaskStatus(node, report.build());
     fixture.time.pass(DispatcherFixture.SOON);
   }
 
@@ -61,7 +61,7 @@ final class ReturningNodeTest {
     TaskId original = runnable(web).getFirst();
     report(original, TaskState.RUNNING);
     register(fixture.node("n2"));
-    var unused = fixture.control.submit(NodeDecisions.down(List.of(node), "partitioned"));
+    var _ = fixture.control.submit(NodeDecisions.down(List.of(node), "partitioned"));
     fixture.time.pass(DispatcherFixture.SOON);
     TaskId standIn = runnable(web).getLast();
     assertEquals(List.of(original, standIn), runnable(web));

@@ -57,7 +57,7 @@ class DirectCallsTest {
     server =
         new GuardedServer(
             pool,
-            new DirectCalls(List.of(heartbeat), (session, unused) -> caller),
+            new DirectCalls(List.of(heartbeat), (session, _) -> caller),
             List.of(new Heartbeats()));
   }
 

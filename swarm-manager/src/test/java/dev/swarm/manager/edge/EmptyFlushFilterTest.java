@@ -22,10 +22,10 @@ class EmptyFlushFilterTest {
                 ctx.flush();
               }
             });
-    var unused = channel.write("before the filter");
+    var _ = channel.write("before the filter");
     channel.pipeline().addLast(new EmptyFlushFilter());
     channel.flush().flush().flush();
-    var unusedFuture = channel.write("after");
+    var _ = channel.write("after");
     channel.flush().flush();
     assertEquals(2, flushes);
     assertEquals(List.of("before the filter", "after"), List.copyOf(channel.outboundMessages()));

@@ -90,6 +90,6 @@ final class GuardedServer {
     channel.shutdownNow().awaitTermination(1, TimeUnit.MINUTES);
     server.shutdownNow().awaitTermination();
     loops.close();
-    var unused = clientLoops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+    var _ = clientLoops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
   }
 }

@@ -112,7 +112,7 @@ class HandshakeQueueTest {
     EmbeddedChannel connection = new EmbeddedChannel(new HandshakeStartHandler(handshakes));
     ByteBuf hello = Unpooled.buffer().writeInt(1);
     connection.writeInbound(hello);
-    var unused = connection.close();
+    var _ = connection.close();
     assertEquals(0, hello.refCnt());
 
     run(threads);

@@ -37,9 +37,7 @@ class HeaderLimitTest {
   void managerPortAcceptsHeadersOfUpTo16KiB() throws Exception {
     GuardedServer server =
         new GuardedServer(
-            Runnable::run,
-            new DirectCalls(List.of(), (session, unused) -> Optional.empty()),
-            List.of());
+            Runnable::run, new DirectCalls(List.of(), (session, _) -> Optional.empty()), List.of());
     try {
       assertEquals(Status.Code.UNIMPLEMENTED, callWithHeader(server, 15 << 10));
       assertNotEquals(Status.Code.UNIMPLEMENTED, callWithHeader(server, 17 << 10));

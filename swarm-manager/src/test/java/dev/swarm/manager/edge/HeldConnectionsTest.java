@@ -44,7 +44,7 @@ class HeldConnectionsTest {
             Runnable::run,
             clock,
             new RemoteLog(),
-            new DirectCalls(List.of(), (session, unused) -> Optional.empty()));
+            new DirectCalls(List.of(), (session, _) -> Optional.empty()));
     started.set(true);
     InetAddress loopback = InetAddress.getLoopbackAddress();
     NettyServerBuilder builder = NettyServerBuilder.forAddress(new InetSocketAddress(loopback, 0));
@@ -53,11 +53,11 @@ class HeldConnectionsTest {
       edge.guard(builder);
       edge.holdConnections(builder);
       Server server = builder.build().start();
-      try (var ignored = new Socket(loopback, server.getPort())) {
+      try (var _ = new Socket(loopback, server.getPort())) {
         // An accepted connection would pass the accepting loop first, then a reading loop.
         loops
             .caughtUp()
-            .thenCompose(unused -> loops.caughtUp())
+            .thenCompose(_ -> loops.caughtUp())
             .toCompletableFuture()
             .get(1, TimeUnit.MINUTES);
         assertFalse(admission.isDone());

@@ -53,12 +53,11 @@ class JoinRefundInterceptorTest {
             .chain()
             .toArray(Certificate[]::new);
     return (SSLSession)
-        Proxy.newProxyInstance(
-            null, new Class<?>[] {SSLSession.class}, (unused, method, ignored) -> chain);
+        Proxy.newProxyInstance(null, new Class<?>[] {SSLSession.class}, (_, method, _) -> chain);
   }
 
   private <Q, R> void call(MethodDescriptor<Q, R> method, SSLSession session, Status outcome) {
-    var unused =
+    var _ =
         new JoinRefundInterceptor(refunds::incrementAndGet)
             .interceptCall(
                 new StubCall<>(method, session),

@@ -31,7 +31,7 @@ class PortExecutorsTest {
   private volatile String handledBy = "";
 
   PortExecutorsTest() throws IOException {
-    DirectCalls none = new DirectCalls(List.of(), (session, unused) -> Optional.empty());
+    DirectCalls none = new DirectCalls(List.of(), (session, _) -> Optional.empty());
     server =
         new GuardedServer(this::runOnPool, none, List.of(new Heartbeats(), new HealthChecks()));
   }
@@ -73,11 +73,11 @@ class PortExecutorsTest {
 
   @Test
   void handshakeUsesTheThreadPoolButHeartbeatsStayOnTheEventLoop() {
-    var unused = dispatcher().heartbeat(HeartbeatRequest.getDefaultInstance());
+    var _ = dispatcher().heartbeat(HeartbeatRequest.getDefaultInstance());
     int forHandshake = poolTasks.get();
     assertTrue(forHandshake > 0);
     for (int i = 0; i < 20; i++) {
-      var unusedResponse = dispatcher().heartbeat(HeartbeatRequest.getDefaultInstance());
+      var _ = dispatcher().heartbeat(HeartbeatRequest.getDefaultInstance());
     }
     assertEquals(forHandshake, poolTasks.get());
   }
@@ -85,20 +85,19 @@ class PortExecutorsTest {
   @Test
   void largeAgentRequestRunsOnTheThreadPoolNotTheEventLoop() {
     String large = "x".repeat(PortExecutors.INLINE_BYTES_MAX);
-    var unused = dispatcher().heartbeat(HeartbeatRequest.newBuilder().setSessionId(large).build());
+    var _ = dispatcher().heartbeat(HeartbeatRequest.newBuilder().setSessionId(large).build());
     assertEquals(POOL, handledBy);
   }
 
   @Test
   void compressedHeartbeatIsHandledOnThreadPoolInsteadOfEventLoop() {
-    var unused =
-        dispatcher().withCompression("gzip").heartbeat(HeartbeatRequest.getDefaultInstance());
+    var _ = dispatcher().withCompression("gzip").heartbeat(HeartbeatRequest.getDefaultInstance());
     assertEquals(POOL, handledBy);
   }
 
   @Test
   void grpcHealthCheckRunsOnTheThreadPoolNotTheEventLoop() {
-    var unused =
+    var _ =
         HealthGrpc.newBlockingStub(server.channel()).check(HealthCheckRequest.getDefaultInstance());
     assertEquals(POOL, handledBy);
   }

@@ -234,7 +234,7 @@ final class ExecFixture {
   }
 
   void commit(Change change) {
-    control.submit((snapshot, context) -> Verdict.accept(List.of(change), unused -> true));
+    control.submit((snapshot, context) -> Verdict.accept(List.of(change), _ -> true));
     settle();
   }
 

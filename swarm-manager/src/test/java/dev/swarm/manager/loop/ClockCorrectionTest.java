@@ -29,7 +29,7 @@ class ClockCorrectionTest {
   private final VirtualTime time = new VirtualTime();
   private final MemoryLog log = new MemoryLog(new Peer("m", "m:2377"), time::execute);
   private final ClusterStateMachine follower =
-      new ClusterStateMachine(new Faults(), (snapshot, unused) -> {});
+      new ClusterStateMachine(new Faults(), (snapshot, _) -> {});
   private Duration ahead = Duration.ZERO;
 
   private final Clock clock =
@@ -50,7 +50,7 @@ class ClockCorrectionTest {
           Proxy.newProxyInstance(
               ReplicatedLog.class.getClassLoader(),
               new Class<?>[] {ReplicatedLog.class},
-              (unused, method, arguments) -> {
+              (_, method, arguments) -> {
                 if (method.getName().equals("propose")) {
                   follower.committed((byte[]) arguments[0]);
                 }
@@ -65,8 +65,7 @@ class ClockCorrectionTest {
     time.passMillis(50);
     var object = docker.swarmkit.v1.Cluster.newBuilder().setFeatureLevel(level).build();
     Change create = new Change.PutCluster(new Cluster("c", Meta.NONE, object));
-    var unused =
-        control.submit((snapshot, context) -> Verdict.accept(List.of(create), ignored -> true));
+    var _ = control.submit((snapshot, context) -> Verdict.accept(List.of(create), _ -> true));
     time.pass(Duration.ofMinutes(1));
     ahead = ERROR;
     time.pass(Duration.ofMinutes(2));

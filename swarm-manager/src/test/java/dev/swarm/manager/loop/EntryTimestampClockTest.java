@@ -64,7 +64,7 @@ class EntryTimestampClockTest {
   @Test
   void wrongTimeThatNoEntryRecordedIsForgotten() {
     clock.now = NOON.plus(Duration.ofDays(3650));
-    var unused = time.now(NOON);
+    var _ = time.now(NOON);
     clock.now = NOON;
 
     assertEquals(NOON, time.now(NOON));

@@ -330,7 +330,7 @@ class InternalErrorIsolationTest {
   @Test
   void onlyFatalJvmErrorsStopTheManager() {
     start();
-    var unused =
+    var _ =
         control.submit((draft, context) -> {
           throw new OutOfMemoryError("planted");
         });

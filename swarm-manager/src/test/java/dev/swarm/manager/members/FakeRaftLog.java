@@ -51,7 +51,7 @@ final class FakeRaftLog implements ReplicatedLog {
   }
 
   void assertOpen(String what) {
-    var unused = open(what);
+    var _ = open(what);
   }
 
   @Override

@@ -403,7 +403,7 @@ class RoleChangeTest {
   void managerThatStillTriesToJoinIsKept() {
     lead();
     joining("slow");
-    var unused = keeper.enter(new Peer("slow", "slow:1"));
+    var _ = keeper.enter(new Peer("slow", "slow:1"));
     time.pass(RoleKeeper.JOIN_ABANDONED_AFTER.multipliedBy(2));
 
     log.open("add slow at slow:1").completeExceptionally(new IOException("too slow"));
@@ -416,7 +416,7 @@ class RoleChangeTest {
   void nodeThatIsRemovedWhileItJoinsDoesNotStayAVoter() {
     lead();
     joining("m");
-    var unused = keeper.enter(new Peer("m", "m:1"));
+    var _ = keeper.enter(new Peer("m", "m:1"));
     time.run();
     cluster.commit(new Change.RemoveNode(new NodeId("m")));
 

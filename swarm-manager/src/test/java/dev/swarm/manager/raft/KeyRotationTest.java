@@ -78,7 +78,7 @@ class KeyRotationTest {
     for (int i = 0; i < 12; i++) {
       one.propose("entry " + i);
     }
-    var unused = cluster.awaitSnapshot("one");
+    var _ = cluster.awaitSnapshot("one");
     rotate("rotated");
     awaitEntry(two, "rotated");
 
@@ -94,14 +94,14 @@ class KeyRotationTest {
     for (String manager : List.of("one", "two")) {
       assertFalse(hasDataOf(manager, firstKey), manager);
       assertTrue(hasDataOf(manager, cluster.storedKeys(manager).ids().getFirst()), manager);
-      var unusedManager = cluster.start(manager, Start.RESTART);
+      var _ = cluster.start(manager, Start.RESTART);
     }
     assertEquals(entries, cluster.leader().stateMachine().entries());
   }
 
   @Test
   void managerThatWasDownGetsTheKeysWithTheEntries() throws IOException {
-    var unused = List.of(cluster.bootstrap("one"), cluster.join("two"), cluster.join("three"));
+    var _ = List.of(cluster.bootstrap("one"), cluster.join("two"), cluster.join("three"));
     cluster.stop("three");
     rotate("first");
     rotate("second");
@@ -118,7 +118,7 @@ class KeyRotationTest {
   @Test
   void managerThatWasDownOrJoinsGetsTheKeyWithTheSnapshot() throws IOException {
     Manager one = cluster.bootstrap("one");
-    var unused = List.of(cluster.join("two"), cluster.join("three"));
+    var _ = List.of(cluster.join("two"), cluster.join("three"));
     cluster.stop("three");
     rotate("rotated");
     retire(one);
@@ -146,7 +146,7 @@ class KeyRotationTest {
 
     cluster.stop("one");
     cluster.stop("two");
-    var unused = List.of(cluster.start("one", Start.RESTART), cluster.start("two", Start.RESTART));
+    var _ = List.of(cluster.start("one", Start.RESTART), cluster.start("two", Start.RESTART));
     assertTrue(cluster.leader().log().keys().isProposalKey(newKey));
   }
 
@@ -156,7 +156,7 @@ class KeyRotationTest {
     KeyRing keys =
         new KeyRing(
             DataKeys.create(random),
-            unused -> {
+            _ -> {
               throw new IOException("the disk is full");
             },
             random);
@@ -189,7 +189,7 @@ class KeyRotationTest {
             }
           }
         };
-    try (RatisLog log = soleManager(new KeyRing(DataKeys.create(random), unused -> {}, random))) {
+    try (RatisLog log = soleManager(new KeyRing(DataKeys.create(random), _ -> {}, random))) {
       RecordingStateMachine machine = new RecordingStateMachine();
       log.start(machine);
       machine.awaitLeading();

@@ -93,7 +93,7 @@ class RaftRandomFaultInjectionTest {
       case 1 -> restart(raftTestCluster);
       case 2 -> {
         for (Manager manager : up.values()) {
-          var unused = manager.log().transferLeadership(random.nextBoolean() ? "" : id);
+          var _ = manager.log().transferLeadership(random.nextBoolean() ? "" : id);
         }
       }
       case 3 -> {

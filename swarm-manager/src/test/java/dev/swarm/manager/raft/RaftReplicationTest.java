@@ -315,7 +315,7 @@ class RaftReplicationTest {
   void uncommittedMembershipChangeIsVisibleButBlocksLaterCommits() throws IOException {
     Manager one = three().getFirst();
     raftTestCluster.batchesLeft.set(0);
-    var unused = one.log().removePeer("three");
+    var _ = one.log().removePeer("three");
     while (one.log().peers().size() > 2) {
       RaftTestCluster.waitALittle(one.stateMachine());
     }

@@ -32,7 +32,7 @@ class RaftServiceTest {
             Proxy.newProxyInstance(
                 RaftServer.class.getClassLoader(),
                 new Class<?>[] {RaftServer.class},
-                (unused, method, ignored) -> {
+                (_, method, _) -> {
                   entered.release();
                   return diskWrite.get(1, TimeUnit.MINUTES);
                 });

@@ -99,7 +99,7 @@ final class RaftTestCluster implements AutoCloseable {
 
   /** Returns keys that are never written. */
   static KeyRing inMemory(DataKeys keys) {
-    return new KeyRing(keys, unused -> {}, new SecureRandom());
+    return new KeyRing(keys, _ -> {}, new SecureRandom());
   }
 
   RatisLog log(String id, Start start) {

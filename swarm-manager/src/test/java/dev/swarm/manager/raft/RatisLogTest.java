@@ -104,7 +104,7 @@ class RatisLogTest {
     assertTimeoutPreemptively(
         ENDS_WITHIN,
         () -> {
-          try (var unused = log.writeLock()) {
+          try (var _ = log.writeLock()) {
             while (!Arrays.toString(eviction.getStackTrace()).contains("writeLock")) {
               ((AwaitToRun) field(log, "cacheEviction")).signal();
             }

@@ -47,7 +47,7 @@ class VoterChangeTest {
 
     cluster.batchesLeft.set(1);
     Manager copying = cluster.start("one", Start.JOIN);
-    var unused = second.log().addPeer(copying.peer());
+    var _ = second.log().addPeer(copying.peer());
     copying.stateMachine().awaitEntry("alone");
     cluster.stop("two");
     cluster.stop("one");
@@ -88,7 +88,7 @@ class VoterChangeTest {
   void secondManagerThatMissedItsAdmissionVotesAfterAColdStart() throws IOException {
     Manager first = cluster.bootstrap("one");
     cluster.batchesLeft.set(1);
-    var unused = first.log().addPeer(cluster.start("two", Start.JOIN).peer());
+    var _ = first.log().addPeer(cluster.start("two", Start.JOIN).peer());
     await(() -> first.log().peers().size() == 2);
     cluster.stop("two");
     // The leader steps down, and its next term ends the transition to two voters.
@@ -111,7 +111,7 @@ class VoterChangeTest {
     cluster.join("three");
     cluster.makeUnreachable("three");
 
-    var unused = failure(cluster.leader().log().removePeer("two"));
+    var _ = failure(cluster.leader().log().removePeer("two"));
 
     cluster.leader().propose("after");
     assertEquals(3, cluster.leader().log().peers().size());
@@ -122,7 +122,7 @@ class VoterChangeTest {
     Manager first = cluster.bootstrap("one");
     Manager second = cluster.join("two");
     cluster.batchesLeft.set(0);
-    var unused = first.log().removePeer("two");
+    var _ = first.log().removePeer("two");
     await(() -> first.log().peers().size() == 1);
     cluster.stop("one");
     Manager leader = cluster.start("one", Start.RESTART);
@@ -143,7 +143,7 @@ class VoterChangeTest {
     cluster.join("three");
     cluster.stop("two");
     cluster.stop("three");
-    var unused = failure(first.log().propose(RaftTestCluster.bytes("uncommitted")));
+    var _ = failure(first.log().propose(RaftTestCluster.bytes("uncommitted")));
     cluster.stop("one");
     cluster.start("two", Start.RESTART);
     cluster.start("three", Start.RESTART);

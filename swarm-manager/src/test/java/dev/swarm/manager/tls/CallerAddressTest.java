@@ -95,7 +95,7 @@ class CallerAddressTest {
   }
 
   private static void call(Attributes connection, Metadata headers, Runnable method) {
-    var unused =
+    var _ =
         new CallerAddress("192.0.2.77")
             .interceptCall(
                 new StubServerCall(connection),

@@ -42,10 +42,10 @@ class PortLoopsTest {
                 }
               });
       EventLoop loop = group.next();
-      var unused = loop.register(connection).sync();
+      var _ = loop.register(connection).sync();
       CompletableFuture<Integer> readsBeforeTask = new CompletableFuture<>();
 
-      var unusedFuture =
+      var _ =
           loop.submit(
                   () -> {
                     client.write(ByteBuffer.allocate(1));
@@ -59,7 +59,7 @@ class PortLoopsTest {
 
       assertEquals(1, readsBeforeTask.get(1, TimeUnit.MINUTES));
     } finally {
-      var unused = group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+      var _ = group.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     }
   }
 }

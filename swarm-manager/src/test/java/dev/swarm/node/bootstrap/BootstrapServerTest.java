@@ -24,7 +24,7 @@ class BootstrapServerTest {
     try (ExecutorService threads = Executors.newCachedThreadPool()) {
       for (int restart = 0; restart < 300; restart++) {
         // No peer asks a question, so the server needs no store and no node.
-        try (var unused =
+        try (var _ =
                 BootstrapServer.start(options, null, null, threads, Thread::sleep, new Random(1));
             Socket peer = new Socket(address.getAddress(), address.getPort())) {
           assertNotEquals(-1, peer.getInputStream().read());

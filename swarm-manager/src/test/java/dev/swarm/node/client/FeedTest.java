@@ -113,10 +113,10 @@ class FeedTest {
   void resumedLogsSkipOnlyDeliveredLinesIfTimestampsAreEqual() {
     LogLineSource<LogLine> source =
         LogLineSource.ofLines(LogSelector.getDefaultInstance(), LogQuery.all(), Instant.EPOCH);
-    var unused = source.request();
+    var _ = source.request();
     assertEquals(2, source.items(simultaneous("a", "b")).size());
 
-    var unusedRequest = source.request();
+    var _ = source.request();
 
     assertEquals(
         List.of("c"),

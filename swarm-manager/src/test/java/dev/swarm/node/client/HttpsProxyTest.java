@@ -84,7 +84,7 @@ class HttpsProxyTest {
         InvalidRequestException.class,
         () -> {
           try (Feed<LogLine> lines = services.logs("blog", LogQuery.all().accessLog())) {
-            var unused = lines.poll(TIMEOUT);
+            var _ = lines.poll(TIMEOUT);
           }
         });
   }

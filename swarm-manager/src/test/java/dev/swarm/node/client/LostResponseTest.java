@@ -198,7 +198,7 @@ class LostResponseTest {
     assertThrows(
         ConflictException.class, () -> client.nodes().setAvailability(node, Availability.PAUSE));
     faults.loseResponse("DrainNode", undo);
-    var unused = client.drains().start(node, DrainOptions.defaults());
+    var _ = client.drains().start(node, DrainOptions.defaults());
     assertEquals(Availability.ACTIVE, client.nodes().get(node).getSpec().getAvailability());
   }
 

@@ -29,7 +29,7 @@ class StoppedSocketReadTest {
                         "container",
                         task -> {
                           try (Socket socket = new Socket();
-                              var unused = task.onStop(socket)) {
+                              var _ = task.onStop(socket)) {
                             socket.connect(server.getLocalSocketAddress());
                             task.log("read " + socket.getInputStream().read());
                           }

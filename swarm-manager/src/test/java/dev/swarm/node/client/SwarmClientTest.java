@@ -121,7 +121,7 @@ class SwarmClientTest {
             .update(
                 "web",
                 web -> {
-                  var unused = settings.apply(web).env("A", "1");
+                  var _ = settings.apply(web).env("A", "1");
                 })
             .service();
 

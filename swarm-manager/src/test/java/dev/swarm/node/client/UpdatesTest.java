@@ -21,13 +21,13 @@ class UpdatesTest {
     try (TestCluster cluster = TestCluster.start(1, node -> SimpleEngine.of("idle", idle))) {
       Services services = cluster.client().services();
       Updates updates = cluster.client().updates();
-      var unused =
+      var _ =
           services
               .create(Specs.generic("web", "idle", "").replicas(2).canaries(1))
               .awaitRunning(TIMEOUT);
       assertThrows(InvalidRequestException.class, () -> updates.promote("web"));
 
-      var unusedRollout =
+      var _ =
           services.update(
               "web",
               web ->
@@ -36,7 +36,7 @@ class UpdatesTest {
                           spec.getUpdateBuilder()
                               .setMonitor(Durations.toWire(Duration.ofMillis(1)))));
       updates.pause("web");
-      var ignored = updates.resume("web");
+      var _ = updates.resume("web");
       updates.awaitCanaries("web", TIMEOUT);
 
       assertEquals(

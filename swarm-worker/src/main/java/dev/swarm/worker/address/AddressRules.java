@@ -28,7 +28,7 @@ public final class AddressRules {
   }
 
   public static String optional(String field, String address) {
-    var unused = parse(field, address);
+    var _ = parse(field, address);
     return address;
   }
 

@@ -48,7 +48,7 @@ public final class NodeAddresses {
     }
     String host = parse(text, HostPort.SWARM_PORT).host();
     if (!host.isEmpty() && !isInterface(host)) {
-      var unused = resolve(host);
+      var _ = resolve(host);
     }
   }
 

@@ -79,7 +79,7 @@ public final class LeasedEngine extends ForwardingEngine {
     stage.whenComplete((value, error) -> {
       CompletableFuture<T> waiting = target.result;
       if (waiting != null) {
-        var unused = error == null ? waiting.complete(value) : waiting.completeExceptionally(error);
+        var _ = error == null ? waiting.complete(value) : waiting.completeExceptionally(error);
       }
     });
     return result;

@@ -193,7 +193,7 @@ public abstract class SimpleEngine implements Engine {
 
   @Override
   public final CompletionStage<Unit> stop(Task task) {
-    return interrupt(task.getId()).thenApply(unused -> Unit.NONE);
+    return interrupt(task.getId()).thenApply(_ -> Unit.NONE);
   }
 
   @Override

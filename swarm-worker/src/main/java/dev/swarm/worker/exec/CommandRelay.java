@@ -78,7 +78,7 @@ final class CommandRelay {
     try {
       TaskCommand command = engine.exec(task, start).toCompletableFuture().join();
       // The leader ends the stream after an exit code or an error, too.
-      var unused = ended.thenRunAsync(command::close, threads);
+      var _ = ended.thenRunAsync(command::close, threads);
       send(ExecOutput.newBuilder().setStarted(ExecStarted.getDefaultInstance()).build());
       threads.execute(() -> copyInput(command));
       copyOutput(command);

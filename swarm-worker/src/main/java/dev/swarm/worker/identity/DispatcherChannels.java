@@ -126,7 +126,7 @@ public final class DispatcherChannels implements AutoCloseable {
     closed = true;
     // A channel that outlives its thread logs an internal error when it sets its next timer.
     opened.forEach(ManagedChannel::shutdownNow);
-    var unused =
+    var _ =
         loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(2, TimeUnit.SECONDS);
   }
 

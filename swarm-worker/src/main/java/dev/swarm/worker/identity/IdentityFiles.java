@@ -75,7 +75,7 @@ public final class IdentityFiles {
     RootCertificate root = RootCertificate.parse(required(ROOT));
     byte[] chain = required(CHAIN);
     try {
-      var unused = assemble(root, chain, key);
+      var _ = assemble(root, chain, key);
       return false;
     } catch (CredentialException mismatch) {
       return true;

@@ -117,7 +117,7 @@ public final class LibraryCheck {
   /** A provider that cannot be loaded, such as dnsjava's, fails every name lookup in the JVM. */
   private static Optional<String> lostMultiRelease() {
     try {
-      var unused = ServiceLoader.load(InetAddressResolverProvider.class).stream().findFirst();
+      var _ = ServiceLoader.load(InetAddressResolverProvider.class).stream().findFirst();
       return Optional.empty();
     } catch (ServiceConfigurationError e) {
       return Optional.of(

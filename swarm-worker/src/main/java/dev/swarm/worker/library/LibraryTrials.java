@@ -25,7 +25,7 @@ final class LibraryTrials {
   private LibraryTrials() {}
 
   static void netty() {
-    try (var unused = new BorrowedThread()) {
+    try (var _ = new BorrowedThread()) {
       UnpooledByteBufAllocator.DEFAULT.heapBuffer(1).release();
       close(eventLoop());
     }
@@ -33,8 +33,7 @@ final class LibraryTrials {
 
   /** The servers are never started, and the channel would connect only at its first call. */
   static void grpc() {
-    var unused =
-        BlockingClientCall.class.getName(); // the newest API that Swarm uses, from gRPC 1.70
+    var _ = BlockingClientCall.class.getName(); // the newest API that Swarm uses, from gRPC 1.70
     GrpcProviders.registerMissing();
     EventLoopGroup loop = eventLoop();
     try {
@@ -75,6 +74,6 @@ final class LibraryTrials {
   }
 
   private static void close(EventLoopGroup loop) {
-    var unused = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+    var _ = loop.shutdownGracefully(0, 0, TimeUnit.SECONDS);
   }
 }

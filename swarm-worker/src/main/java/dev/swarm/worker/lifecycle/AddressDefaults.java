@@ -17,8 +17,8 @@ public record AddressDefaults(String listen, String advertise) {
   static final String STANDARD_LISTEN = HostPort.SWARM_DEFAULT.toString();
 
   public AddressDefaults {
-    var unused = AddressRules.require("ListenAddr", listen);
-    var unusedText = AddressRules.specific("AdvertiseAddr", "advertise address", advertise);
+    var _ = AddressRules.require("ListenAddr", listen);
+    var _ = AddressRules.specific("AdvertiseAddr", "advertise address", advertise);
   }
 
   public static String listenOr(String requested, String fallback) {
@@ -88,7 +88,7 @@ public record AddressDefaults(String listen, String advertise) {
   }
 
   static void requireSpecific(String advertiseAddr, String dataPathAddr) {
-    var unused = AddressRules.specific("AdvertiseAddr", "advertise address", advertiseAddr);
-    var unusedText = AddressRules.specific("DataPathAddr", "data path address", dataPathAddr);
+    var _ = AddressRules.specific("AdvertiseAddr", "advertise address", advertiseAddr);
+    var _ = AddressRules.specific("DataPathAddr", "data path address", dataPathAddr);
   }
 }

@@ -136,13 +136,13 @@ final class JoinTokenExchange {
     if (issued.identity().role() != NodeRole.MANAGER) {
       return;
     }
-    var unused = Thread.interrupted();
+    var _ = Thread.interrupted();
     String nodeId = issued.identity().nodeId();
     try (DispatcherChannels channels = new DispatcherChannels(callbacks, clock)) {
       ManagedChannel channel =
           channels.open(issued.manager(), new IdentityHolder(issued.identity(), clock));
       try {
-        var unusedResponse =
+        var _ =
             ControlGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(WITHDRAW_SECONDS_MAX, TimeUnit.SECONDS)
                 .removeNode(RemoveNodeRequest.newBuilder().setNodeId(nodeId).build());

@@ -199,7 +199,7 @@ public final class Membership implements AutoCloseable {
           && !keepsFiles.getAsBoolean()
           && membership.manager.isReady()) {
         // The caller deletes the Raft log, and a voter without one would count against the quorum.
-        var unused = Thread.interrupted();
+        var _ = Thread.interrupted();
         membership.manager.leaveRaftGroup();
       }
       membership.close();
@@ -317,7 +317,7 @@ public final class Membership implements AutoCloseable {
       connected = true;
       removed = false; // a restore of the swarm can undo the removal
       registered.complete(null);
-      var unused = checkAddresses();
+      var _ = checkAddresses();
       if (manager.awaitsRole()) {
         Membership.this.renewCertificate();
       }
@@ -403,14 +403,14 @@ public final class Membership implements AutoCloseable {
    * Waits up to 20 s for the agent to register with a manager. After that, the agent keeps trying.
    */
   public void awaitRegistered() {
-    var unused = awaitRegistered(REGISTRATION_TIMEOUT);
+    var _ = awaitRegistered(REGISTRATION_TIMEOUT);
   }
 
   /** Waits until the agent has registered and the local manager, if any, is ready for requests. */
   boolean awaitRegistered(Duration timeout) {
     try {
       Waits.await(
-          manager.settled().thenCompose(unused -> registered),
+          manager.settled().thenCompose(_ -> registered),
           timeout,
           "registration continues in the background: this node did not register with the managers");
       return true;
@@ -433,7 +433,7 @@ public final class Membership implements AutoCloseable {
           REGISTRATION_TIMEOUT,
           "no manager at the given address accepted this node");
     } catch (IOException e) {
-      var unused = worker.seek(before);
+      var _ = worker.seek(before);
       throw e;
     }
   }
@@ -457,7 +457,7 @@ public final class Membership implements AutoCloseable {
         known.addAll(0, found);
         state = state.withManagers(known);
         blocking.execute(Membership.this::storeState);
-        var unused = worker.seek(state.managerAddresses());
+        var _ = worker.seek(state.managerAddresses());
       }
     });
   }

@@ -78,7 +78,7 @@ final class MembershipController {
     }
     directory.forgetJoin();
     try {
-      var unused =
+      var _ =
           start(
               identity.get(),
               addresses.apply(identity.get(), state.get()),
@@ -175,7 +175,7 @@ final class MembershipController {
     } catch (IOException e) {
       throw new SwarmException("cannot write to the data directory: " + Reason.of(e), e);
     }
-    var unused = create(identity, state, startup(Startup.Kind.JOIN, Optional.empty()));
+    var _ = create(identity, state, startup(Startup.Kind.JOIN, Optional.empty()));
   }
 
   /** See {@link NodeLifecycle#abandon}. */
@@ -189,8 +189,7 @@ final class MembershipController {
     } catch (RuntimeException e) {
       if (member.isPresent()) {
         member.get().close();
-        var unused =
-            restart(member.get().identity(), member.get().state(), member.get().unlockKey());
+        var _ = restart(member.get().identity(), member.get().state(), member.get().unlockKey());
       }
       throw e;
     }
@@ -245,7 +244,7 @@ final class MembershipController {
                 .map(task ->
                     engine
                         .stop(task)
-                        .handle((unused, error) -> task.getId())
+                        .handle((_, error) -> task.getId())
                         .thenCompose(engine::remove)
                         .toCompletableFuture())
                 .toArray(CompletableFuture<?>[]::new);

@@ -59,7 +59,7 @@ public final class NetworkAttachments {
   /** Asks a manager to free a container's unused network address. On failure, it expires later. */
   public void release(ContainerAttachment attachment) {
     if (docker.isPresent() && !attachment.id().isEmpty()) {
-      var unused =
+      var _ =
           atManager(manager -> {
             release(manager, attachment);
             return Optional.empty();
@@ -121,7 +121,7 @@ public final class NetworkAttachments {
 
   private static void release(Channel manager, ContainerAttachment attachment) {
     try {
-      var unused =
+      var _ =
           ResourceAllocatorGrpc.newBlockingStub(manager)
               .withDeadlineAfter(CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
               .detachNetwork(
@@ -145,7 +145,7 @@ public final class NetworkAttachments {
       Throwable cause = e.getCause() == null ? e : e.getCause();
       throw new SwarmException(String.valueOf(cause.getMessage()));
     } catch (TimeoutException e) {
-      var unused = engine.remove(id);
+      var _ = engine.remove(id);
       throw new UnavailableException(
           "attaching to network %s timed out: is the swarm's manager reachable?"
               .formatted(network));

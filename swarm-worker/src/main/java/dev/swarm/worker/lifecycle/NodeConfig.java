@@ -39,7 +39,7 @@ public final class NodeConfig {
   /** Adds an engine that the caller owns. The node never closes it. */
   public void addEngine(Engine engine) {
     borrowed.add(engine);
-    engines.add((unused, path) -> new LeasedEngine(engine));
+    engines.add((_, path) -> new LeasedEngine(engine));
   }
 
   public void addEngineFactory(EngineFactory factory) {

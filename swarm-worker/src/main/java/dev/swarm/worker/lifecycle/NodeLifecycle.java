@@ -112,7 +112,7 @@ public final class NodeLifecycle implements AutoCloseable {
   public void resume() throws IOException {
     Lock operation = machine.operationLock();
     operation.lock();
-    try (var unused = new BorrowedThread()) {
+    try (var _ = new BorrowedThread()) {
       if (phase() != NodePhase.OPENED) {
         throw new NodeStateException(
             "cannot call resume(): this node has already been started or closed");
@@ -130,7 +130,7 @@ public final class NodeLifecycle implements AutoCloseable {
 
   private void resume(Optional<KeyPassphrase> unlock) throws IOException {
     if (membershipController.resumeStored(unlock, this::startAddresses)) {
-      membership().filter(unused -> moving).ifPresent(this::moveAfterRegistration);
+      membership().filter(_ -> moving).ifPresent(this::moveAfterRegistration);
       return;
     }
     configured.ifPresent(ConfiguredAddresses::record);
@@ -170,7 +170,7 @@ public final class NodeLifecycle implements AutoCloseable {
   }
 
   private void moveAfterRegistration(Membership member) {
-    var unused =
+    var _ =
         member
             .registration()
             .thenRunAsync(() -> moveToConfigured(member), blocking)
@@ -311,7 +311,7 @@ public final class NodeLifecycle implements AutoCloseable {
       return membershipController.start(
           identity, after, new Startup(Startup.Kind.BOOTSTRAP, unlock, manager));
     } catch (IOException | RuntimeException e) {
-      var unused = membershipController.restart(identity, before, unlock);
+      var _ = membershipController.restart(identity, before, unlock);
       throw e instanceof SwarmException typed
           ? typed
           : new SwarmException("cannot force a new cluster on this manager: " + Reason.of(e), e);
@@ -521,7 +521,7 @@ public final class NodeLifecycle implements AutoCloseable {
     if (last instanceof NodeState.Closed) {
       return;
     }
-    try (var unused = new BorrowedThread();
+    try (var _ = new BorrowedThread();
         lock;
         engines;
         runtime) {

@@ -68,7 +68,7 @@ final class NodeStateMachine {
           "This node is currently joining or leaving a swarm; try again when the join or leave has"
               + " finished");
     }
-    try (var unused = new BorrowedThread()) {
+    try (var _ = new BorrowedThread()) {
       if (isClosed()) {
         throw new NodeStateException(CLOSED);
       }
@@ -83,7 +83,7 @@ final class NodeStateMachine {
   }
 
   void run(Runnable action) {
-    var unused =
+    var _ =
         call(() -> {
           action.run();
           return true;

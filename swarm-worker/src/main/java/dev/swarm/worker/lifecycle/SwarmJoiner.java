@@ -102,10 +102,10 @@ final class SwarmJoiner {
     InetSocketAddress listen = NodeAddresses.listen(defaults.get().listenFor(request.listenAddr()));
     String advertise = defaults.get().advertiseFor(request.advertiseAddr());
     if (!advertise.isEmpty()) {
-      var unused = NodeAddresses.advertise(advertise, listen);
+      var _ = NodeAddresses.advertise(advertise, listen);
     }
-    var unused = NodeAddresses.dataPath(request.dataPathAddr(), "");
-    var unusedOptional = JoinTokenExchange.token(request.joinToken());
+    var _ = NodeAddresses.dataPath(request.dataPathAddr(), "");
+    var _ = JoinTokenExchange.token(request.joinToken());
   }
 
   /** Starts to join in the background, with a request that is already saved. */
@@ -203,7 +203,7 @@ final class SwarmJoiner {
     Lock operation = machine.operationLock();
     operation.lockInterruptibly();
     try {
-      var unused =
+      var _ =
           membershipController.create(
               issuedIdentity.identity(),
               AddressMonitor.now()
@@ -303,7 +303,7 @@ final class SwarmJoiner {
       unlock = files.unlockKey();
     } catch (IOException e) {
       // The node was stopped above, and continues with its previous certificate.
-      var unused = membershipController.resume(before.identity(), before.state(), unlock);
+      var _ = membershipController.resume(before.identity(), before.state(), unlock);
       throw new SwarmException(
           "cannot save this node's new certificate to the data directory: " + e.getMessage(), e);
     }

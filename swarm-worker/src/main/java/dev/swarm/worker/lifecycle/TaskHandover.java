@@ -32,7 +32,7 @@ record TaskHandover(NodeIdentity identity, List<String> managers, Clock clock) {
         ManagedChannel channel =
             channels.open(HostPort.manager(manager), new IdentityHolder(identity, clock));
         try {
-          var unused =
+          var _ =
               NodeUpdatesGrpc.newBlockingStub(channel)
                   .withDeadlineAfter(CALL_SECONDS_MAX, TimeUnit.SECONDS)
                   .takeBreak(request);

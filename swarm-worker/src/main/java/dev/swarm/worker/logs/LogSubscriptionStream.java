@@ -104,7 +104,7 @@ final class LogSubscriptionStream {
     if (available.state() == Future.State.SUCCESS) {
       add(task);
     } else if (follows() && awaited.add(task.getId())) {
-      var unused = available.thenRun(() -> loop.execute(() -> add(task)));
+      var _ = available.thenRun(() -> loop.execute(() -> add(task)));
     }
   }
 

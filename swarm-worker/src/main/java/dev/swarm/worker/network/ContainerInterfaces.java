@@ -41,7 +41,7 @@ public final class ContainerInterfaces {
             """
                 .formatted(unique, name));
     if (!renamed.succeeded()) {
-      var unused = ip(namespace, "link set dev " + unique + " up\n");
+      var _ = ip(namespace, "link set dev " + unique + " up\n");
       throw new KernelException("ip " + renamed.failure());
     }
   }
@@ -77,7 +77,7 @@ public final class ContainerInterfaces {
    */
   static void deleteConfigured(Path namespace) {
     try {
-      var unused = ip(namespace, "link delete group " + GROUP + "\n");
+      var _ = ip(namespace, "link delete group " + GROUP + "\n");
     } catch (KernelException e) {
       LOG.debug("cannot delete the interfaces in {}: {}", namespace, e.getMessage());
     }

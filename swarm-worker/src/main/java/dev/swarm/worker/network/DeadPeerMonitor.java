@@ -117,7 +117,7 @@ final class DeadPeerMonitor {
       probing = false;
       return;
     }
-    var unused =
+    var _ =
         probe
             .unanswered(targets)
             .thenAccept(unanswered ->

@@ -32,7 +32,7 @@ final class FirewalldZoneAssigner {
     }
     List<String> zones = List.of(command("--get-zones").strip().split("\\s+", -1));
     String zone = zones.contains(ENGINE_ZONE) ? ENGINE_ZONE : FALLBACK_ZONE;
-    var unused = command("--zone=" + zone, "--add-interface=" + INTERFACE);
+    var _ = command("--zone=" + zone, "--add-interface=" + INTERFACE);
     assigned = zone;
   }
 
@@ -41,7 +41,7 @@ final class FirewalldZoneAssigner {
     String zone = assigned;
     assigned = "";
     if (!zone.isEmpty()) {
-      var unused = command("--zone=" + zone, "--remove-interface=" + INTERFACE);
+      var _ = command("--zone=" + zone, "--remove-interface=" + INTERFACE);
     }
   }
 

@@ -61,8 +61,7 @@ final class Ipv6InputFilter implements AutoCloseable {
   void run() {
     try {
       while (true) {
-        var unused =
-            changes.tryAcquire(NetworkKeeper.AUDIT_EVERY.toMillis(), TimeUnit.MILLISECONDS);
+        var _ = changes.tryAcquire(NetworkKeeper.AUDIT_EVERY.toMillis(), TimeUnit.MILLISECONDS);
         changes.drainPermits();
         if (closed) {
           return;
@@ -128,7 +127,7 @@ final class Ipv6InputFilter implements AutoCloseable {
     changes.release();
     synchronized (writing) {
       if (hasRules || !lastFailure.isEmpty()) {
-        var unused = writeRules();
+        var _ = writeRules();
       }
     }
   }

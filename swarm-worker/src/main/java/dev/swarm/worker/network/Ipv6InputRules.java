@@ -31,7 +31,7 @@ final class Ipv6InputRules {
     List<String> commands = new ArrayList<>();
     boolean moved = input.indexOf("-A " + JUMP) != 0;
     if (moved || wanted.isEmpty()) {
-      input.stream().filter(("-A " + JUMP)::equals).forEach(unused -> commands.add("-D " + JUMP));
+      input.stream().filter(("-A " + JUMP)::equals).forEach(_ -> commands.add("-D " + JUMP));
     }
     if (wanted.isEmpty()) {
       if (exists) {

@@ -30,7 +30,7 @@ final class Ipv6PortProxy implements AutoCloseable {
     filter = new Ipv6InputFilter(programs, onFiltered);
     threads =
         task -> {
-          var unused =
+          var _ =
               programs.runAsync(() -> {
                 task.run();
                 return true;

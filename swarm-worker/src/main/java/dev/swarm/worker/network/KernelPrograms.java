@@ -112,7 +112,7 @@ public final class KernelPrograms {
             new CompletableFuture<Integer>(), LIMIT.toMillis(), TimeUnit.MILLISECONDS);
     // Killing the process on timeout also unblocks the threads that read its pipes.
     CompletableFuture<Void> watch =
-        end.handle((unused, late) -> {
+        end.handle((_, late) -> {
           if (late != null) {
             process.destroyForcibly();
           }

@@ -86,10 +86,10 @@ public final class NamespaceSockets {
     try {
       return opened.get(OPENING_SECONDS, TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException e) {
-      var unused = opened.thenAccept(NamespaceSockets::drop); // it may still open later
+      var _ = opened.thenAccept(NamespaceSockets::drop); // it may still open later
       throw new IOException("cannot open a socket in network namespace " + namespace, e);
     } catch (InterruptedException e) {
-      var unused = opened.thenAccept(NamespaceSockets::drop);
+      var _ = opened.thenAccept(NamespaceSockets::drop);
       Thread.currentThread().interrupt();
       throw new IOException(e);
     }

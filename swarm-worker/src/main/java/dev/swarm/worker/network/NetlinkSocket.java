@@ -159,7 +159,7 @@ final class NetlinkSocket implements AutoCloseable {
    * matches.
    */
   boolean awaitEvents(Predicate<ByteBuffer> matches) {
-    var unused = poll(-1);
+    var _ = poll(-1);
     ByteBuffer events = allocate(DATAGRAM_BYTES_MAX);
     boolean found = false;
     for (int length = read(events); length != -EAGAIN; length = read(events.clear())) {
@@ -173,7 +173,7 @@ final class NetlinkSocket implements AutoCloseable {
 
   /** Ends another thread's wait for nftables events, by a request that the kernel answers. */
   void wake() {
-    var unused = write(generationRequest());
+    var _ = write(generationRequest());
   }
 
   private boolean poll(int timeoutMillis) {
@@ -227,6 +227,6 @@ final class NetlinkSocket implements AutoCloseable {
 
   @Override
   public void close() {
-    var unused = CLibrary.call("close", descriptor);
+    var _ = CLibrary.call("close", descriptor);
   }
 }

@@ -118,7 +118,7 @@ final class NetlinkWriter implements AutoCloseable {
       }
     } catch (IOException e) {
       LOG.debug("cannot apply {} through netlink: {}", command, e.getMessage());
-      var unused = request.take();
+      var _ = request.take();
       return false;
     }
     request.acknowledge();

@@ -206,10 +206,10 @@ public final class NetworkFollower {
             gossipMerger.map(gossip -> gossip.merge(usable, plane.wanted())).orElse(usable));
     NetworkView wanted = peers.map(monitor -> monitor.adjust(known)).orElse(known);
     long mine = ++asked;
-    var unused =
+    var _ =
         plane
             .want(wanted)
-            .whenComplete((ignored, error) -> {
+            .whenComplete((_, error) -> {
               if (error == null) {
                 loop.execute(() -> inPlace(mine, view));
               }

@@ -94,14 +94,14 @@ public final class NetworkedEngine implements Engine {
                   + " is encrypted, but this node cannot encrypt traffic: "
                   + networks.plane().encryptionUnsupported()));
     }
-    return networks.placed(task).thenCompose(unused -> engine.prepare(task, dependencies));
+    return networks.placed(task).thenCompose(_ -> engine.prepare(task, dependencies));
   }
 
   @Override
   public CompletionStage<Unit> start(Task task) {
     return engine
         .start(task)
-        .whenComplete((unused, failure) -> {
+        .whenComplete((_, failure) -> {
           if (failure == null) {
             loop.execute(() -> networks.begun(task.getId()));
           }
@@ -126,7 +126,7 @@ public final class NetworkedEngine implements Engine {
         task.getDesiredStateValue() >= TaskState.SHUTDOWN_VALUE
             && task.getStatus().getStateValue() <= TaskState.RUNNING_VALUE;
     return serves
-        ? networks.withdrawn(task).thenCompose(unused -> engine.stop(task))
+        ? networks.withdrawn(task).thenCompose(_ -> engine.stop(task))
         : engine.stop(task);
   }
 

@@ -19,7 +19,7 @@ public final class NodeNamespaces {
     for (String name : reader.names(NodeFacts.namespacePrefixOf(node))) {
       // The kernel destroys a namespace asynchronously, and only after its last user is gone.
       for (String link : List.of(KernelNames.TUNNEL, KernelNames.INNER_UPLINK)) {
-        var unused = programs.run(List.of("ip", "-n", name, "link", "delete", link), "");
+        var _ = programs.run(List.of("ip", "-n", name, "link", "delete", link), "");
       }
       ProcessResult processResult = programs.run(List.of("ip", "netns", "delete", name), "");
       if (!processResult.succeeded() && reader.names(name).contains(name)) {

@@ -25,14 +25,14 @@ public final class OutboundBlockEngine extends ForwardingEngine {
       plane.allowOutbound(); // the machine may have been in a drill that it never left
       return super.start(task);
     }
-    return plane.blockOutbound().thenComposeAsync(unused -> super.start(task), loop::execute);
+    return plane.blockOutbound().thenComposeAsync(_ -> super.start(task), loop::execute);
   }
 
   /** A restarted daemon learns from its running tasks that it must keep the block in place. */
   @Override
   public CompletionStage<Exit> await(Task task) {
     if (task.getBlocksOutbound()) {
-      var unused = plane.blockOutbound();
+      var _ = plane.blockOutbound();
     }
     return super.await(task);
   }

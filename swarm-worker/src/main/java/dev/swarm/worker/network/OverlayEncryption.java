@@ -67,7 +67,7 @@ public final class OverlayEncryption {
     Set<String> before = testedWith;
     testedWith = features.fingerprint();
     if (before == null) {
-      var unused = unsupported();
+      var _ = unsupported();
     } else if (!before.equals(testedWith)) {
       String result = probe(); // outside the lock, for which the agent would wait
       synchronized (this) {

@@ -74,7 +74,7 @@ public final class OverlayGuardEngine extends ForwardingEngine {
     rejectIfUnavailable(result);
     if (!result.isDone()) {
       preparing.add(result);
-      var unused =
+      var _ =
           super.prepare(task, dependencies)
               .whenComplete((unit, failure) -> {
                 preparing.remove(result);

@@ -58,8 +58,7 @@ public final class SwarmModeLeftovers {
   public void remove(Path execRoot) throws IOException {
     List<Removal> removals = new ArrayList<>();
     for (Path namespace : overlayNamespaces(execRoot.resolve("netns"))) {
-      removals.add(
-          () -> removeDevices(List.of("nsenter", "--net=" + namespace, "--"), unused -> true));
+      removals.add(() -> removeDevices(List.of("nsenter", "--net=" + namespace, "--"), _ -> true));
     }
     removals.add(() -> removeDevices(List.of(), HOST_DEVICE.asMatchPredicate()));
     removals.add(() -> removeRules("iptables", "nat", SwarmModeLeftovers::isIngressRule));

@@ -124,13 +124,13 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
     int mtu = findUnderlay(dataPath()).mtu();
     // Concurrent plugin calls wait for this method's lock.
     for (Outlet outlet : connect.get()) {
-      var unused = attachedContainers.add(outlet, mtu);
+      var _ = attachedContainers.add(outlet, mtu);
       if (!outlet.ports().isEmpty()) {
         locals.put(outlet.address(), outlet.ports());
       }
     }
     if (!now.view().networks().isEmpty()) {
-      var unused = follow();
+      var _ = follow();
     }
     loop.execute(this::checkPorts);
     loop.schedule(NetworkKeeper.AUDIT_EVERY, this::checkHost);
@@ -154,7 +154,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
                 applied -> !settings.equals(before) || !applied.equals(findUnderlay(dataPath())))
             .isPresent();
     if (changed && !now.view().networks().isEmpty()) {
-      var unused = follow();
+      var _ = follow();
     }
   }
 
@@ -167,7 +167,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
       boolean gossipChanged =
           !now.view().networks().isEmpty() && wasGossiping != watcher.tellsStock();
       if (gossipChanged || (!taken.isEmpty() && !taken.equals(hold()))) {
-        var unused = follow();
+        var _ = follow();
       }
     }
     loop.schedule(PORT_CHECK_INTERVAL, this::checkPorts);
@@ -190,7 +190,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
 
   private synchronized void openFilteredPorts() {
     if (!taken.equals(hold())) {
-      var unused = follow();
+      var _ = follow();
     }
   }
 
@@ -208,7 +208,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
   public synchronized void vxlanPort(int port) {
     if (now.vxlanPort() != port) {
       now = new NetworkStateFile.SavedState(now.node(), port, now.view());
-      var unused = follow();
+      var _ = follow();
     }
   }
 
@@ -216,7 +216,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
   public synchronized void keys(List<EncryptionKey> keys) {
     encryption.keys(keys);
     if (now.view().networks().values().stream().anyMatch(state -> state.shape().encrypted())) {
-      var unused = follow();
+      var _ = follow();
     }
   }
 
@@ -227,7 +227,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
 
   @Override
   public void allowOutbound() {
-    var unused = outbound.allow();
+    var _ = outbound.allow();
   }
 
   @Override
@@ -245,7 +245,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
     locals.clear();
     encryption.keys(List.of());
     engineMode = EngineSwarmMode.INACTIVE;
-    return follow().thenCompose(unused -> outbound.allow()).thenRun(file::delete);
+    return follow().thenCompose(_ -> outbound.allow()).thenRun(file::delete);
   }
 
   @Override
@@ -443,14 +443,14 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
 
   private synchronized void endPlugging(List<Outlet> outlets) {
     attachedContainers.endPlugging(outlets);
-    var unused = follow();
+    var _ = follow();
   }
 
   @Override
   public void unplugFrom(Optional<Path> container, List<Outlet> outlets) {
     synchronized (this) {
       outlets.forEach(one -> attachedContainers.remove(one.network(), one.address(), one.suffix()));
-      var unused = follow();
+      var _ = follow();
     }
     // Only now, because an audit would restore a pair that is still wanted.
     container.ifPresent(ContainerInterfaces::deleteConfigured);
@@ -470,7 +470,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
   @Override
   public synchronized void unplug(String network, Ipv4 address, String suffix) {
     if (attachedContainers.remove(network, address, suffix)) {
-      var unused = follow();
+      var _ = follow();
     }
   }
 
@@ -496,7 +496,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
   @Override
   public synchronized void revoke(String network, Ipv4 address) {
     if (locals.remove(address) != null) {
-      var unused = follow();
+      var _ = follow();
     }
   }
 

@@ -142,7 +142,7 @@ public final class SystemKernel implements NetworkKeeper.Kernel {
   @Override
   public String probe() {
     try {
-      var unused = settings();
+      var _ = settings();
       ProcessResult processResult = programs.run(List.of("nft", "-c", "-f", "-"), PROBE);
       if (!processResult.succeeded()) {
         return "nft " + processResult.failure();

@@ -41,8 +41,7 @@ final class HostNodeIdRegistry {
     }
 
     void setDataDir(Path dataDir) throws IOException {
-      var unused =
-          channel.truncate(0).write(ByteBuffer.wrap(dataDir.toString().getBytes(UTF_8)), 0);
+      var _ = channel.truncate(0).write(ByteBuffer.wrap(dataDir.toString().getBytes(UTF_8)), 0);
     }
 
     void delete() throws IOException {

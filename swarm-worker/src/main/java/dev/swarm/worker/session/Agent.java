@@ -287,7 +287,7 @@ public final class Agent {
   public void takeBreak(Runnable ended) {
     if (!closed && !restarted.isDone()) {
       // The notice needs the new session.
-      var unused = restarted.thenRun(() -> takeBreak(ended));
+      var _ = restarted.thenRun(() -> takeBreak(ended));
       loop.schedule(SessionTimeouts.SHUTDOWN_NOTICE_TIMEOUT, () -> restarted.complete(null));
       return;
     }

@@ -124,7 +124,7 @@ public final class GrpcAgentLink implements AgentLink {
     ManagedChannel channel = fresh.get();
     CompletableFuture<HeartbeatResponse> reply =
         unary(channel, DispatcherGrpc.getHeartbeatMethod(), request, HEARTBEAT_TIMEOUT_MILLIS);
-    var unused = reply.whenComplete((response, error) -> channel.shutdownNow());
+    var _ = reply.whenComplete((response, error) -> channel.shutdownNow());
     return reply;
   }
 

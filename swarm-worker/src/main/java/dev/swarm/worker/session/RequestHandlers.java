@@ -49,10 +49,10 @@ public final class RequestHandlers {
         AgentAnswer.newBuilder().setSessionId(sessionId).setRequestId(request.getId());
     Handler handler = handlers.get(request.getMethod());
     if (handler == null) {
-      var unused = link.answer(answer.setUnknownMethod(true).build());
+      var _ = link.answer(answer.setUnknownMethod(true).build());
       return;
     }
-    var unused =
+    var _ =
         run(handler, link, request)
             .handle((result, failure) -> complete(answer, result, failure))
             .thenCompose(link::answer);

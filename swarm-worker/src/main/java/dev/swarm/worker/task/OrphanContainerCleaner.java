@@ -69,7 +69,7 @@ final class OrphanContainerCleaner {
   private void removeUnknown(List<String> ids) {
     if (!released.isDone() && !ids.stream().allMatch(known)) {
       // A full disk can have lost the record of a task that is still assigned.
-      var unused = released.thenRun(() -> onLoop(() -> removeUnknown(ids)));
+      var _ = released.thenRun(() -> onLoop(() -> removeUnknown(ids)));
       loop.schedule(ASSIGNMENTS_TIMEOUT, this::release);
       return;
     }

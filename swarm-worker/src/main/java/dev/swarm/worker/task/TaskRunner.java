@@ -390,7 +390,7 @@ final class TaskRunner {
     run(Step.AWAIT, () -> engine.await(task), this::exited, error -> fail(Step.AWAIT, error));
     if (unconfirmed) {
       long thisTurn = turn;
-      var unused =
+      var _ =
           loop.schedule(
               CONFIRMED_AFTER,
               () -> {
@@ -449,7 +449,7 @@ final class TaskRunner {
    */
   private CompletionStage<Unit> stopped() {
     CompletionStage<Unit> stopped = begin(() -> engine.stop(toStop()));
-    var unused =
+    var _ =
         stopped.thenRun(() ->
             loop.execute(() -> {
               stoppedForRemoval = true;
@@ -603,7 +603,7 @@ final class TaskRunner {
    * does not delay the failure report.
    */
   private void sweep(int attempt) {
-    var unused =
+    var _ =
         loop.schedule(
             attempt == 0 ? Duration.ZERO : wait(attempt),
             () -> {

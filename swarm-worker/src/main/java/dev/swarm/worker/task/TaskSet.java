@@ -218,7 +218,7 @@ public final class TaskSet {
     if (starting.volumes().isEmpty()) {
       Task task = starting.task();
       return Optional.of(TaskPhrase.AWAITS_LEFTOVER_PORTS.text())
-          .filter(unused ->
+          .filter(_ ->
               orphanContainerCleaner.mayRun()
                   && (task.getEndpoint().getPortsCount() > 0
                       || task.getSpec().getResources().hasReservations()));
@@ -261,7 +261,7 @@ public final class TaskSet {
         .findFirst()
         .or(() ->
             Optional.of(TaskPhrase.AWAITS_LEFTOVER_VOLUMES.text())
-                .filter(unused -> orphanContainerCleaner.mayRun()));
+                .filter(_ -> orphanContainerCleaner.mayRun()));
   }
 
   /** Whether a container may run with the cluster volume. */
@@ -514,7 +514,7 @@ public final class TaskSet {
                 awaitedClusterVolume(runner.task())
                     .or(() -> clusterVolumeInUse(runner.task()))
                     .or(() -> volumeInUse(runner));
-            obstacle.ifPresent(unused -> waitingForVolumes.add(runner.task().getId()));
+            obstacle.ifPresent(_ -> waitingForVolumes.add(runner.task().getId()));
             return obstacle;
           }
         });

@@ -50,8 +50,8 @@ record BackupSource(
             .putAllLabels(volume.labels())
             .setSentFiles(
                 switch (TaskData.named(name())) {
-                  case TaskData.HostPath unused -> ByteString.EMPTY;
-                  case TaskData.Volume unused -> new SentRecord(data).read();
+                  case TaskData.HostPath _ -> ByteString.EMPTY;
+                  case TaskData.Volume _ -> new SentRecord(data).read();
                 })
             .setSingleFile(singleFile)
             .build()

@@ -59,7 +59,7 @@ record ExportCopy(
   private void fill(NodeVolumes.Staging staging) throws IOException {
     Path data = NodeVolumes.directory(volumes.get(name));
     ParentSnapshot none = ParentSnapshot.none(staging.scratch());
-    StagingSpace space = new StagingSpace(staging.scratch(), unused -> ExportPlanner.REMEDY);
+    StagingSpace space = new StagingSpace(staging.scratch(), _ -> ExportPlanner.REMEDY);
     StagingSize size = StagingSize.of(data, none, NodeVolumes.parent(staging.scratch()));
     long imageBytes = space.claimInodes(name, size.inodes(), staging);
     space.claim(name, imageBytes + size.bytes());

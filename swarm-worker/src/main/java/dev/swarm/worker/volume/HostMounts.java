@@ -38,7 +38,7 @@ record HostMounts(Path table, Path uuidLinks) {
     try {
       path = HostFiles.withoutLinks(path);
       // Only a lookup inside a mount point triggers its mount.
-      var unused = Files.exists(path.resolve("."));
+      var _ = Files.exists(path.resolve("."));
     } catch (IOException e) {
       LOG.debug("cannot open host path {}", name, e);
     }

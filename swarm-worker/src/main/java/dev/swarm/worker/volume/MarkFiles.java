@@ -72,7 +72,7 @@ record MarkFiles(VolumeStore volumes) implements MarkStore {
         VolumeMark mark = VolumeMark.parseFrom(in.readNBytes(BYTES_MAX));
         return mark.getDataId() != 0
             ? Optional.of(mark)
-            : digest().filter(now -> now == mark.getImageFiles()).map(unused -> VolumeMarks.NONE);
+            : digest().filter(now -> now == mark.getImageFiles()).map(_ -> VolumeMarks.NONE);
       } catch (NoSuchFileException | InvalidProtocolBufferException e) {
         return Optional.empty();
       }

@@ -80,7 +80,7 @@ final class NodeVolumes {
   /** Removes a volume, if it exists. */
   void remove(String name) throws IOException {
     if (store.find(name).isPresent()) {
-      requireUnused(name, unused -> true);
+      requireUnused(name, _ -> true);
       store.remove(name);
     }
   }
@@ -89,8 +89,8 @@ final class NodeVolumes {
   void handOver(String name, String receiver) throws IOException {
     MarkFile from = new MarkFile(get(name));
     MarkFile to = new MarkFile(get(receiver));
-    requireUnused(name, unused -> true);
-    requireUnused(receiver, unused -> true);
+    requireUnused(name, _ -> true);
+    requireUnused(receiver, _ -> true);
     if (to.hasFiles()) {
       if (from.hasFiles()) {
         throw new IOException("volume %s has files too".formatted(receiver));
@@ -176,7 +176,7 @@ final class NodeVolumes {
       throw new IOException(
           "a volume of that name has other data; remove it with 'swarm volume rm' first");
     }
-    requireUnused(name, unused -> true);
+    requireUnused(name, _ -> true);
     return existing.filter(volume -> hasFiles);
   }
 
@@ -234,7 +234,7 @@ final class NodeVolumes {
 
   Optional<Volume> find(String name) {
     return switch (TaskData.named(name)) {
-      case TaskData.HostPath unused -> Optional.empty();
+      case TaskData.HostPath _ -> Optional.empty();
       case TaskData.Volume(String volume) -> store.find(volume);
     };
   }
@@ -336,7 +336,7 @@ final class NodeVolumes {
     /** Moves the files that the volume has now, if any, to a new volume. */
     void keepExisting(String keptName, Map<String, String> labels) throws IOException {
       Optional<MarkFile> existing = store.find(target).map(MarkFile::new);
-      requireUnused(target, unused -> true);
+      requireUnused(target, _ -> true);
       if (existing.isEmpty() || !existing.get().hasFiles()) {
         return;
       }
@@ -361,7 +361,7 @@ final class NodeVolumes {
       }
       MarkFile copy = new MarkFile(get(target));
       Path directory = directory(copy.volume());
-      requireUnused(target, unused -> true);
+      requireUnused(target, _ -> true);
       Path kept =
           directory(store.create(keptName, Map.of(VolumeBackupLabel.KEY, VolumeBackupLabel.OFF)));
       SentRecord sent = new SentRecord(directory);

@@ -56,8 +56,7 @@ final class ParentSnapshots {
   /** A volume's list is removed with the volume. The lists of host paths lie beside the volumes. */
   private static Path fileOf(BackupSource source, Instant now) throws IOException {
     return switch (TaskData.named(source.name())) {
-      case TaskData.Volume unused ->
-          source.data().resolveSibling(source.data().getFileName() + SUFFIX);
+      case TaskData.Volume _ -> source.data().resolveSibling(source.data().getFileName() + SUFFIX);
       case TaskData.HostPath(String path) -> {
         Path volumes = NodeVolumes.parent(source.scratchDirectory());
         removeUnused(volumes, now.minus(UNUSED_LIMIT));

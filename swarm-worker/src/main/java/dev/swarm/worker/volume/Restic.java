@@ -167,19 +167,19 @@ public record Restic(BackupTools tools, BackupRepository repository, Consumer<St
 
   /** Fails soon if the store cannot be reached, and pulls restic's image. */
   void reach() throws IOException {
-    var unused = hasLocks();
+    var _ = hasLocks();
   }
 
   private boolean hasLocks() throws IOException {
     Run listing = new Run(REACH_LIMIT, List.of(), List.of("list", "locks", "--no-lock"));
-    var unused = listing.result();
+    var _ = listing.result();
     return listing.output.hasPrinted();
   }
 
   /** Tries to remove stale locks. Most locks prevent only the upkeep, which then reports them. */
   void open() throws IOException {
     if (hasLocks()) {
-      var unused = run("unlock");
+      var _ = run("unlock");
     }
   }
 
@@ -188,7 +188,7 @@ public record Restic(BackupTools tools, BackupRepository repository, Consumer<St
     try {
       open();
     } catch (MissingException e) {
-      var unused = run("init").result();
+      var _ = run("init").result();
     }
     tryWriting();
   }
@@ -201,7 +201,7 @@ public record Restic(BackupTools tools, BackupRepository repository, Consumer<St
           "the store refuses to delete restic's locks: allow the credentials to delete files"
               + locking.output.details());
     }
-    var unused = locking.result();
+    var _ = locking.result();
   }
 
   /** Saves a directory that nothing else writes. */
@@ -262,7 +262,7 @@ public record Restic(BackupTools tools, BackupRepository repository, Consumer<St
   private void discardSnapshot(Run backup) throws IOException {
     String id = shortId(backup.output.result().path("snapshot_id"));
     if (!id.isEmpty()) {
-      var unused = run("forget", id, "--retry-lock", "2m");
+      var _ = run("forget", id, "--retry-lock", "2m");
     }
   }
 
@@ -384,7 +384,7 @@ public record Restic(BackupTools tools, BackupRepository repository, Consumer<St
   void readBack(ResticSnapshot snapshot) throws IOException {
     List<String> command =
         List.of("dump", snapshot.getId(), "/data", "--target", "/dev/null", "--no-lock");
-    var unused = new Run(MAINTENANCE_TIMEOUT, List.of(), command).result();
+    var _ = new Run(MAINTENANCE_TIMEOUT, List.of(), command).result();
   }
 
   private void restore(String id, Path directory, List<String> options) throws IOException {
@@ -393,8 +393,7 @@ public record Restic(BackupTools tools, BackupRepository repository, Consumer<St
     // restic would remove the label from a file that was saved without one, which SELinux denies.
     Collections.addAll(command, "--exclude-xattr", "security.selinux");
     command.addAll(options);
-    var unused =
-        new Run(STALL_LIMIT, List.of(new Bind(directory, "/swarm", true)), command).result();
+    var _ = new Run(STALL_LIMIT, List.of(new Bind(directory, "/swarm", true)), command).result();
   }
 
   /** Returns the repository's ID; empty if there is none that the password opens. */
@@ -404,7 +403,7 @@ public record Restic(BackupTools tools, BackupRepository repository, Consumer<St
       if (config.exitCode == WRONG_PASSWORD) {
         return "";
       }
-      var unused = config.result();
+      var _ = config.result();
       return config
           .output
           .repositoryId()
@@ -497,12 +496,12 @@ public record Restic(BackupTools tools, BackupRepository repository, Consumer<St
   void forget(List<String> ids) throws IOException {
     for (int from = 0; from < ids.size(); from += IDS_PER_CALL) {
       List<String> part = ids.subList(from, Math.min(ids.size(), from + IDS_PER_CALL));
-      var unused =
+      var _ =
           run(Stream.concat(Stream.of("forget"), part.stream()).toArray(String[]::new)).result();
     }
     if (!Collections.disjoint(list("").keySet(), ids)) {
       throw new IOException("the store refuses to delete expired snapshots");
     }
-    var unused = new Run(MAINTENANCE_TIMEOUT, List.of(), List.of("prune")).result();
+    var _ = new Run(MAINTENANCE_TIMEOUT, List.of(), List.of("prune")).result();
   }
 }

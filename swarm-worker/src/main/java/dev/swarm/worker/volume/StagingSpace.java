@@ -139,7 +139,7 @@ final class StagingSpace {
     String label =
         switch (TaskData.named(name)) {
           case TaskData.HostPath(String path) -> BackupPathsLabel.KEY + "=" + path;
-          case TaskData.Volume unused -> VolumeBackupLabel.KEY;
+          case TaskData.Volume _ -> VolumeBackupLabel.KEY;
         };
     return "set the label %s=stop, which stops its tasks during the upload (live does not, but corrupts the backup of a database)"
         .formatted(label);

@@ -66,7 +66,7 @@ final class VolumeGuardEngine extends ForwardingEngine {
   }
 
   private Optional<TaskMountGuard> guardOf(Task task) {
-    return mounts.filter(unused -> TaskMountGuard.concerns(task));
+    return mounts.filter(_ -> TaskMountGuard.concerns(task));
   }
 
   private CompletionStage<Unit> afterMountCheck(
@@ -86,7 +86,7 @@ final class VolumeGuardEngine extends ForwardingEngine {
             () -> marks.beforeCreation(task.getVolumeClaimsList()), threads);
     return after(empty, task, () -> super.prepare(task, dependencies))
         .whenCompleteAsync(
-            (unused, error) -> {
+            (_, error) -> {
               if (empty.isCompletedExceptionally()) {
                 changed.run();
               } else {
@@ -102,7 +102,7 @@ final class VolumeGuardEngine extends ForwardingEngine {
     }
     return after(
         CompletableFuture.runAsync(() -> marks.beforeStart(task.getVolumeClaimsList()), threads)
-            .whenComplete((unused, error) -> changed.run()),
+            .whenComplete((_, error) -> changed.run()),
         task,
         () -> super.start(task));
   }
@@ -111,7 +111,7 @@ final class VolumeGuardEngine extends ForwardingEngine {
       CompletableFuture<?> check, Task task, Supplier<CompletionStage<Unit>> next) {
     checks.put(task.getId(), check);
     return check.thenComposeAsync(
-        unused ->
+        _ ->
             checks.remove(task.getId(), check)
                 ? next.get()
                 : CompletableFuture.failedStage(new EngineException("the task was stopped")),

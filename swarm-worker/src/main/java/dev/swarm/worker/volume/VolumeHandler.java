@@ -175,7 +175,7 @@ public final class VolumeHandler {
     store.ifPresent(present -> present.whenChanged(this::scan));
     volumes.ifPresent(present -> threads.execute(() -> removeLeftovers(present)));
     anonymous.ifPresent(AnonymousVolumeEngine::startChecks);
-    var unused = changeHolds(VolumeHolder::resume, NameHolder::resume);
+    var _ = changeHolds(VolumeHolder::resume, NameHolder::resume);
   }
 
   private CompletionStage<VolumeAnswer> hold(HeldNames names) {
@@ -282,7 +282,7 @@ public final class VolumeHandler {
     StreamReceiver<VolumeFrame> call = link.attachVolume(stream);
     opened.complete(call);
     calls.add(call);
-    var unused = stream.ended().thenRun(() -> calls.remove(call));
+    var _ = stream.ended().thenRun(() -> calls.remove(call));
     call.next(VolumeFrame.newBuilder().setAttach(invitation.getTransferId()).build());
     VolumeExporter exporter =
         new VolumeExporter(present, store.flatMap(VolumeStore::backupTools), clock, threads);

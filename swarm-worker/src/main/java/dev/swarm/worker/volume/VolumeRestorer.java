@@ -87,8 +87,8 @@ final class VolumeRestorer implements AutoCloseable {
                   .isPresent();
       if (restore.hasBackup() && !installed) {
         switch (TaskData.named(name)) {
-          case TaskData.HostPath unused -> downloadPath(restore);
-          case TaskData.Volume unused -> downloadVolume(restore);
+          case TaskData.HostPath _ -> downloadPath(restore);
+          case TaskData.Volume _ -> downloadVolume(restore);
         }
       }
     }
@@ -138,7 +138,7 @@ final class VolumeRestorer implements AutoCloseable {
       // An install outlives its cancellation, and must not interleave with that of a later restore.
       for (VolumeRestore restore : staged.keySet()) {
         releases.add(volumes.lock(restore.getName()));
-        volumes.requireUnused(restore.getName(), unused -> true);
+        volumes.requireUnused(restore.getName(), _ -> true);
       }
       for (VolumeRestore restore : stagedPaths.keySet()) {
         List<String> users = restic.tools().usersOf(restore.getName());
@@ -223,8 +223,8 @@ final class VolumeRestorer implements AutoCloseable {
     return restores.stream()
         .filter(restore ->
             switch (TaskData.named(restore.getName())) {
-              case TaskData.HostPath unused -> keptPaths.contains(restore);
-              case TaskData.Volume unused ->
+              case TaskData.HostPath _ -> keptPaths.contains(restore);
+              case TaskData.Volume _ ->
                   !restore.getKeepAs().isEmpty() && volumes.find(restore.getKeepAs()).isPresent();
             });
   }

@@ -171,8 +171,8 @@ final class VolumeSaver implements AutoCloseable {
     String name = wanted.getName();
     Optional<Volume> found =
         switch (TaskData.named(name)) {
-          case TaskData.HostPath unused -> findPath(wanted);
-          case TaskData.Volume unused -> find(wanted);
+          case TaskData.HostPath _ -> findPath(wanted);
+          case TaskData.Volume _ -> find(wanted);
         };
     Volume volume = found.orElse(null);
     if (volume == null || modeOf(wanted, volume) == Mode.OFF) {
@@ -373,11 +373,11 @@ final class VolumeSaver implements AutoCloseable {
       Path root = source.staging().scratch();
       ResticSnapshot saved =
           switch (TaskData.named(source.name())) {
-            case TaskData.HostPath unused ->
+            case TaskData.HostPath _ ->
                 source
                     .restic()
                     .saveStoppedPath(root, source.data(), clock.now(), source.backupTags());
-            case TaskData.Volume unused ->
+            case TaskData.Volume _ ->
                 source.restic().saveStopped(root, source.data(), source.backupTags());
           };
       try {

@@ -102,7 +102,7 @@ record VolumeTransfer(
 
   private FileSyncResult replace(String name, FileReplacement request, InputStream archive)
       throws IOException {
-    volumes.requireUnused(name, unused -> true);
+    volumes.requireUnused(name, _ -> true);
     Runnable release = volumes.lock(name);
     try (NodeVolumes.Staging staging = volumes.reserve(name, 0)) {
       TarArchive.extract(archive, staging.data(), false);
@@ -168,10 +168,10 @@ record VolumeTransfer(
         sender.sendPass(out, false);
         out.close();
       }
-      volumes.requireUnused(name, unused -> true);
+      volumes.requireUnused(name, _ -> true);
       OutputStream out = leader.output();
       sender.sendPass(out, true);
-      volumes.requireUnused(name, unused -> true);
+      volumes.requireUnused(name, _ -> true);
       out.close();
     } finally {
       release.run();

@@ -46,7 +46,7 @@ class StopHooksTest {
                   "demo",
                   task -> {
                     try (Socket socket = new Socket();
-                        var unused = task.onStop(socket)) {
+                        var _ = task.onStop(socket)) {
                       socket.connect(server.getLocalSocketAddress());
                       task.log("read " + socket.getInputStream().read());
                     }

@@ -77,8 +77,8 @@ class DeadPeerMonitorTest {
 
   private NetworkFollower start() {
     NetworkFollower started =
-        new NetworkFollower(plane, Optional.empty(), () -> "a", time, (unused, ignored) -> {});
-    started.begin(unused -> {});
+        new NetworkFollower(plane, Optional.empty(), () -> "a", time, (_, _) -> {});
+    started.begin(_ -> {});
     return started;
   }
 
@@ -111,7 +111,7 @@ class DeadPeerMonitorTest {
           new NetworkNode(
               id,
               Ipv4.of("192.168.0." + (i + 1)),
-              Optional.of(Ipv4.of("10.0.1." + (200 + i))).filter(unused -> !gossiped),
+              Optional.of(Ipv4.of("10.0.1." + (200 + i))).filter(_ -> !gossiped),
               i == 2));
     }
     Table.Builder<TaskId, NetworkEndpoint> endpoints =
@@ -196,7 +196,7 @@ class DeadPeerMonitorTest {
     follower.disconnected();
     time.pass(SEVERAL_ROUNDS);
 
-    follower.begin(unused -> {});
+    follower.begin(_ -> {});
     time.pass(SEVERAL_ROUNDS);
     assertEquals(Set.of("local"), serving());
 

@@ -107,7 +107,7 @@ class NetworkKeeperTest {
 
   private void want(NetworkView view) {
     kernel.next = new DesiredKernel().of(view, FACTS);
-    var unused = keeper.want(view, FACTS).thenRun(() -> applied.add(view.index()));
+    var _ = keeper.want(view, FACTS).thenRun(() -> applied.add(view.index()));
   }
 
   @Test
@@ -165,7 +165,7 @@ class NetworkKeeperTest {
     kernel.hasUnread = true;
     kernel.whileReadingAhead =
         () -> {
-          var unused =
+          var _ =
               keeper.want(view(2, 1, 2), FACTS).thenRun(() -> readsBeforeChange.add(kernel.reads));
         };
 

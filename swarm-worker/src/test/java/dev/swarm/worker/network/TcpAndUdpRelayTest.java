@@ -66,7 +66,7 @@ final class TcpAndUdpRelayTest {
   void halfClosedClientGetsItsReplyAndExcessConnectionsAreReset() throws IOException {
     try (ServerSocket server = listen(IPV4);
         ServerSocket listener = listen(IPV6);
-        var ignored = relay(listener, server, 1);
+        var _ = relay(listener, server, 1);
         Socket client = connect(listener)) {
       client.getOutputStream().write("request".getBytes(UTF_8));
       client.shutdownOutput();
@@ -84,7 +84,7 @@ final class TcpAndUdpRelayTest {
   void tcpRelayResetsConnectionsFromIpv4Clients() throws IOException {
     try (ServerSocket server = listen(IPV4);
         ServerSocket listener = listen(IPV4);
-        var ignored = relay(listener, server, 1)) {
+        var _ = relay(listener, server, 1)) {
       assertReset(listener);
     }
   }

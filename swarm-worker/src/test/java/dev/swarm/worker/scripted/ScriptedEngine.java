@@ -171,7 +171,7 @@ public final class ScriptedEngine implements Engine {
   @Override
   public CompletionStage<Unit> start(Task task) {
     if (hangs(task)) {
-      return awaitMount(task).thenCompose(unused -> start(task));
+      return awaitMount(task).thenCompose(_ -> start(task));
     }
     calls++;
     int asked = stopsOf(task.getId());
@@ -222,7 +222,7 @@ public final class ScriptedEngine implements Engine {
   @Override
   public CompletionStage<Unit> stop(Task task) {
     if (hangs(task)) {
-      return awaitMount(task).thenCompose(unused -> stop(task));
+      return awaitMount(task).thenCompose(_ -> stop(task));
     }
     calls++;
     stops.merge(task.getId(), 1, Integer::sum);
@@ -337,7 +337,7 @@ public final class ScriptedEngine implements Engine {
 
   private <T> CompletableFuture<T> after(long millis, Supplier<T> result) {
     CompletableFuture<T> future = new CompletableFuture<>();
-    var unused =
+    var _ =
         loop.schedule(
             Duration.ofMillis(millis),
             () -> {

@@ -146,7 +146,7 @@ public final class ScriptedManager {
     }
 
     private <T> void deliver(StreamReceiver<T> receiver, T message) {
-      var unused =
+      var _ =
           loop.schedule(
               java.time.Duration.ofMillis(LATENCY_MILLIS),
               () -> {
@@ -206,7 +206,7 @@ public final class ScriptedManager {
                       .setNanos((int) (periodMillis % 1000) * 1_000_000))
               .build();
       CompletableFuture<HeartbeatResponse> reply = new CompletableFuture<>();
-      var unused =
+      var _ =
           loop.schedule(
               java.time.Duration.ofMillis(heartbeatReplyMillis), () -> reply.complete(response));
       return reply;
@@ -297,7 +297,7 @@ public final class ScriptedManager {
 
   private <T> CompletionStage<T> later(Supplier<T> reply) {
     CompletableFuture<T> future = new CompletableFuture<>();
-    var unused =
+    var _ =
         loop.schedule(
             java.time.Duration.ofMillis(2 * LATENCY_MILLIS), () -> future.complete(reply.get()));
     return future;

@@ -100,8 +100,8 @@ public final class SecretEnvironmentTest {
       var exit =
           engine
               .prepare(task, key("hush"))
-              .thenCompose(unused -> engine.start(task))
-              .thenCompose(unused -> engine.await(task));
+              .thenCompose(_ -> engine.start(task))
+              .thenCompose(_ -> engine.await(task));
       assertEquals("", exit.toCompletableFuture().join().failure());
     }
   }

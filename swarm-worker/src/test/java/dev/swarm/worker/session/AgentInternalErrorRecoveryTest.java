@@ -81,7 +81,7 @@ class AgentInternalErrorRecoveryTest {
             time,
             time,
             new SplittableRandom(1),
-            unused -> unresponsive,
+            _ -> unresponsive,
             new Managers(List.of("192.0.2.1:2377")),
             () -> CompletableFuture.completedFuture(NodeDescription.getDefaultInstance()),
             new RecordingWork(),
@@ -121,7 +121,7 @@ class AgentInternalErrorRecoveryTest {
         Proxy.newProxyInstance(
             getClass().getClassLoader(),
             new Class<?>[] {AgentLink.class},
-            (unused, method, arguments) -> {
+            (_, method, arguments) -> {
               if (method.getName().equals("session")) {
                 onSession.accept((StreamReceiver<?>) arguments[1]);
               }

@@ -39,10 +39,10 @@ final class UsageSamplerTest {
 
   @Test
   void engineThatHangsOrThrowsFailsTheSample() {
-    assertTrue(sample(unused -> new CompletableFuture<>()).isCompletedExceptionally());
+    assertTrue(sample(_ -> new CompletableFuture<>()).isCompletedExceptionally());
     assertTrue(
         sample(
-                unused -> {
+                _ -> {
                   throw new IllegalStateException("broken");
                 })
             .isCompletedExceptionally());

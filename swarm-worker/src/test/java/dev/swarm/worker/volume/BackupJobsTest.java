@@ -109,7 +109,7 @@ class BackupJobsTest {
         Files.writeString(target.resolve("data/file"), "old");
         Files.createFile(target.resolve(VolumeSaver.PROPERTIES));
       }
-      var unused =
+      var _ =
           out.test(
               """
               {"message_type": "summary", "snapshot_id": "0123456789abcdef0123", "dirs_new": 1,

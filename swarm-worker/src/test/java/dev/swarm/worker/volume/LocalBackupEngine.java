@@ -103,7 +103,7 @@ final class LocalBackupEngine implements VolumeStore, BackupTools {
     Process restic = command.redirectError(errors.toFile()).start();
     try (BufferedReader lines = restic.inputReader()) {
       for (String line : lines.lines().toList()) {
-        var unused = out.test(line);
+        var _ = out.test(line);
       }
     }
     int exitCode = restic.onExit().join().exitValue();

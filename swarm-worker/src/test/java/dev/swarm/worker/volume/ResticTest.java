@@ -57,7 +57,7 @@ class ResticTest {
           if (line.startsWith("$ ")) {
             assertEquals(line.split(" ", -1)[2], script.arguments().getFirst());
           } else if (line.startsWith("out ")) {
-            var unused = out.test(line.substring(4));
+            var _ = out.test(line.substring(4));
           } else if (line.startsWith("err ")) {
             err.accept(line.substring(4));
           }

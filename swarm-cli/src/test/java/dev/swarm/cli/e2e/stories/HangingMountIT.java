@@ -114,7 +114,7 @@ final class HangingMountIT {
 
   /** The program ends when the host is powered off. */
   private void start(String name, String... command) {
-    var unused = node.start(List.of(command), Map.of(), node.log(name));
+    var _ = node.start(List.of(command), Map.of(), node.log(name));
   }
 
   private void create(String service, String flags) {

@@ -72,7 +72,7 @@ public final class LayerCache {
       keep(archive, kept);
       return List.of(archive);
     }
-    var unused = kept.toFile().setLastModified(archive.toFile().lastModified());
+    var _ = kept.toFile().setLastModified(archive.toFile().lastModified());
     if (since.get().isEmpty()) {
       return List.of(base);
     }

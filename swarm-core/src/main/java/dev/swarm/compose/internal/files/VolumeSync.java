@@ -23,13 +23,12 @@ public record VolumeSync(Sender cluster, String name) {
   }
 
   public void writeRecord(SentFiles record) throws IOException {
-    var unused = send(FileSync.newBuilder().setRecord(record.toByteString()));
+    var _ = send(FileSync.newBuilder().setRecord(record.toByteString()));
   }
 
   public void create(String node, SentFiles record, PipedContent.Writer archive)
       throws IOException {
-    var unused =
-        exchange(node, FileSync.newBuilder().setRecord(record.toByteString()).build(), archive);
+    var _ = exchange(node, FileSync.newBuilder().setRecord(record.toByteString()).build(), archive);
   }
 
   public FileSyncResult send(FileSync.Builder header) throws IOException {

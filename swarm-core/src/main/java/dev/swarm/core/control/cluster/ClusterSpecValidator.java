@@ -153,7 +153,7 @@ final class ClusterSpecValidator {
 
   private static Optional<Rejection> rescheduleDelay(Cluster old, Annotations labels) {
     return changed(old, labels, RescheduleDelay.LABEL)
-        .flatMap(unused ->
+        .flatMap(_ ->
             require(old, ClusterFeature.DEFAULT_RESCHEDULE_DELAY)
                 .or(() ->
                     Checks.refuseIf(!RescheduleDelay.isValid(labels), RescheduleDelay.REFUSAL)));

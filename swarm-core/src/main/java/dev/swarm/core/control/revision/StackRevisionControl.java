@@ -145,7 +145,7 @@ public final class StackRevisionControl {
     String stack = request.getStack();
     return refusal(snapshot, stack)
         .map(Verdict::<ListRevisionsResponse>reject)
-        .orElseGet(() -> Verdict.accept(List.of(), unused -> list(snapshot, stack)));
+        .orElseGet(() -> Verdict.accept(List.of(), _ -> list(snapshot, stack)));
   }
 
   private static ListRevisionsResponse list(Snapshot snapshot, String stack) {

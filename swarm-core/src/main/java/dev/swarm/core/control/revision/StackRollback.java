@@ -90,7 +90,7 @@ final class StackRollback {
   private void recordBaseline() {
     RevisionRecorder.interrupt(staged, stack, ServiceRollout.Outcome.ABORTED);
     StackRevision newest = RevisionRecorder.revisions(staged.snapshot(), stack).getLast();
-    var unused =
+    var _ =
         RevisionRecorder.record(
             staged,
             StackRevision.newBuilder()
@@ -130,11 +130,11 @@ final class StackRollback {
           .serviceNamed(name(other))
           .filter(owner -> other != step && PortHandover.blocks(owner, step.spec()))
           .ifPresent(owner -> {
-            var unused =
+            var _ =
                 staged.update(
                     StagedChanges.request(owner, PortHandover.release(owner, step.spec())),
                     Origin.REVISION,
-                    ignored -> {});
+                    _ -> {});
           });
     }
   }

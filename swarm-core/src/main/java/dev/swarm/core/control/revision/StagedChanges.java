@@ -51,7 +51,7 @@ public final class StagedChanges {
   /** Adds the changes of another request, or returns its rejection. */
   Optional<Rejection> run(Decision<?> decision) {
     try {
-      var unused = submit(decision);
+      var _ = submit(decision);
       return Checks.OK;
     } catch (Rejection.RejectedException e) {
       return Optional.of(e.rejection());

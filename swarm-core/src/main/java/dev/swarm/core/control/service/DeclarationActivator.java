@@ -82,7 +82,7 @@ final class DeclarationActivator {
     boolean repeated = service.isPresent() && isApplied(wanted) && !rolledBack;
     ServiceSpec resolved =
         DeclaredReferences.withIds(
-            state, specFor(wanted, rule.filter(unused -> repeated)), service.isEmpty());
+            state, specFor(wanted, rule.filter(_ -> repeated)), service.isEmpty());
     ServiceSpec spec = rule.map(found -> found.withRetry(resolved)).orElse(resolved);
     DeclarationSet.Builder next = withoutSkipped(wanted).setApplied(wanted).clearRemovedSpec();
     if (service.isPresent() && spec.equals(service.get().spec())) {
@@ -94,7 +94,7 @@ final class DeclarationActivator {
     Refuse.ifPresent(ServiceSpecValidator.check(true, spec, service.map(Service::spec)));
     ServiceAdmission.Admitted admitted =
         ServiceAdmission.admit(SpecChange.ofDeclaration(state, context, service, spec));
-    Decision<Boolean> write = (draft, unused) -> Verdict.accept(admitted.changes(), stored -> true);
+    Decision<Boolean> write = (draft, _) -> Verdict.accept(admitted.changes(), stored -> true);
     List<Change> changes = new ArrayList<>(changesOf(DataGate.guard(wanted.getKeepData(), write)));
     ServiceId id = admitted.service().id();
     if (!repeated) {

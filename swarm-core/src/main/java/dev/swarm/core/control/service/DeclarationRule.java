@@ -115,7 +115,7 @@ final class DeclarationRule {
     }
     if (DeclarationChooser.runsOnce(service.spec())) {
       return Optional.of("a new value does not run a job again: rotate it with the option to do so")
-          .filter(unused -> !failed);
+          .filter(_ -> !failed);
     }
     return DeclarationControl.find(state, service.name())
         .map(set -> new LiveCopies(state, set))
@@ -177,8 +177,7 @@ final class DeclarationRule {
     }
     ServiceSpec spec =
         HostAddressValidator.withStoredAddresses(
-            stored.getEndpoint().getPortsList(),
-            RoutePorts.resolve(declared, stored, unused -> {}));
+            stored.getEndpoint().getPortsList(), RoutePorts.resolve(declared, stored, _ -> {}));
     var trial = SpecChange.ofDeclaration(state, context, Optional.of(service), spec);
     return PushedImageResolver.admit(trial).isPresent() ? spec : trial.spec();
   }

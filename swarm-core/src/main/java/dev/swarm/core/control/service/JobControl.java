@@ -129,6 +129,6 @@ public final class JobControl {
                     .toList())
             .setSuspended(Schedule.of(job.spec()).filter(Schedule::suspended).isPresent());
     JobRuns.next(job).map(Durations::toWire).ifPresent(list::setNextAt);
-    return Verdict.accept(List.of(), unused -> list.build());
+    return Verdict.accept(List.of(), _ -> list.build());
   }
 }

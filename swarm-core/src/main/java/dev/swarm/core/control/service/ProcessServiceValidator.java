@@ -30,7 +30,7 @@ final class ProcessServiceValidator {
     SpecFieldChange<TaskSpec> task = spec.at(ServiceSpec::getTask);
     return spec.checkEach(
             all -> References.networks(all).toList(),
-            unused ->
+            _ ->
                 Checks.refuseIf(
                     true,
                     "the process runtime does not support networks: a process uses the network of"

@@ -66,7 +66,7 @@ final class Resubmissions {
       return Optional.empty();
     }
     boolean sameSpec = made.spec().equals(old.spec());
-    Optional<Resubmission> kept = of(change.state(), old).filter(unused -> sameSpec);
+    Optional<Resubmission> kept = of(change.state(), old).filter(_ -> sameSpec);
     return switch (change.sender()) {
       case OTHER -> kept;
       case DOCKER_UPDATE ->

@@ -151,7 +151,7 @@ public final class RouteOptionAdmission {
       if (endpoint.isPresent()
           && change.origin() == SpecChange.Origin.REQUEST
           && named(change.state(), change.spec(), endpoint.get()).isPresent()) {
-        var unused = authService(change.state(), change.spec(), endpoint.get());
+        var _ = authService(change.state(), change.spec(), endpoint.get());
       }
     }
   }

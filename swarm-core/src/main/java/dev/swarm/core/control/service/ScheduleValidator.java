@@ -53,7 +53,7 @@ final class ScheduleValidator {
 
   private static Optional<Rejection> parse(Map<String, String> labels) {
     try {
-      var unused = Schedule.parse(labels);
+      var _ = Schedule.parse(labels);
       return Checks.OK;
     } catch (IllegalArgumentException e) {
       return Optional.of(Refuse.invalid(String.valueOf(e.getMessage())));
@@ -68,6 +68,6 @@ final class ScheduleValidator {
     return new SpecFieldChange<>(spec, snapshot.services().find(self).map(Service::spec))
         .check(
             ScheduleValidator::labels,
-            unused -> Optional.of(Refuse.precondition(ClusterFeature.SCHEDULES.refusal())));
+            _ -> Optional.of(Refuse.precondition(ClusterFeature.SCHEDULES.refusal())));
   }
 }

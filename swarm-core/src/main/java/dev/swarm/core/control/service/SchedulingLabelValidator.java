@@ -67,7 +67,7 @@ final class SchedulingLabelValidator {
 
   private static Optional<Rejection> rule(SpecFieldChange<ServiceSpec> spec, String label) {
     return value(spec, label)
-        .check(unused -> refuse(PlacementRules.problem(spec.requested().getAnnotations(), label)));
+        .check(_ -> refuse(PlacementRules.problem(spec.requested().getAnnotations(), label)));
   }
 
   private static Optional<Rejection> option(

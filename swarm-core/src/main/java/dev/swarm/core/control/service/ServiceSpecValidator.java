@@ -97,7 +97,7 @@ final class ServiceSpecValidator {
       String error) {
     return annotations.check(
         all -> Optional.ofNullable(all.getLabelsMap().get(key)),
-        unused -> Checks.refuseIf(!valid.test(annotations.requested()), error));
+        _ -> Checks.refuseIf(!valid.test(annotations.requested()), error));
   }
 
   private static Optional<Rejection> mode(ServiceSpec spec) {

@@ -165,7 +165,7 @@ final class AnonymousVolumeControl {
   /** A drain that found no data moves none. One that stops tasks or leaves data chose so. */
   private void joinDrain() {
     Node current = state.nodes().find(node.id()).orElseThrow();
-    Drain drain = current.drain().filter(unused -> current.isDrained()).orElse(null);
+    Drain drain = current.drain().filter(_ -> current.isDrained()).orElse(null);
     if (drain == null
         || drain.moveVolumes()
         || drain.stopUnplaceable()

@@ -237,7 +237,7 @@ public final class VolumeChanges {
     if (!abandoned.isEmpty()) {
       return Verdict.accept(
           Stream.concat(abandoned.stream(), giveUpLost(snapshot, copies).stream()).toList(),
-          unused -> "volume " + name + " no longer waits for its restore");
+          _ -> "volume " + name + " no longer waits for its restore");
     }
     if (copies.isEmpty()) {
       return Verdict.reject(Refuse.notFound("volume", name));
@@ -248,8 +248,7 @@ public final class VolumeChanges {
     List<Change> givenUp = giveUpLost(snapshot, copies);
     if (!givenUp.isEmpty()) {
       return Verdict.accept(
-          givenUp,
-          unused -> "the tasks of volume " + name + " start without the removed node's data");
+          givenUp, _ -> "the tasks of volume " + name + " start without the removed node's data");
     }
     List<VolumeConflict> conflicts = VolumeConflict.of(snapshot, name);
     if (conflicts.stream().anyMatch(VolumeConflict::isUndecided)) {
@@ -264,7 +263,7 @@ public final class VolumeChanges {
                 conflicts.stream().map(conflict -> leftBehind(conflict.found())))
             .toList();
     String outcome = changes.isEmpty() ? "has nothing to resolve" : "keeps the data now in use";
-    return Verdict.accept(changes, unused -> "volume " + name + " " + outcome);
+    return Verdict.accept(changes, _ -> "volume " + name + " " + outcome);
   }
 
   /** Forgets the copies of removed nodes, for which tasks wait from feature level 12. */
@@ -328,7 +327,7 @@ public final class VolumeChanges {
     String outcome = returning.isEmpty() ? "" : ", and its tasks restart there";
     return Verdict.accept(
         changes,
-        unused -> "volume %s keeps the data on node %s%s".formatted(name, node.name(), outcome));
+        _ -> "volume %s keeps the data on node %s%s".formatted(name, node.name(), outcome));
   }
 
   /**

@@ -290,7 +290,7 @@ public record ClusterVolumePlacement(Snapshot state) {
     boolean readOnly =
         volume.spec().getAccessMode().getSharing() == VolumeAccessMode.Sharing.READ_ONLY;
     return Optional.of("allows only read-only mounts")
-        .filter(unused -> readOnly && !mount.getReadonly());
+        .filter(_ -> readOnly && !mount.getReadonly());
   }
 
   /** The tasks on a lost or drained node are leaving it, so they do not bind the volume to it. */

@@ -189,7 +189,7 @@ public final class DriverCalls {
                 .flatMap(volume -> change(draft, volume, call, result))
                 .stream()
                 .toList(),
-            unused -> result.getFailure() == Failure.NO_FAILURE);
+            _ -> result.getFailure() == Failure.NO_FAILURE);
   }
 
   private static DriverResult checked(DriverCall call, DriverResult answer) {

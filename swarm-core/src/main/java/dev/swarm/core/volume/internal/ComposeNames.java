@@ -82,7 +82,7 @@ public final class ComposeNames {
   private static Map<String, Set<NodeId>> nodesWithData(Snapshot snapshot) {
     Map<String, Set<NodeId>> nodes = new HashMap<>();
     BiConsumer<String, NodeId> add =
-        (project, node) -> nodes.computeIfAbsent(project, unused -> new TreeSet<>()).add(node);
+        (project, node) -> nodes.computeIfAbsent(project, _ -> new TreeSet<>()).add(node);
     for (NodeVolume copy : snapshot.table(StoredKinds.VOLUMES).values()) {
       Volumes.users(snapshot, copy.name())
           .forEach(user -> add.accept(projectOf(user.service()), copy.node()));

@@ -58,7 +58,7 @@ public final class HeldVolumes {
     Map<NodeId, SortedSet<String>> held = new TreeMap<>();
     for (NodeVolume copy : snapshot.table(StoredKinds.VOLUMES).values()) {
       if ((Volumes.isMounted(snapshot, copy) || kept.contains(copy.name())) && !wasMoved(copy)) {
-        held.computeIfAbsent(copy.node(), unused -> new TreeSet<>()).add(copy.name());
+        held.computeIfAbsent(copy.node(), _ -> new TreeSet<>()).add(copy.name());
       }
     }
     return held;

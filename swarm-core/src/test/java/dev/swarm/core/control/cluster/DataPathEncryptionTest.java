@@ -85,7 +85,7 @@ class DataPathEncryptionTest {
     UpdateClusterRequest.Builder request =
         UpdateClusterRequest.newBuilder().setClusterId(swarm().id()).setSpec(spec);
     request.getClusterVersionBuilder().setIndex(swarm().meta().version());
-    var unused = cluster.accept(ClusterControl.update(request.build(), new FakeClusterSecrets()));
+    var _ = cluster.accept(ClusterControl.update(request.build(), new FakeClusterSecrets()));
     cluster.settle();
   }
 

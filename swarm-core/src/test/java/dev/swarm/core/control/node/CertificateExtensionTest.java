@@ -123,7 +123,7 @@ class CertificateExtensionTest {
 
   @Test
   void rotationToAnExternalCaLeavesTheOldKeyUsable() throws CredentialException {
-    var unused = rotation();
+    var _ = rotation();
     storeRoot();
     extendAfter(YEAR).withRoot(authority.root()).requireValidAt(start.plus(YEAR));
   }

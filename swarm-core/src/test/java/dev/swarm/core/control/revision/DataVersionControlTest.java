@@ -105,7 +105,7 @@ class DataVersionControlTest {
 
   @Test
   void changedDriverBecomesANewVersionAndItsValueCannotBeRotated() {
-    var unused = stack.apply(SECRET, "db", "one");
+    var _ = stack.apply(SECRET, "db", "one");
     ApplyDataRequest.Builder request = StackFixture.applyRequest(SECRET, "db", "");
     for (String driver : List.of("vault", "kms")) {
       request.getSecretBuilder().getDriverBuilder().setName(driver);

@@ -68,7 +68,7 @@ public final class PluginSecretProvider implements SecretProvider {
           };
       Future<?> timer =
           Timeouts.schedule(Runnable::run, giveUp, timeout.toMillis(), TimeUnit.MILLISECONDS);
-      var unused = value.whenComplete((done, failure) -> timer.cancel(false));
+      var _ = value.whenComplete((done, failure) -> timer.cancel(false));
     } catch (RejectedExecutionException e) {
       value.completeExceptionally(new IOException("the manager is stopping", e));
     }

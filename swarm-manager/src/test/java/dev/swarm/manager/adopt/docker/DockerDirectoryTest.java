@@ -202,15 +202,13 @@ class DockerDirectoryTest {
   @Test
   void editedJsonFilesAreReadAsDockerReadsThem() throws Exception {
     DockerDirectoryWriter.of(ONE_MANAGER).write(dir);
-    edit("state.json", unused -> "null");
-    edit(
-        "docker-state.json",
-        unused -> "{\r\n\"localaddr\": \"a\", \"RemoteAddr\": null, \"X\": [1]}");
+    edit("state.json", _ -> "null");
+    edit("docker-state.json", _ -> "{\r\n\"localaddr\": \"a\", \"RemoteAddr\": null, \"X\": [1]}");
     assertEquals(List.of(), DockerDirectory.open(dir).knownManagers());
     assertEquals(new Settings("a", "", "", "", "", 0), DockerDirectory.open(dir).settings());
 
     for (String json : List.of("", "{", "{} {}", "[]", "{\"LocalAddr\": 1}")) {
-      edit("docker-state.json", unused -> json);
+      edit("docker-state.json", _ -> json);
       assertFails(Reason.DAMAGED, "docker-state.json", () -> DockerDirectory.open(dir));
     }
   }

@@ -111,7 +111,7 @@ class PluginSecretProviderTest {
   void badAnswerFailsWithoutQuotingTheValue(int status, String body, String message)
       throws IOException {
     CompletableFuture<ByteString> value = fetch("vault", PATIENT);
-    var unused = answer(status, body);
+    var _ = answer(status, body);
 
     assertEquals(message, failure(value).getMessage());
     assertFalse(Throwables.getStackTraceAsString(failure(value)).contains("hush"));

@@ -14,7 +14,7 @@ class KeyRingTest {
   private final SecureRandom random = new SecureRandom();
   private final DataKeys initial = DataKeys.create(random);
   private final long first = initial.newest().id();
-  private final KeyRing ring = new KeyRing(initial, unused -> {}, random);
+  private final KeyRing ring = new KeyRing(initial, _ -> {}, random);
 
   private long receive(long index) throws IOException {
     DataKeys sent = DataKeys.create(random);
@@ -36,7 +36,7 @@ class KeyRingTest {
 
   @Test
   void keyOfAnOverwrittenEntryIsDroppedAndNeverUsed() throws IOException {
-    var unused = receive(9);
+    var _ = receive(9);
     ring.applied(first, 9);
 
     assertTrue(ring.hasSupersededKeys());

@@ -91,8 +91,8 @@ final class ClusterVolumeEngine extends ForwardingEngine {
   private CompletionStage<Unit> startChecked(Task task, List<Bound> mounts) {
     CompletableFuture<Unit> started = super.start(task).toCompletableFuture();
     return CompletableFuture.anyOf(started, logAvailable(task).toCompletableFuture())
-        .thenCompose(unused -> each(mounts, this::check))
-        .thenCompose(unused -> started);
+        .thenCompose(_ -> each(mounts, this::check))
+        .thenCompose(_ -> started);
   }
 
   private CompletionStage<List<Bound>> reserve(Task task) {
@@ -141,7 +141,7 @@ final class ClusterVolumeEngine extends ForwardingEngine {
                       return host.mount(
                           mount.volume(), mount.readOnly(), secrets(task, mount.volume()));
                     })
-                .thenCompose(unused -> check(mount)));
+                .thenCompose(_ -> check(mount)));
   }
 
   private CompletionStage<Bound> check(Bound mount) {
@@ -188,7 +188,7 @@ final class ClusterVolumeEngine extends ForwardingEngine {
     List<CompletableFuture<B>> calls =
         inputs.stream().map(call).map(CompletionStage::toCompletableFuture).toList();
     return CompletableFuture.allOf(calls.toArray(CompletableFuture[]::new))
-        .thenApply(unused -> calls.stream().map(CompletableFuture::join).toList());
+        .thenApply(_ -> calls.stream().map(CompletableFuture::join).toList());
   }
 
   private static Task withBinds(Task task, List<Bound> mounts) {
@@ -210,7 +210,7 @@ final class ClusterVolumeEngine extends ForwardingEngine {
       Function<List<Bound>, CompletionStage<Unit>> next) {
     pending.put(task.getId(), calls);
     MountWaits.Call call = waits.begin(task.getId(), Duration.ZERO, () -> unanswered(task));
-    var unused = calls.whenComplete((mounts, failure) -> call.end(failure == null));
+    var _ = calls.whenComplete((mounts, failure) -> call.end(failure == null));
     return calls.thenComposeAsync(
         mounts ->
             pending.remove(task.getId(), calls)

@@ -120,7 +120,7 @@ final class CsiClient implements AutoCloseable {
     if (!call.getDriverNodeId().isEmpty()) {
       requireUnattached(call);
     }
-    var unused =
+    var _ =
         controller.deleteVolume(
             DeleteVolumeRequest.newBuilder()
                 .setVolumeId(call.getInfo().getVolumeId())
@@ -131,7 +131,7 @@ final class CsiClient implements AutoCloseable {
   /** Hetzner's driver would detach the disk from any server, and then delete it. */
   private void requireUnattached(DriverCall call) {
     try {
-      var unused = attach(call);
+      var _ = attach(call);
     } catch (StatusRuntimeException e) {
       if (UNATTACHABLE.contains(e.getStatus().getCode())) {
         return;
@@ -160,7 +160,7 @@ final class CsiClient implements AutoCloseable {
 
   void detach(DriverCall call) {
     if (call.getAttaches()) {
-      var unused =
+      var _ =
           controller.controllerUnpublishVolume(
               ControllerUnpublishVolumeRequest.newBuilder()
                   .setVolumeId(call.getInfo().getVolumeId())
@@ -183,7 +183,7 @@ final class CsiClient implements AutoCloseable {
   }
 
   void stage(VolumeAssignment volume, String staging, Map<String, String> secrets) {
-    var unused =
+    var _ =
         node.nodeStageVolume(
             NodeStageVolumeRequest.newBuilder()
                 .setVolumeId(volume.getVolumeId())
@@ -202,7 +202,7 @@ final class CsiClient implements AutoCloseable {
       String target,
       boolean readOnly,
       Map<String, String> secrets) {
-    var unused =
+    var _ =
         node.nodePublishVolume(
             NodePublishVolumeRequest.newBuilder()
                 .setVolumeId(volume.getVolumeId())
@@ -217,11 +217,11 @@ final class CsiClient implements AutoCloseable {
   }
 
   void unpublish(String volumeId, String target) {
-    var unused = node.nodeUnpublishVolume(path(volumeId, target));
+    var _ = node.nodeUnpublishVolume(path(volumeId, target));
   }
 
   void unstage(String volumeId, String staging) {
-    var unused = node.nodeUnstageVolume(path(volumeId, staging));
+    var _ = node.nodeUnstageVolume(path(volumeId, staging));
   }
 
   private static NodePathRequest path(String volumeId, String path) {

@@ -67,7 +67,7 @@ public final class NodeClusterVolumes {
   public CompletionStage<List<NodeCSIInfo>> describe(Runnable changedLate) {
     CompletableFuture<List<NodeCSIInfo>> result = new CompletableFuture<>();
     Cancellable timer = loop.schedule(DESCRIBE_WITHIN, () -> result.complete(plugins));
-    var unused =
+    var _ =
         host.describe()
             .whenCompleteAsync(
                 (found, failure) -> {
@@ -126,7 +126,7 @@ public final class NodeClusterVolumes {
                 .map(volume -> release(volume).toCompletableFuture())
                 .toArray(CompletableFuture[]::new));
     if (!all.isDone()) {
-      var unused = loop.schedule(LEAVE_WITHIN, () -> all.complete(null));
+      var _ = loop.schedule(LEAVE_WITHIN, () -> all.complete(null));
     }
     return all;
   }
@@ -154,10 +154,9 @@ public final class NodeClusterVolumes {
         lastCalls
             .getOrDefault(key, CompletableFuture.completedFuture(null))
             .handle((result, failure) -> key)
-            .thenComposeAsync(unused -> call.get(), loop::execute);
+            .thenComposeAsync(_ -> call.get(), loop::execute);
     lastCalls.put(key, turn);
-    var unused =
-        turn.whenCompleteAsync((result, failure) -> lastCalls.remove(key, turn), loop::execute);
+    var _ = turn.whenCompleteAsync((result, failure) -> lastCalls.remove(key, turn), loop::execute);
     return turn.minimalCompletionStage();
   }
 }

@@ -219,8 +219,7 @@ public final class PluginCsiHost implements CsiHost, AutoCloseable {
   @Override
   public CompletionStage<Void> mount(
       VolumeAssignment volume, boolean readOnly, Map<String, String> secrets) {
-    return forTask(secrets, () -> mountPatiently(volume, readOnly, secrets))
-        .thenAccept(unused -> {});
+    return forTask(secrets, () -> mountPatiently(volume, readOnly, secrets)).thenAccept(_ -> {});
   }
 
   /** A device can appear on the node some time after its attachment has been confirmed. */
@@ -251,7 +250,7 @@ public final class PluginCsiHost implements CsiHost, AutoCloseable {
     try (CsiClient client = connect(plugin, MOUNT_LIMIT)) {
       String staging = "";
       if (client.stages()) {
-        var unused = directory.create(VolumeDirectory.STAGING);
+        var _ = directory.create(VolumeDirectory.STAGING);
         staging = directory.inPlugin(VolumeDirectory.STAGING);
         client.stage(volume, staging, secrets);
       }
@@ -378,7 +377,7 @@ public final class PluginCsiHost implements CsiHost, AutoCloseable {
   public synchronized void close() {
     executor.shutdownNow();
     if (loops != null) {
-      var unused = loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+      var _ = loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
     }
   }
 }

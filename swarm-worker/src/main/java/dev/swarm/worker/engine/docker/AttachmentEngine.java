@@ -98,7 +98,7 @@ public final class AttachmentEngine implements Engine {
             async(networks::migrateLegacyBridges).thenAccept(names -> legacyBridges = names),
             DESCRIBE_SECONDS_MAX,
             TimeUnit.SECONDS)
-        .handle((unused, error) -> offer());
+        .handle((_, error) -> offer());
   }
 
   private EngineOffer offer() {
@@ -116,7 +116,7 @@ public final class AttachmentEngine implements Engine {
   public CompletionStage<Unit> prepare(Task task, Dependencies dependencies) {
     AttachmentState mine = held(task.getId());
     CompletableFuture<ContainerNetwork> made = async(() -> networks.reserve(task));
-    var unused =
+    var _ =
         made.whenComplete((attachment, error) -> {
           if (error == null) {
             mine.ready.complete(attachment);
@@ -157,7 +157,7 @@ public final class AttachmentEngine implements Engine {
       checkAll();
     } else if (!held.isEmpty()) {
       // The event precedes the change in container lists, but an inspect waits for the change.
-      var unused =
+      var _ =
           async(() -> inspect(about.path("container").asText()))
               .thenAccept(container -> {
                 if (!container.at("/Config/Labels").has(ContainerCreateRequest.LABEL + "task.id")) {

@@ -29,7 +29,7 @@ record ClusterVolumeOwner(EngineApi api) {
 
   /** Prepares the mounted volumes of a container that has yet to start. */
   void apply(Task task, String containerId) {
-    var unused =
+    var _ =
         NodeThreads.callOnPlatform(() -> {
           applyToEach(task, containerId);
           return true;

@@ -196,7 +196,7 @@ final class ContainerCommand implements TaskCommand {
         }
       }
       // The engine forgets the exit code after some minutes, and the reader may take longer.
-      var unused = awaitExit();
+      var _ = awaitExit();
     } catch (IOException | RuntimeException e) {
       LOG.debug("cannot read a command's exit code in advance: {}", Reason.of(e));
     } catch (InterruptedException e) {

@@ -65,9 +65,9 @@ record ContainerUsageReader(
       readers[i] = calls.run(() -> readAll(waiting, ofContainer, results));
     }
     CompletableFuture<Map<String, T>> all =
-        CompletableFuture.allOf(readers).thenApply(unused -> results);
+        CompletableFuture.allOf(readers).thenApply(_ -> results);
     return Timeouts.completeAfter(all, results, limit.toMillis(), TimeUnit.MILLISECONDS)
-        .whenComplete((unused, error) -> waiting.clear())
+        .whenComplete((_, error) -> waiting.clear())
         .thenApply(Map::copyOf);
   }
 

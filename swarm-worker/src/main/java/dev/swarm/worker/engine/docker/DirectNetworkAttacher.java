@@ -45,7 +45,7 @@ final class DirectNetworkAttacher {
   /** Attaches a running container again if 'docker restart' has replaced its network namespace. */
   void restore(Task task) {
     if (!DirectNetworks.of(task).isEmpty()) {
-      var unused = attachInOneBatch(task);
+      var _ = attachInOneBatch(task);
     }
   }
 

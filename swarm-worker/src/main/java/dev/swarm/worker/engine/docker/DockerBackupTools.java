@@ -122,7 +122,7 @@ public final class DockerBackupTools implements BackupTools {
     try {
       for (long left; (left = since.getAsLong() + limit.toNanos() - clock.nanoTime()) > 0; ) {
         try {
-          var unused = result.get(left, TimeUnit.NANOSECONDS);
+          var _ = result.get(left, TimeUnit.NANOSECONDS);
           return;
         } catch (TimeoutException e) {
           LOG.trace("a backup's container is still running");
@@ -206,7 +206,7 @@ public final class DockerBackupTools implements BackupTools {
     } catch (IOException | RuntimeException e) {
       if (e instanceof ApiException call && call.isUnanswered()) {
         // The engine may still carry out the pause, so the watchdog stays until the next job.
-        var unused = resume(ids);
+        var _ = resume(ids);
         watchdog.ifPresent(helper -> active.remove(helper.id));
       } else {
         end.run();
@@ -267,7 +267,7 @@ public final class DockerBackupTools implements BackupTools {
     Helper helper = new Helper(image, request, 0);
     try {
       CompletableFuture<Void> ready = new CompletableFuture<>();
-      var unused =
+      var _ =
           helper
               .start(
                   input(script),

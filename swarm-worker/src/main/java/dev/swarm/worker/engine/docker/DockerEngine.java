@@ -572,7 +572,7 @@ public final class DockerEngine implements Engine {
 
   private TaskCommand execNow(Task task, ExecStart start) {
     String id = need(task);
-    TaskHandle taskHandle = handles.computeIfAbsent(task.getId(), unused -> new TaskHandle());
+    TaskHandle taskHandle = handles.computeIfAbsent(task.getId(), _ -> new TaskHandle());
     // A task is in state Starting before its container runs.
     boolean isNew = !taskHandle.started.isDone() && containers.inspect(id).isNew();
     if (!start.getMainProcess()) {
@@ -645,7 +645,7 @@ public final class DockerEngine implements Engine {
     noteEnded(task);
     // Clean up in the background: clients are routed to the task until its exit is reported. If the
     // cleanup fails, the task's removal repeats it.
-    var unused = CompletableFuture.runAsync(networks::removeUnused, executor);
+    var _ = CompletableFuture.runAsync(networks::removeUnused, executor);
     return exit;
   }
 
@@ -676,8 +676,7 @@ public final class DockerEngine implements Engine {
   private void stopOnceEnded(String taskId, String containerId) {
     TaskHandle handle = handles.get(taskId);
     if (handle != null) {
-      var unused =
-          handle.ended.thenAcceptAsync(task -> containers.end(task, containerId), executor);
+      var _ = handle.ended.thenAcceptAsync(task -> containers.end(task, containerId), executor);
     }
   }
 

@@ -110,7 +110,7 @@ final class DockerVolumeHolder implements VolumeHolder, AutoCloseable {
   /** The engine lists the new state only after the exit. An inspection waits for that. */
   private void awaitListed(String container) {
     try {
-      var unused = api.find("/containers/" + EngineApi.escape(container) + "/json");
+      var _ = api.find("/containers/" + EngineApi.escape(container) + "/json");
     } catch (ApiException e) {
       LOG.debug("cannot inspect container {}: {}", container, Reason.of(e));
     }

@@ -104,7 +104,7 @@ public final class EngineApi implements AutoCloseable {
 
   /** Sends a GET, and returns the response headers with lower-case names. */
   public Map<String, String> headers(String path) {
-    return within(() -> headersOf(path), unused -> {});
+    return within(() -> headersOf(path), _ -> {});
   }
 
   private Map<String, String> headersOf(String path) {
@@ -134,7 +134,7 @@ public final class EngineApi implements AutoCloseable {
 
   /** Sends a body that is not JSON. */
   void post(String path, byte[] body) {
-    var unused = within(() -> reply("POST", path, Map.of(), body), node -> {});
+    var _ = within(() -> reply("POST", path, Map.of(), body), node -> {});
   }
 
   JsonNode postWithoutTimeout(String path) {
@@ -197,7 +197,7 @@ public final class EngineApi implements AutoCloseable {
       throw new IllegalStateException(e.getCause());
     } finally {
       if (result.cancel(false)) {
-        var unused = caller.cancel(true);
+        var _ = caller.cancel(true);
       }
     }
   }
@@ -270,6 +270,6 @@ public final class EngineApi implements AutoCloseable {
 
   @Override
   public void close() {
-    var unused = callers.shutdownNow();
+    var _ = callers.shutdownNow();
   }
 }

@@ -139,7 +139,7 @@ final class EngineConnection implements Closeable {
 
   void write(ByteBuffer bytes) throws IOException {
     while (bytes.hasRemaining()) {
-      var unused = channel.write(bytes);
+      var _ = channel.write(bytes);
     }
   }
 

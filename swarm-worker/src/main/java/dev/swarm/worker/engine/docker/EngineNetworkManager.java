@@ -80,7 +80,7 @@ final class EngineNetworkManager {
    */
   <T> T joining(Task task, Function<List<ContainerNetwork>, T> join) {
     if (!Places.of(task).isEmpty()) {
-      var unused = migrateLegacyBridges();
+      var _ = migrateLegacyBridges();
     }
     Object call = new Object();
     joined.put(call, networkIds(task));

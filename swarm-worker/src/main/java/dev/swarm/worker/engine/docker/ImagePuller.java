@@ -105,7 +105,7 @@ final class ImagePuller {
       }
     }
     return CompletableFuture.allOf(pending.values().toArray(CompletableFuture[]::new))
-        .thenApply(unused -> {
+        .thenApply(_ -> {
           Map<String, Image> images = new LinkedHashMap<>();
           pending.forEach((name, image) -> images.put(name, image.join()));
           return new ResolvedTaskImages(images);
@@ -131,7 +131,7 @@ final class ImagePuller {
       Optional<String> reference =
           Timeouts.completeAfter(pulled, Optional.empty(), BRIEF_WAIT_SECONDS, TimeUnit.SECONDS)
               .join();
-      var unused =
+      var _ =
           pull.handle((found, error) -> true)
               .thenRunAsync(
                   () -> awaited.remove(request, pull),

@@ -79,7 +79,7 @@ final class TaskDnsConfigurer {
         } else if (HostsFile.hasMappedAddresses(api.settings().version())) {
           options.put(HostsFile.UNMAP_OPTION, path);
         }
-        Optional<String> main = mainAddress(task).filter(unused -> hasChoice);
+        Optional<String> main = mainAddress(task).filter(_ -> hasChoice);
         if (main.isPresent() && (main.get().equals(network.address()) || !result.isEmpty())) {
           options.put(HostsFile.REORDER_OPTION, path);
           options.put(

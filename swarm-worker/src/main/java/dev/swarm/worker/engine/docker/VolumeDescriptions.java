@@ -39,8 +39,7 @@ final class VolumeDescriptions {
     if (listing.isDone()) {
       listing = list.get().thenAccept(reply -> last = of(reply)).toCompletableFuture();
     }
-    return Timeouts.completeAfter(
-            listing.handle((unused, error) -> last), last, 1, TimeUnit.SECONDS)
+    return Timeouts.completeAfter(listing.handle((_, error) -> last), last, 1, TimeUnit.SECONDS)
         .join();
   }
 

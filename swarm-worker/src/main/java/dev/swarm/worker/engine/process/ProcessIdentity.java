@@ -61,7 +61,7 @@ record ProcessIdentity(long pid, String startStamp) {
    */
   boolean awaitExit(Duration within) throws InterruptedException {
     CountDownLatch exit = new CountDownLatch(1);
-    var unused = ProcessHandle.of(pid).map(handle -> handle.onExit().thenRun(exit::countDown));
+    var _ = ProcessHandle.of(pid).map(handle -> handle.onExit().thenRun(exit::countDown));
     for (Duration left = within; isAlive(); left = left.minus(POLL_INTERVAL)) {
       if (!left.isPositive()) {
         return false;

@@ -173,7 +173,7 @@ final class SupervisorScriptRunner {
 
   void start(Task task, ProcessCommand processCommand, TaskDirectory directory) throws IOException {
     // If the shell exits early, the task's exit code and log give the reason.
-    var unused = startWithScript(commandLine(directory), script(task, processCommand, directory));
+    var _ = startWithScript(commandLine(directory), script(task, processCommand, directory));
   }
 
   private static Process startWithScript(List<String> line, String script) throws IOException {

@@ -259,9 +259,9 @@ public final class Gossip implements Hearsay, AutoCloseable {
     next.cancel();
     last.member().leave();
     last.send(last.member().tick(now()));
-    var unused = loop.schedule(TICK, () -> last.send(last.member().tick(now())));
+    var _ = loop.schedule(TICK, () -> last.send(last.member().tick(now())));
     leaving = true;
-    var unusedCancellable =
+    var _ =
         loop.schedule(
             LEAVE_TIMEOUT,
             () -> {

@@ -221,7 +221,7 @@ final class GossipTransport implements AutoCloseable {
     switch (sending) {
       case Sending.Datagram datagram -> {
         try {
-          var unused =
+          var _ =
               datagrams.send(
                   ByteBuffer.wrap(keys.get().seal(datagram.plain(), nonces.get())),
                   socketAddress(datagram.to()));

@@ -149,7 +149,7 @@ final class DnsForwarder {
 
   private static void await(CompletableFuture<?> done, int millis) throws InterruptedException {
     try {
-      var unused = done.get(millis, TimeUnit.MILLISECONDS);
+      var _ = done.get(millis, TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {
       // The caller checks whether there is a response.
     }

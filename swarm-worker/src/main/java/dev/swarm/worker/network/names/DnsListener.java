@@ -222,7 +222,7 @@ final class DnsListener implements AutoCloseable {
 
   /** Closes the sockets when no forwarded query awaits its response, or after {@code limit}. */
   void closeWhenIdle(Duration limit) throws InterruptedException {
-    var unused = asking.tryAcquire(ASKING_MAX, limit.toNanos(), TimeUnit.NANOSECONDS);
+    var _ = asking.tryAcquire(ASKING_MAX, limit.toNanos(), TimeUnit.NANOSECONDS);
     close();
   }
 

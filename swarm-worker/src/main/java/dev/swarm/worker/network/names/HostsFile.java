@@ -82,7 +82,7 @@ public final class HostsFile {
     Matcher parts = ENTRY.matcher(entry);
     if (parts.matches()) {
       String line = "(" + Pattern.quote(parts.group(1) + "\t") + ".*\n)";
-      var unused = replaceInNewest(path, "\\A(?:" + line + ")?((?s:.*?))^" + line, "$3$2");
+      var _ = replaceInNewest(path, "\\A(?:" + line + ")?((?s:.*?))^" + line, "$3$2");
     }
   }
 
@@ -164,7 +164,7 @@ public final class HostsFile {
     try (FileChannel channel =
         FileChannel.open(file, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
       while (bytes.hasRemaining()) {
-        var unused = channel.write(bytes);
+        var _ = channel.write(bytes);
       }
       channel.truncate(bytes.limit());
     }

@@ -171,7 +171,7 @@ public final class InnerResolvers implements Latecomers {
       DnsQueryHandler dnsQueryHandler =
           new DnsQueryHandler(
               this::answer,
-              unused -> ENGINES_RESOLVER,
+              _ -> ENGINES_RESOLVER,
               new DnsForwarder(this, random, ENGINE_TIMEOUT),
               random);
       dnsListener =

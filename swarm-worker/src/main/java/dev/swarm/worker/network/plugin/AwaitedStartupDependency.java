@@ -29,7 +29,7 @@ final class AwaitedStartupDependency<T> {
   private synchronized void become(CompletableFuture<T> next) {
     CompletableFuture<T> before = value;
     value = next;
-    var unused =
+    var _ =
         next.whenComplete((there, why) -> {
           if (why == null) {
             before.complete(there);

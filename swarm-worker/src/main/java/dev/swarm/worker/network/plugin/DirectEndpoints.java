@@ -39,7 +39,7 @@ final class DirectEndpoints {
     for (String id : endpoints.ids()) {
       int end = id.indexOf(SEPARATOR);
       if (end >= 0 && endpoints.get(id.substring(0, end)).isEmpty()) {
-        var unused = endpoints.remove(id);
+        var _ = endpoints.remove(id);
       }
     }
   }
@@ -100,7 +100,7 @@ final class DirectEndpoints {
     List<Outlet> plugged = cables.plugInto(container, wanted);
     try {
       for (Outlet outlet : plugged) {
-        var unused =
+        var _ =
             endpoints.put(
                 owner + SEPARATOR + outlet.network(),
                 new EngineEndpoint(

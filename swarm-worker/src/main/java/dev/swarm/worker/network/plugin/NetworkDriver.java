@@ -47,7 +47,7 @@ final class NetworkDriver {
       throw new PluginCallException("swarm networks require IPv4: remove --ipv4=false");
     }
     String gateway = call.option(EngineNetwork.GATEWAY);
-    var unused =
+    var _ =
         networks
             .await()
             .put(

@@ -364,7 +364,7 @@ final class Descriptor implements AutoCloseable {
   @Override
   public void close() {
     if (fd >= 0) {
-      var unused = linux.call(Call.CLOSE, fd, 0, 0, 0, 0); // syncfs reports failed writes
+      var _ = linux.call(Call.CLOSE, fd, 0, 0, 0, 0); // syncfs reports failed writes
       fd = -1;
     }
   }

@@ -74,7 +74,7 @@ public final class ParentSnapshot {
       String writtenId = in.readUTF();
       int writtenOrigin = in.readByte();
       in.transferTo(OutputStream.nullOutputStream()); // verifies the checksum
-      id = Optional.of(writtenId).filter(unused -> writtenScope.equals(this.scope));
+      id = Optional.of(writtenId).filter(_ -> writtenScope.equals(this.scope));
       quiet = writtenOrigin == Origin.QUIET_VOLUME.code;
     } catch (IOException e) {
       LOG.debug("no usable list of saved files in {}: {}", file, Reason.of(e));

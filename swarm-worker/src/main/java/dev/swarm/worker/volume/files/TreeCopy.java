@@ -70,7 +70,7 @@ public final class TreeCopy implements AutoCloseable {
 
   private Optional<IOException> receive(Pipe.SourceChannel source) {
     try (source) {
-      var unused = receiver.receivePass(Channels.newInputStream(source));
+      var _ = receiver.receivePass(Channels.newInputStream(source));
       return Optional.empty();
     } catch (IOException e) {
       return Optional.of(e);
@@ -87,7 +87,7 @@ public final class TreeCopy implements AutoCloseable {
 
   @Override
   public void close() {
-    var unused = received.handle((result, error) -> true).join();
+    var _ = received.handle((result, error) -> true).join();
     sender.close();
     receiver.close();
   }

@@ -112,8 +112,7 @@ public final class TreeReceiver implements AutoCloseable {
         (entry, source) -> {
           list(entry.encode(), out);
           if (entry.kind() == Kind.FILE) {
-            var unused =
-                source.readBlocks((offset, data) -> list(manifest.block(offset, data), out));
+            var _ = source.readBlocks((offset, data) -> list(manifest.block(offset, data), out));
           }
         });
     out.writeInt(0);

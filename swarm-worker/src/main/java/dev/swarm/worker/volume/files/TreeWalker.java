@@ -181,7 +181,7 @@ final class TreeWalker {
       if (hasShrunk()) {
         return true;
       }
-      var unused = readBlocks((offset, block) -> block.position(block.limit()));
+      var _ = readBlocks((offset, block) -> block.position(block.limit()));
       return first.getValue() != Objects.requireNonNull(checksum).getValue() || hasShrunk();
     }
 

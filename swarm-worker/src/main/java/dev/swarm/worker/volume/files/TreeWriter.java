@@ -37,7 +37,7 @@ final class TreeWriter implements AutoCloseable {
 
   static TreeWriter open(Path emptyDirectory, Path scratchDirectory) throws IOException {
     try (Descriptor root = Descriptor.root(emptyDirectory)) {
-      root.list(unused -> {
+      root.list(_ -> {
         throw new IOException("cannot write to " + emptyDirectory + ": it is not empty");
       });
     }
@@ -205,7 +205,7 @@ final class TreeWriter implements AutoCloseable {
       parent.unlink(name, false);
     }
     if (entry.kind() == Kind.DIRECTORY) {
-      var unused = parent.makeDirectory(name);
+      var _ = parent.makeDirectory(name);
       return;
     }
     if (entry.kind() == Kind.SYMLINK) {

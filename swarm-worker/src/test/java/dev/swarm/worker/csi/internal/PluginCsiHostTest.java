@@ -95,7 +95,7 @@ class PluginCsiHostTest {
   void stop() {
     host.close();
     server.shutdownNow();
-    var unused = loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+    var _ = loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
   }
 
   @Test

@@ -88,17 +88,17 @@ class AttachmentEngineTest {
     docker.answer =
         request -> Optional.of(Reply.ok(request.is("GET", "/networks") ? former : "[]"));
 
-    var unused = done(attachments.prepare(attachment(), AssignmentSet.EMPTY));
+    var _ = done(attachments.prepare(attachment(), AssignmentSet.EMPTY));
 
     assertEquals("x-nx", done(attachments.place("t1")).network());
   }
 
   @Test
   void networkIsKeptWhileAttachmentReservesIt() {
-    var unused = done(attachments.prepare(attachment(), AssignmentSet.EMPTY));
-    var ignored = tasks.remove("another").toCompletableFuture().join();
+    var _ = done(attachments.prepare(attachment(), AssignmentSet.EMPTY));
+    var _ = tasks.remove("another").toCompletableFuture().join();
     assertEquals(List.of(), removedNetworks());
-    var unusedRemoval = attachments.remove("t1").toCompletableFuture().join();
+    var _ = attachments.remove("t1").toCompletableFuture().join();
     assertEquals(List.of("/networks/b1"), removedNetworks());
   }
 
@@ -121,7 +121,7 @@ class AttachmentEngineTest {
     assertFalse(over.isDone(), "its address would be given to another");
 
     docker.answer = this::answer;
-    var unused = done(attachments.await(attachment()));
+    var _ = done(attachments.await(attachment()));
   }
 
   private static Task bridgeAttachment(String id) {
@@ -143,7 +143,7 @@ class AttachmentEngineTest {
   @Test
   void stoppingABridgeAttachmentDisconnectsNoContainer() {
     listContainers("[{\"Id\": \"c2\", \"NetworkSettings\": {\"Networks\": {\"x\": {}}}}]");
-    var unused = done(attachments.stop(bridgeAttachment("t1")));
+    var _ = done(attachments.stop(bridgeAttachment("t1")));
     assertFalse(docker.requests.stream().anyMatch(request -> request.is("POST", "/networks/")));
   }
 
@@ -158,7 +158,7 @@ class AttachmentEngineTest {
     assertFalse(first.isDone());
 
     listContainers("[{\"Id\": \"c2\", \"Labels\": {\"com.docker.swarm.task.id\": \"web\"}}]");
-    var unused = done(attachments.await(bridgeAttachment("t1")));
+    var _ = done(attachments.await(bridgeAttachment("t1")));
   }
 
   /** Triggers enough further checks that earlier replies have been processed. */
@@ -173,7 +173,7 @@ class AttachmentEngineTest {
             }
             return answer.apply(request);
           };
-      var unused = attachments.await(attachment());
+      var _ = attachments.await(attachment());
       CompletableFuture.anyOf(listed, over).join();
     }
     docker.answer = answer;

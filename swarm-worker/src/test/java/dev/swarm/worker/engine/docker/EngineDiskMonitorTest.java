@@ -29,7 +29,7 @@ class EngineDiskMonitorTest {
   @BeforeEach
   void open(@TempDir Path directory) {
     config = directory.resolve("config.toml");
-    disk = new EngineDiskMonitor(unused -> space, config);
+    disk = new EngineDiskMonitor(_ -> space, config);
   }
 
   private List<String> lowAt(long freeMiB, long totalMiB) {

@@ -172,7 +172,7 @@ final class FakeDocker implements AutoCloseable {
   private static void write(SocketChannel connection, String text) throws IOException {
     ByteBuffer out = ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));
     while (out.hasRemaining()) {
-      var unused = connection.write(out);
+      var _ = connection.write(out);
     }
   }
 

@@ -88,7 +88,7 @@ final class HangingMountTest {
   private final class SharedLoop implements EventLoop {
     @Override
     public void execute(Runnable task) {
-      var unused = schedule(Duration.ZERO, task);
+      var _ = schedule(Duration.ZERO, task);
     }
 
     @Override
@@ -274,7 +274,7 @@ final class HangingMountTest {
   @Test
   void stopOfATaskWhoseStartHangsEndsItsContainer() throws Exception {
     Task stuck = withVolume("media", "nfs");
-    var unused = runUntil("/stuck/start", stuck);
+    var _ = runUntil("/stuck/start", stuck);
 
     CompletionStage<Unit> stopped = engine.stop(stuck);
     released.complete(null);

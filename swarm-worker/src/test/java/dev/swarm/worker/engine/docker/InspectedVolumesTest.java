@@ -131,12 +131,7 @@ class InspectedVolumesTest {
 
   private List<String> listed() {
     return new DockerVolumeStore(
-            api,
-            unused -> {},
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty())
+            api, _ -> {}, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty())
         .list().stream().map(VolumeStore.Volume::name).toList();
   }
 

@@ -51,7 +51,7 @@ final class InterruptionDetectorTest {
         .put("StartedAt", startYear + "-01-01T00:01:00Z")
         .put("FinishedAt", "2999-01-01T00:" + end + "Z")
         .put("ExitCode", code);
-    assertEquals(Optional.ofNullable(expected), explain(2999, "overlay", unused -> ""));
+    assertEquals(Optional.ofNullable(expected), explain(2999, "overlay", _ -> ""));
   }
 
   @ParameterizedTest
@@ -73,8 +73,7 @@ final class InterruptionDetectorTest {
       throws IOException {
     info.put("LiveRestoreEnabled", liveRestore);
 
-    assertEquals(
-        Optional.ofNullable(expected), explain(year, driver, unused -> others(0, otherEvents)));
+    assertEquals(Optional.ofNullable(expected), explain(year, driver, _ -> others(0, otherEvents)));
   }
 
   @ParameterizedTest
@@ -92,8 +91,7 @@ final class InterruptionDetectorTest {
   void aListingThatNewerEventsShortenedDoesNotProveARestart() throws IOException {
     AtomicInteger oldest = new AtomicInteger();
 
-    assertEquals(
-        Optional.empty(), explain(2999, "overlay", unused -> others(oldest.addAndGet(6), 250)));
+    assertEquals(Optional.empty(), explain(2999, "overlay", _ -> others(oldest.addAndGet(6), 250)));
   }
 
   /** The exit also seems to precede the boot, as after a step of the clock. */
@@ -103,7 +101,7 @@ final class InterruptionDetectorTest {
       int signal, @Nullable Interruption expected) throws IOException {
     assertEquals(
         Optional.ofNullable(expected),
-        explain(2001, "overlay", unused -> event("kill", "c1", signal) + event("die", "c1", 0)));
+        explain(2001, "overlay", _ -> event("kill", "c1", signal) + event("die", "c1", 0)));
   }
 
   private static String others(int first, int count) {

@@ -104,8 +104,7 @@ class LegacyBridgeMigrationTest {
     overlay.setId("nx").getSpecBuilder().getAnnotationsBuilder().setName("back");
     overlay.getDriverStateBuilder().setName("overlay");
 
-    var unused =
-        attachments.prepare(task.build(), AssignmentSet.EMPTY).toCompletableFuture().join();
+    var _ = attachments.prepare(task.build(), AssignmentSet.EMPTY).toCompletableFuture().join();
 
     assertEquals(
         List.of("back swarm"),

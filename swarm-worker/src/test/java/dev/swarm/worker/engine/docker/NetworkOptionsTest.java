@@ -50,7 +50,7 @@ class NetworkOptionsTest {
     docker = new FakeDocker(directory);
     docker.answer = request -> Optional.of(Reply.ok(answer(request)));
     api = new EngineApi(docker.address());
-    networks = new EngineNetworkManager(api, () -> "n1", unused -> Ipv4.parse("10.0.0.2"));
+    networks = new EngineNetworkManager(api, () -> "n1", _ -> Ipv4.parse("10.0.0.2"));
     task.getSpecBuilder().getContainerBuilder().setImage("busybox");
   }
 
@@ -99,7 +99,7 @@ class NetworkOptionsTest {
 
   private JsonNode create() {
     Task built = task.build();
-    var unused =
+    var _ =
         networks.joining(
             built,
             attachments -> new TaskContainerClient(api).create(built, List.of(), attachments));

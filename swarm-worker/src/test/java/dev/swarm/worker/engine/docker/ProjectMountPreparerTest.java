@@ -41,7 +41,7 @@ class ProjectMountPreparerTest {
         new ProjectMountPreparer(
             new DockerVolumeStore(
                 api,
-                unused -> {},
+                _ -> {},
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
@@ -102,7 +102,7 @@ class ProjectMountPreparerTest {
         .putLabels(ProjectLabels.ANONYMOUS, ProjectLabels.INHERITED);
     Object mounted = Files.getAttribute(data(ANONYMOUS), "fileKey");
     for (int attempt = 0; attempt < 2; attempt++) {
-      preparer.createWith(task.build(), images, unused -> {});
+      preparer.createWith(task.build(), images, _ -> {});
       assertEquals(mounted, Files.getAttribute(data("kept"), "fileKey"));
     }
   }
@@ -132,7 +132,7 @@ class ProjectMountPreparerTest {
             preparer.createWith(
                 task.build(),
                 images,
-                unused -> {
+                _ -> {
                   throw new EngineException("no space");
                 }));
     assertTrue(fills());

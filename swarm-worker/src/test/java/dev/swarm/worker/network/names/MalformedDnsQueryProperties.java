@@ -96,9 +96,7 @@ class MalformedDnsQueryProperties {
     return new DnsQueryHandler(
         () -> names,
         new UpstreamSelector(
-            (unused, ignored) -> List.of(),
-            new DnsDefaults(NOTHING, NOTHING, new VirtualTime()),
-            unused -> false),
+            (_, _) -> List.of(), new DnsDefaults(NOTHING, NOTHING, new VirtualTime()), _ -> false),
         new DnsForwarder(DnsForwarderTest.SOCKET_OPENER, random, Duration.ZERO),
         random);
   }

@@ -43,8 +43,7 @@ class UpstreamSelectorTest {
             /* ingress= */ false,
             internal);
     return new UpstreamSelector(
-            ConfiguredServers.from(
-                (unused, ignored) -> List.of(own), (unused, ignored) -> namespace),
+            ConfiguredServers.from((_, _) -> List.of(own), (_, _) -> namespace),
             new DnsDefaults(proc.directory(), directory.resolve("resolv.conf"), new VirtualTime()),
             RESOLVER::equals)
         .of(new Elsewhere("overlay", Ipv4.of("10.0.1.5"), List.of(shape))).stream()

@@ -223,7 +223,7 @@ class MalformedInputTest {
         TestTrees.directory(work),
         work,
         TreeWalker.Tolerance.NONE,
-        (unused, source) -> {
+        (_, source) -> {
           for (Entry entry : entries) {
             encoder.add(entry, source);
           }

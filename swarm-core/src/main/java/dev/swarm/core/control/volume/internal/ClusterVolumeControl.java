@@ -214,7 +214,7 @@ public final class ClusterVolumeControl {
           forgets
               ? ClusterVolumes.remove(volume)
               : ClusterVolumes.put(volume.state().toBuilder().setPendingDelete(true));
-      return Verdict.accept(List.of(change), unused -> RemoveVolumeResponse.getDefaultInstance());
+      return Verdict.accept(List.of(change), _ -> RemoveVolumeResponse.getDefaultInstance());
     };
   }
 
@@ -270,7 +270,7 @@ public final class ClusterVolumeControl {
   public static Verdict<GetVolumeResponse> get(Snapshot state, GetVolumeRequest request) {
     return find(state, request.getVolumeId())
         .map(found -> GetVolumeResponse.newBuilder().setVolume(shown(found)).build())
-        .map(response -> Verdict.accept(List.of(), unused -> response))
+        .map(response -> Verdict.accept(List.of(), _ -> response))
         .orElseGet(() -> Verdict.reject(Refuse.notFound("volume", request.getVolumeId())));
   }
 

@@ -72,7 +72,7 @@ public final class NodeDns {
 
   /** Answers from the saved network state, and then ends the stand-in. */
   public void resume(NetworkView saved, NodeId node) {
-    var unused =
+    var _ =
         serve(saved, node, DnsStandIn.read(handoverFile).orElse(DnsHandover.getDefaultInstance()))
             .thenRun(() -> DnsStandIn.delete(handoverFile));
   }
