@@ -117,7 +117,10 @@ final class EngineOutageIT {
   }
 
   private void signalEngine(String signal) {
-    ExternalCommands.run(List.of("kill", signal, Long.toString(worker.engine().pid()))).ok();
+    // The engine's parent, nsenter, stops when its child does, and needs its own signal to continue.
+    ProcessHandle engine = ProcessHandle.of(worker.engine().pid()).orElseThrow();
+    long parent = engine.parent().orElseThrow().pid();
+    ExternalCommands.run(List.of("kill", signal, "" + engine.pid(), "" + parent)).ok();
   }
 
   private String run(String line) {
