@@ -5,7 +5,6 @@ import dev.swarm.compose.YamlValue.Mapping;
 import dev.swarm.compose.internal.build.BuiltImages;
 import dev.swarm.compose.internal.build.ConcurrentSteps;
 import dev.swarm.compose.internal.build.ImageIdFile;
-import dev.swarm.compose.internal.build.LayerCache;
 import dev.swarm.compose.internal.build.LocalCommands;
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.docker.ImageReference;
@@ -460,8 +459,7 @@ final class ProjectImages {
           LocalCommands.docker(
               loading(words),
               Map.of(BUILDER, ""),
-              new LayerContext(base, embeddedIn(name), binds, LayerCache.of(System.getenv()))
-                  ::write,
+              new LayerContext(base, embeddedIn(name), binds)::write,
               output);
         };
     ImageIdFile.capture(build, build).ifPresent(id -> built.record(List.of(image), id));
@@ -493,9 +491,7 @@ final class ProjectImages {
             binds,
             line -> {});
     InspectedImage after = built.inspect(List.of(rebuilt), cluster.json()).getFirst();
-    int mounts = embeddedIn(name).size();
-    return after.differsOnlyInLastLayers(
-            LayerContext.layersIn(after, mounts), before, LayerContext.layersIn(before, mounts))
+    return after.differsOnlyInLastLayers(before, embeddedIn(name).size())
         ? Optional.of(cluster.push(pushedName(name), after))
         : Optional.empty();
   }

@@ -9,7 +9,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -87,22 +86,14 @@ public final class InspectedImage extends ImageSource {
     return !Collections.disjoint(layers(details), layers(other.details));
   }
 
-  /** Whether both images have the same layers, apart from the given numbers of last ones. */
-  public boolean differsOnlyInLastLayers(int count, InspectedImage other, int otherCount) {
+  /** Whether both images have the same layers, apart from the last {@code count}. */
+  public boolean differsOnlyInLastLayers(InspectedImage other, int count) {
     List<?> own = layers(details);
     List<?> others = layers(other.details);
     int common = own.size() - count;
     return common >= 0
-        && common == others.size() - otherCount
+        && own.size() == others.size()
         && own.subList(0, common).equals(others.subList(0, common));
-  }
-
-  public Optional<String> label(String key) {
-    return details.get("Config") instanceof Map<?, ?> config
-            && config.get("Labels") instanceof Map<?, ?> labels
-            && labels.get(key) instanceof String value
-        ? Optional.of(value)
-        : Optional.empty();
   }
 
   /** Returns a platform such as {@code linux/arm/v7}. */
