@@ -117,7 +117,8 @@ final class EngineOutageIT {
   }
 
   private void signalEngine(String signal) {
-    // The engine's parent, nsenter, stops when its child does, and needs its own signal to continue.
+    // The engine's parent, nsenter, stops when its child does, and needs its own signal to
+    // continue.
     ProcessHandle engine = ProcessHandle.of(worker.engine().pid()).orElseThrow();
     long parent = engine.parent().orElseThrow().pid();
     ExternalCommands.run(List.of("kill", signal, "" + engine.pid(), "" + parent)).ok();
