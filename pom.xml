@@ -80,8 +80,9 @@
     <kotlinx-collections.version>0.5.2</kotlinx-collections.version>
     <pcollections.version>5.0.0</pcollections.version>
     <guava.version>33.8.0-android</guava.version>
-    <ratis-thirdparty.version>1.1.2</ratis-thirdparty.version>
-    <ratis.version>3.3.1</ratis.version>
+    <ratis-thirdparty.version>1.1.0</ratis-thirdparty.version>
+    <!-- 3.3.1 stops the log if its write of the voters fails, which also happens on a healthy disk. -->
+    <ratis.version>3.3.0</ratis.version>
     <jetty.version>12.1.16</jetty.version>
     <jackson.version>2.23.1</jackson.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
@@ -758,8 +759,9 @@
                   <arg>--should-stop=ifError=FLOW</arg>
                   <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
                   <!-- Switched off: identity of shared immutable values is what the store compares by; numbers
-                       of enums and arrays in records are met on the wire; the rest is taste. -->
-                  <arg>-Xplugin:ErrorProne ${lint.checks} -XepExcludedPaths:${lint.excluded} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:ReferenceEquality:OFF -Xep:IdentityHashMapUsage:OFF -Xep:EnumOrdinal:OFF -Xep:ArrayRecordComponent:OFF -Xep:ImmutableEnumChecker:OFF -Xep:AddressSelection:OFF -Xep:StringSplitter:OFF -Xep:StringConcatToTextBlock:OFF -Xep:ListRemoveAmbiguous:OFF -Xep:JdkObsolete:OFF -Xep:AvoidCommonTypeNames:OFF -Xep:VoidUsed:OFF -Xep:UndefinedEquals:OFF -Xep:InlineMeSuggester:OFF</arg>
+                       of enums and arrays in records are met on the wire; no caller changes a returned
+                       collection; the rest is taste. -->
+                  <arg>-Xplugin:ErrorProne ${lint.checks} -XepExcludedPaths:${lint.excluded} -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:ReferenceEquality:OFF -Xep:IdentityHashMapUsage:OFF -Xep:EnumOrdinal:OFF -Xep:ArrayRecordComponent:OFF -Xep:ImmutableEnumChecker:OFF -Xep:AddressSelection:OFF -Xep:StringSplitter:OFF -Xep:StringConcatToTextBlock:OFF -Xep:ListRemoveAmbiguous:OFF -Xep:JdkObsolete:OFF -Xep:AvoidCommonTypeNames:OFF -Xep:VoidUsed:OFF -Xep:UndefinedEquals:OFF -Xep:InlineMeSuggester:OFF -Xep:MixedMutabilityReturnType:OFF</arg>
                   <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
                   <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
                   <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>

@@ -58,7 +58,7 @@ class ProjectDeployTest {
     cluster.planned.setImportNode("one");
     assertTrue(deploy().planNotes().getFirst().contains("filled with the local files"));
     assertEquals(Map.of(), cluster.created);
-    var unused = deploy().prepare();
+    var _ = deploy().prepare();
     assertEquals(Set.of("app_dir-data", "app_dir-missing"), cluster.created.keySet());
   }
 
@@ -66,7 +66,7 @@ class ProjectDeployTest {
   void volumeWithoutARecordGetsNothingAndCausesAWarning() throws IOException {
     cluster.listing.addCopiesBuilder().setName("app_dir-data").setNodeName("one");
     ProjectDeploy deploy = deploy();
-    var unused = deploy.prepare();
+    var _ = deploy.prepare();
     assertEquals(Set.of("app_dir-missing"), cluster.created.keySet());
     assertLinesMatch(
         List.of("./data: local edits are not sent.*--send ./data.*--skip ./data.*"),
@@ -75,7 +75,7 @@ class ProjectDeployTest {
 
   @Test
   void unreachableVolumeFailsTheDeployUnlessItIsSkippedOrItsNodeIsOld() throws IOException {
-    var unused = deploy();
+    var _ = deploy();
     FakeProjectCluster broken =
         new FakeProjectCluster() {
           @Override

@@ -467,7 +467,7 @@ class GrpcAuthorizationTest {
             .setType(MethodType.UNARY)
             .build();
     try {
-      byte[] unused =
+      byte[] _ =
           ClientCalls.blockingUnaryCall(
               channel, raw, CallOptions.DEFAULT.withDeadlineAfter(30, TimeUnit.SECONDS), message);
       return Status.OK;

@@ -69,7 +69,7 @@ class ProjectEditsTest {
   }
 
   private void up(List<String> send, List<String> skip) throws IOException {
-    var unused =
+    var _ =
         cluster.up(
             folder,
             new ProjectOptions(
@@ -83,7 +83,7 @@ class ProjectEditsTest {
   void editsArriveAndTheTasksWritesStay() throws IOException {
     ComposeFixture.write(
         local, "== edited\n1\n== theirs\n1\n== old/gone\n1\n== was-file\n1\n== was-dir/a\n1");
-    var unused = cluster.up(folder);
+    var _ = cluster.up(folder);
     ComposeFixture.write(volume, "== theirs\ntask\n== old/upload\ntask");
     Files.setPosixFilePermissions(
         volume.resolve("edited"), PosixFilePermissions.fromString("rw-rw----"));
@@ -112,7 +112,7 @@ class ProjectEditsTest {
   @Test
   void conflictChangesNothingUntilTheUserChooses() throws IOException {
     ComposeFixture.write(local, "== a\n1\n== b\n1\n== c\n1");
-    var unused = cluster.up(folder);
+    var _ = cluster.up(folder);
     ComposeFixture.write(volume, "== a\ntask\n== b\ntask");
     ComposeFixture.write(local, "== a\n2\n== b\n2\n== c\n2");
     assertTrue(
@@ -126,7 +126,7 @@ class ProjectEditsTest {
 
   @Test
   void directoryThatWasEmptyIsDataUntilTheUserSendsIt() throws IOException {
-    var unused = cluster.up(folder);
+    var _ = cluster.up(folder);
     ComposeFixture.write(local, "== rows\nlocal");
     assertLinesMatch(
         List.of("./code differs .* ./code/rows.* not sent.*"), cluster.up(folder).warnings());
@@ -152,7 +152,7 @@ class ProjectEditsTest {
   @Test
   void editNeverLeavesTheVolume() throws IOException {
     ComposeFixture.write(local, "== dir/a\n1");
-    var unused = cluster.up(folder);
+    var _ = cluster.up(folder);
     Path outside = Files.move(volume.resolve("dir"), folder.resolve("outside"));
     Files.createSymbolicLink(volume.resolve("dir"), outside);
     ComposeFixture.write(local, "== dir/a\n2");
@@ -217,7 +217,7 @@ class ProjectEditsTest {
   void randomEditsNeverOverwriteAWrite(long seed) throws IOException {
     Random random = new Random(seed);
     ComposeFixture.write(local, "== keep\n1");
-    var unused = cluster.up(folder);
+    var _ = cluster.up(folder);
     Map<String, String> sent = content(local);
     for (int step = 0; step < 25; step++) {
       for (Path root : List.of(local, random.nextBoolean() ? local : volume)) {
@@ -265,7 +265,7 @@ class ProjectEditsTest {
   @Test
   void directoryModeIsSentIfThisCheckoutChangedItAndNoTaskHas() throws IOException {
     ComposeFixture.write(local, "== uploads/a\n1\n== cache/a\n1");
-    var unused = cluster.up(folder);
+    var _ = cluster.up(folder);
     chmod(volume.resolve("cache"), "rwx------");
     assertEquals(List.of("web: unchanged"), cluster.up(folder).changes());
 

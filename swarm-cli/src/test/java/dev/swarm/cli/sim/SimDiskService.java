@@ -155,7 +155,7 @@ final class SimDiskService {
           DriverResult result =
               failing.contains(name) || isFlaky(8)
                   ? DriverCalls.failure(Failure.REFUSED, "the quota is exceeded")
-                  : carryOut(name, call);
+                  : carryOut(call);
           simulation.note(
               "%s %s %s %s"
                   .formatted(call.getKind(), name, call.getDriverNodeId(), result.getError()));
@@ -165,7 +165,7 @@ final class SimDiskService {
         });
   }
 
-  private DriverResult carryOut(String name, DriverCall call) {
+  private DriverResult carryOut(DriverCall call) {
     Optional<Disk> disk = withId(call.getInfo().getVolumeId());
     return switch (call.getKind()) {
       case CREATE -> create(Disks.name(call.getSpec()), call.getSpec());

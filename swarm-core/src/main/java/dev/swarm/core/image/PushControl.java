@@ -193,7 +193,7 @@ public final class PushControl {
    * must have a task that needs the blob.
    */
   public static Optional<String> readableBlob(Snapshot state, NodeId node, GetBlobRequest request) {
-    return blob(state, request).filter(unused -> needs(state, node, request.getImage()));
+    return blob(state, request).filter(_ -> needs(state, node, request.getImage()));
   }
 
   /** Returns the digest of the requested blob, if the image exists and has that blob. */

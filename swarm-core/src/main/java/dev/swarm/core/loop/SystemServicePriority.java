@@ -62,7 +62,7 @@ final class SystemServicePriority {
   private static boolean assignsAny(Plan plan) {
     for (Command command : plan.commands()) {
       if (command instanceof Command.Make(Change.AssignTask change, Cause cause)
-          || command instanceof Command.Draw(Command.Placed drawing, Cause unused)) {
+          || command instanceof Command.Draw(Command.Placed drawing, Cause _)) {
         return true;
       }
     }
@@ -78,7 +78,7 @@ final class SystemServicePriority {
         if (task != null && !isSystem(snapshot, task.serviceId())) {
           nodes.add(assign.node());
         }
-      } else if (command instanceof Command.Draw(Command.Placed placed, Cause unused)
+      } else if (command instanceof Command.Draw(Command.Placed placed, Cause _)
           && !isSystem(snapshot, placed.create().service())) {
         nodes.add(placed.assign().node());
       }

@@ -188,9 +188,9 @@ final class Rescheduler {
   private void adopt(Command command) {
     if (command instanceof Command.Make(Change.AssignTask assign, Cause cause)) {
       Optional.ofNullable(moves.get(assign.id())).ifPresent(move -> carryOut(move, assign));
-    } else if (command instanceof Command.Make(Change.PutNode change, Cause unused)) {
+    } else if (command instanceof Command.Make(Change.PutNode change, Cause _)) {
       plan.add(command);
-    } else if (command instanceof Command.Draw(ClusterVolumeClaim claim, Cause unused)) {
+    } else if (command instanceof Command.Draw(ClusterVolumeClaim claim, Cause _)) {
       claims.put(claim.task().id(), claim);
     }
   }

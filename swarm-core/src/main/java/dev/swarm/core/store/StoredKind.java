@@ -60,6 +60,11 @@ public final class StoredKind<T> {
     }
   }
 
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return this == other;
+  }
+
   /** Unlike the identity hash, this gives a table of kinds the same order in every process. */
   @Override
   public int hashCode() {

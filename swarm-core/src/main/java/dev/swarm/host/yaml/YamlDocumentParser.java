@@ -64,7 +64,9 @@ public final class YamlDocumentParser {
     LoadSettings settings =
         LoadSettings.builder()
             .setSchema(new NoMergeKeySchema())
+            // Callers report such keys, with their lines.
             .setAllowDuplicateKeys(true)
+            .setAllowNonScalarKeys(true)
             // Callers limit the size of the text and the expansion of aliases.
             .setMaxAliasesForCollections(Integer.MAX_VALUE)
             .setCodePointLimit(Integer.MAX_VALUE)

@@ -117,7 +117,7 @@ public class NetworkBenchmark {
     for (int i = 0; i < NODES; i++) {
       NodeId node = new NodeId(BenchmarkClusters.id('n', i));
       SubscribedNode subscribedNode = new SubscribedNode(node);
-      Cancellable unused =
+      Cancellable _ =
           dispatcher.session(
               node,
               "192.0.%d.%d".formatted(i >> 8, i & 255),
@@ -207,7 +207,7 @@ public class NetworkBenchmark {
 
     @Override
     public void next(SessionMessage message) {
-      Cancellable unused =
+      Cancellable _ =
           dispatcher.follow(
               node,
               FollowRequest.newBuilder().setSessionId(message.getSessionId()).build(),

@@ -114,7 +114,7 @@ final class TaskDrainTracker {
       return;
     }
     fresh.forEach(one -> leaving.put(one.task(), one));
-    Cancellable unused =
+    Cancellable _ =
         events.schedule(
             DRAIN_TIMEOUT, () -> notifyDrained(fresh.stream().filter(this::isAwaited).toList()));
   }
@@ -131,7 +131,7 @@ final class TaskDrainTracker {
     if (!checkScheduled && !leaving.isEmpty()) {
       checkScheduled = true;
       Duration delay = BATCH_DELAY.plusNanos(DELAY_NANOS_EACH * (leaving.size() + feeds.size()));
-      Cancellable unused = events.schedule(delay, this::check);
+      Cancellable _ = events.schedule(delay, this::check);
     }
   }
 
@@ -164,7 +164,7 @@ final class TaskDrainTracker {
     send(free.stream().filter(one -> !one.proxied()).toList());
     List<DrainingTask> proxied = free.stream().filter(DrainingTask::proxied).toList();
     if (!proxied.isEmpty()) {
-      Cancellable unused = events.schedule(PROXY_DELAY, () -> send(proxied));
+      Cancellable _ = events.schedule(PROXY_DELAY, () -> send(proxied));
     }
   }
 

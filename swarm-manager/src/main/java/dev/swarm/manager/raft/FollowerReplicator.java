@@ -406,7 +406,7 @@ final class FollowerReplicator extends LogAppenderBase {
       Runnable first,
       Consumer<R> handle,
       Consumer<Throwable> fail) {
-    CompletableFuture<R> unused =
+    CompletableFuture<R> _ =
         future.whenComplete((reply, failure) -> {
           if (failure == null) {
             getFollower().updateLastRpcResponseTime();

@@ -82,7 +82,7 @@ final class RaftReplica {
     cacheEviction = takeEvictionThread(division.getRaftLog());
     new EarlyElectionTrigger(server, division, transport, options.electionTimeoutMin())
         .watch(executors.timer());
-    CompletableFuture<Void> unused = state.failure().thenAccept(this::stopAfterFailure);
+    CompletableFuture<Void> _ = state.failure().thenAccept(this::stopAfterFailure);
     CompletableFuture<Void> unusedFuture =
         state
             .end()
@@ -260,7 +260,7 @@ final class RaftReplica {
       LOG.warn(
           "Raft entry {} was not written to disk in time: this manager is giving up leadership",
           log.getFlushIndex());
-      CompletableFuture<Void> unused =
+      CompletableFuture<Void> _ =
           members
               .transfer("")
               .whenComplete((done, failure) -> {

@@ -276,7 +276,7 @@ final class RaftService extends RaftGrpc.RaftImplBase {
         observer,
         () -> {
           RaftServer raft = server.get().orElseThrow(RaftService::closed);
-          CompletableFuture<?> unused =
+          CompletableFuture<?> _ =
               call.to(raft)
                   .whenComplete((result, failure) -> {
                     if (failure != null) {

@@ -131,7 +131,7 @@ final class RatisRequestTracker {
               () -> outcomes.execute(() -> expire(result, timeout)),
               timeout.toMillis(),
               TimeUnit.MILLISECONDS);
-      CompletableFuture<Void> unused =
+      CompletableFuture<Void> _ =
           result.whenComplete((done, failure) -> {
             inFlight.remove(key);
             late.cancel(false);

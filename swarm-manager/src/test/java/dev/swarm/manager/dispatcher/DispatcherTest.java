@@ -117,7 +117,7 @@ class DispatcherTest {
   }
 
   private void afterCommitDelay(Runnable work) {
-    Cancellable unused = time.schedule(commitDelay, work);
+    Cancellable _ = time.schedule(commitDelay, work);
   }
 
   private ReplicatedLog failingOnRequest(ReplicatedLog working) {
@@ -169,14 +169,14 @@ class DispatcherTest {
 
   private RecordingReceiver<SessionMessage> register(NodeId node, SessionRequest request) {
     RecordingReceiver<SessionMessage> session = new RecordingReceiver<>();
-    Cancellable unused = dispatcher.session(node, "192.0.2.9", request, session);
+    Cancellable _ = dispatcher.session(node, "192.0.2.9", request, session);
     time.pass(SOON);
     return session;
   }
 
   private RecordingReceiver<AssignmentsMessage> assignments(NodeId node, String session) {
     RecordingReceiver<AssignmentsMessage> stream = new RecordingReceiver<>();
-    Cancellable unused =
+    Cancellable _ =
         dispatcher.assignments(
             node, AssignmentsRequest.newBuilder().setSessionId(session).build(), stream);
     time.pass(SOON);
@@ -238,7 +238,7 @@ class DispatcherTest {
         .setName("container");
     String session = sessionId(register(NODE, daemon.build()));
     time.pass(Duration.ofMinutes(1));
-    var unused = result(heartbeat(NODE, session));
+    var _ = result(heartbeat(NODE, session));
 
     CompletionStage<?> whileAlive = dispatcher.returned();
     time.pass(Duration.ofMinutes(1));
@@ -533,7 +533,7 @@ class DispatcherTest {
     }
     commit(others.stream().map(DispatcherTest::node).toList());
     for (NodeId other : others) {
-      Cancellable unused =
+      Cancellable _ =
           dispatcher.session(
               other, "192.0.2.9", SessionRequest.getDefaultInstance(), new RecordingReceiver<>());
     }
@@ -560,7 +560,7 @@ class DispatcherTest {
     register(NODE);
     register(OTHER);
     for (int i = 0; i < others.size(); i++) {
-      Cancellable unused =
+      Cancellable _ =
           dispatcher.session(
               others.get(i),
               "192.0.2.9",
@@ -585,7 +585,7 @@ class DispatcherTest {
     commit(others.stream().map(DispatcherTest::node).toList());
     succeed(SOON);
     for (NodeId other : others) {
-      Cancellable unused =
+      Cancellable _ =
           dispatcher.session(
               other, "192.0.2.9", SessionRequest.getDefaultInstance(), new RecordingReceiver<>());
     }

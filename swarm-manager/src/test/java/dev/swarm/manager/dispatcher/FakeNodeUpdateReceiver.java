@@ -80,7 +80,7 @@ final class FakeNodeUpdateReceiver implements StreamReceiver<NodeUpdate> {
 
   FakeNodeUpdateReceiver connect() {
     SessionRequest.Builder request = SessionRequest.newBuilder().setDescription(description());
-    Cancellable unused =
+    Cancellable _ =
         fixture.dispatcher.session(
             node,
             addr,

@@ -53,7 +53,7 @@ class StopHooksTest {
                   })) {
         engine.start(TASK);
         CompletableFuture<Exit> exit = engine.await(TASK).toCompletableFuture();
-        try (Socket unused = server.accept()) {
+        try (Socket _ = server.accept()) {
           stop.accept(engine);
           assertFalse(exit.get(1, TimeUnit.MINUTES).failure().startsWith("java.net"));
         }

@@ -34,8 +34,8 @@ final class MissingStorageIT {
         command: sleep 9999
         deploy: {update_config: {monitor: 10ms}}
       services:
-        db: {<<: *service, volumes: ["%1$s/db:/data"]}
-        reader: {<<: *service, volumes: ["%1$s:/data:ro"]}
+        db: {<<: *service, volumes: ["DISK/db:/data"]}
+        reader: {<<: *service, volumes: ["DISK:/data:ro"]}
         bound: {<<: *service, volumes: ["bound:/data"]}
       volumes:
         bound: {external: true}
@@ -68,7 +68,7 @@ final class MissingStorageIT {
     manager.daemon().with(DockerEngine.PREFER_OFFLINE_IMAGE, "1");
     manager.engine().of(EngineKind.STOCK); // it sees the host's later mounts
     SwarmDriver swarm = SwarmSetup.start(manager);
-    ComposeFixture.write(project, ON_DISK.formatted(disk));
+    ComposeFixture.write(project, ON_DISK.replace("DISK", disk.toString()));
     shell.run("truncate -s 32M ../disk.img; mkfs.ext4 -q ../disk.img; mkdir " + disk).ok();
     shell.run(mount + "; cd " + disk + "; mkdir db bound; echo rows >db/file; sync -f db").ok();
     shell

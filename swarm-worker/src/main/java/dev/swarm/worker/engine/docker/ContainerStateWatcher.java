@@ -156,7 +156,7 @@ final class ContainerStateWatcher implements AutoCloseable {
   }
 
   private void endWaitsForGoneProcesses() {
-    for (Waiter waiter : waiters) {
+    for (Waiter waiter : List.copyOf(waiters)) {
       if (waiter.process.filter(known -> !known.isAlive()).isPresent() && waiters.remove(waiter)) {
         waiter.future.completeExceptionally(
             new EngineException(Interruption.ENGINE_SHUTDOWN.error()));

@@ -144,16 +144,20 @@ public final class TreePatcher implements AutoCloseable {
               .setUid(status.uid())
               .setGid(status.gid())
               .setStamp(status.changeNanos());
-      if (status.kind() == Entry.Kind.FILE) {
-        Optional<ByteString> assumed = assumedDigest.apply(status);
-        state.setKind(Kind.FILE).setSize(status.size());
-        state.setContent(assumed.isPresent() ? assumed.get() : digest(pinned));
-      } else if (status.kind() == Entry.Kind.SYMLINK) {
-        state.setKind(Kind.SYMLINK).setContent(ByteString.copyFrom(pinned.readLink(), ISO_8859_1));
-      } else if (status.kind() == Entry.Kind.DIRECTORY) {
-        state.setKind(Kind.DIRECTORY);
-      } else {
-        return OTHER;
+      switch (status.kind()) {
+        case FILE -> {
+          Optional<ByteString> assumed = assumedDigest.apply(status);
+          state.setKind(Kind.FILE).setSize(status.size());
+          state.setContent(assumed.isPresent() ? assumed.get() : digest(pinned));
+        }
+        case SYMLINK ->
+            state
+                .setKind(Kind.SYMLINK)
+                .setContent(ByteString.copyFrom(pinned.readLink(), ISO_8859_1));
+        case DIRECTORY -> state.setKind(Kind.DIRECTORY);
+        case null, default -> {
+          return OTHER;
+        }
       }
       return state.build();
     }

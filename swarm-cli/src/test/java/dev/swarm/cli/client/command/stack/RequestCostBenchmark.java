@@ -27,9 +27,6 @@ final class RequestCostBenchmark {
   private static final int ROUNDS = 100;
   private static final int STACKS = 40;
   private static final int PLAN_HAS_CHANGES = 2;
-  private static final String CREATE_PENDING =
-      "service create -d --no-resolve-image --name=stuck%1$d --constraint=node.labels.missing==true"
-          + " --mount=source=stuck%1$d,target=/data busybox";
 
   private final Path directory;
 
@@ -73,12 +70,18 @@ final class RequestCostBenchmark {
         deploy(cluster, "small" + i, file(3, true));
       }
       Map<String, Double> millis = new LinkedHashMap<>();
-      String update = "service update -d --env-add=A=B small%d_s%d";
       millis.put(
-          "service update", cpuMillis(ROUNDS, i -> run(cluster, update.formatted(i / 3, i % 3))));
-      String scale = "service scale -d small%d_s%d=0";
+          "service update",
+          cpuMillis(
+              ROUNDS,
+              i ->
+                  run(
+                      cluster,
+                      "service update -d --env-add=A=B small%d_s%d".formatted(i / 3, i % 3))));
       millis.put(
-          "service scale", cpuMillis(ROUNDS, i -> run(cluster, scale.formatted(i / 3, i % 3))));
+          "service scale",
+          cpuMillis(
+              ROUNDS, i -> run(cluster, "service scale -d small%d_s%d=0".formatted(i / 3, i % 3))));
       millis.put("stack rm", cpuMillis(STACKS, i -> run(cluster, "stack rm small" + i)));
       return millis;
     }
@@ -88,7 +91,10 @@ final class RequestCostBenchmark {
     try (StackTestCluster cluster = newCluster()) {
       deploy(cluster, "app", file(20, false));
       for (int i = 0; i < pending; i++) {
-        run(cluster, CREATE_PENDING.formatted(i));
+        run(
+            cluster,
+            "service create -d --no-resolve-image --constraint=node.labels.missing==true"
+                + " --name=stuck%1$d --mount=source=stuck%1$d,target=/data busybox".formatted(i));
       }
       String planned = file(3, true);
       String plan = "stack plan --resolve-image=never -c - new";
