@@ -70,7 +70,10 @@ final class EngineOutageIT {
   @FullSuiteOnly
   void hungEngineGivesUpOnlyStatelessReplicas() {
     startServicesOnWorker();
-    assertOnlyWebMoves(() -> signalEngine("-STOP"), () -> signalEngine("-CONT"));
+    ProcessHandle engine = ProcessHandle.of(worker.engine().pid()).orElseThrow();
+    // The engine's parent, nsenter, stops itself when its child stops. Continuing it resumes both.
+    ProcessHandle parent = engine.parent().orElseThrow();
+    assertOnlyWebMoves(() -> signal("-STOP", engine), () -> signal("-CONT", parent));
   }
 
   private void assertOnlyWebMoves(Runnable fault, Runnable repair) {
@@ -116,12 +119,8 @@ final class EngineOutageIT {
     return run("service ps -q " + service);
   }
 
-  private void signalEngine(String signal) {
-    // The engine's parent, nsenter, stops when its child does, and needs its own signal to
-    // continue.
-    ProcessHandle engine = ProcessHandle.of(worker.engine().pid()).orElseThrow();
-    long parent = engine.parent().orElseThrow().pid();
-    ExternalCommands.run(List.of("kill", signal, "" + engine.pid(), "" + parent)).ok();
+  private static void signal(String signal, ProcessHandle process) {
+    ExternalCommands.run(List.of("kill", signal, Long.toString(process.pid()))).ok();
   }
 
   private String run(String line) {
