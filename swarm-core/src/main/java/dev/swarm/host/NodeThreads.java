@@ -27,10 +27,6 @@ public final class NodeThreads {
     virtual = true;
   }
 
-  public static boolean areVirtual() {
-    return virtual;
-  }
-
   public static ThreadFactory factory(String name) {
     return (virtual ? Thread.ofVirtual() : Thread.ofPlatform().daemon()).name(name).factory();
   }

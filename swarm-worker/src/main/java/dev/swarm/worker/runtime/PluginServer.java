@@ -1,9 +1,9 @@
 package dev.swarm.worker.runtime;
 
 import dev.swarm.core.port.Reason;
-import dev.swarm.host.NodeThreads;
 import dev.swarm.host.SocketFile;
 import dev.swarm.worker.http.ClientConnections;
+import dev.swarm.worker.http.RequestThreads;
 import dev.swarm.worker.network.plugin.NetworkPlugin;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -11,9 +11,6 @@ import org.eclipse.jetty.http.HttpCompliance;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.unixdomain.server.UnixDomainServerConnector;
-import org.eclipse.jetty.util.thread.QueuedThreadPool;
-import org.eclipse.jetty.util.thread.ThreadPool;
-import org.eclipse.jetty.util.thread.VirtualThreadPool;
 
 /** The HTTP server for the engine's calls to the network plugin, on an owner-only Unix socket. */
 final class PluginServer {
@@ -35,7 +32,7 @@ final class PluginServer {
   static PluginServer at(Path socket, NetworkPlugin plugin) throws IOException {
     SocketFile file = new SocketFile(socket, "--engine-plugins");
     file.makeWay();
-    Server server = new Server(threads());
+    Server server = new Server(RequestThreads.platform("swarm-plugin"));
     connector(server).setUnixDomainPath(socket);
     PluginServer running = start(server, plugin);
     try {
@@ -49,7 +46,7 @@ final class PluginServer {
 
   /** Serves on the listening socket that this process was given as its standard input. */
   static PluginServer onStandardInput(NetworkPlugin plugin) throws IOException {
-    Server server = new Server(threads());
+    Server server = new Server(RequestThreads.platform("swarm-plugin"));
     connector(server).setInheritChannel(true);
     return start(server, plugin);
   }
@@ -92,16 +89,5 @@ final class PluginServer {
     } catch (Exception e) {
       throw new IOException("the network driver plugin did not stop: " + Reason.of(e), e);
     }
-  }
-
-  private static ThreadPool threads() {
-    if (NodeThreads.areVirtual()) {
-      return new VirtualThreadPool();
-    }
-    QueuedThreadPool pool = new QueuedThreadPool();
-    pool.setName("swarm-plugin");
-    pool.setMinThreads(1);
-    pool.setDaemon(true);
-    return pool;
   }
 }

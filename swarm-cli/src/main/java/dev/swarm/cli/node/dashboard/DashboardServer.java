@@ -7,6 +7,7 @@ import dev.swarm.cli.node.engineapi.http.SignInAudit;
 import dev.swarm.cli.node.engineapi.http.TlsCertificateFiles;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.IdSource;
+import dev.swarm.worker.http.RequestThreads;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -22,7 +23,6 @@ import org.eclipse.jetty.server.NetworkConnectionLimit;
 import org.eclipse.jetty.server.SecureRequestCustomizer;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
-import org.eclipse.jetty.util.thread.VirtualThreadPool;
 
 /** The HTTP server of the web dashboard. */
 public final class DashboardServer implements AutoCloseable {
@@ -58,7 +58,7 @@ public final class DashboardServer implements AutoCloseable {
     if (tls.isEmpty() && !address.getAddress().isLoopbackAddress()) {
       throw new IllegalArgumentException("a dashboard on a non-loopback address requires TLS");
     }
-    Server server = new Server(new VirtualThreadPool());
+    Server server = new Server(RequestThreads.virtual());
     HttpConfiguration configuration = new HttpConfiguration();
     configuration.setSendServerVersion(false);
     // Disables Jetty's SNI host check: the security filter checks the host, with a clearer error.

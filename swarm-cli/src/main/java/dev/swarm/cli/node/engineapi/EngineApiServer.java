@@ -22,6 +22,7 @@ import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.IdSource;
 import dev.swarm.host.SocketFile;
 import dev.swarm.worker.http.ClientConnections;
+import dev.swarm.worker.http.RequestThreads;
 import io.grpc.Channel;
 import io.grpc.Context;
 import java.io.IOException;
@@ -52,13 +53,12 @@ import org.eclipse.jetty.unixdomain.server.UnixDomainServerConnector;
 import org.eclipse.jetty.util.HostPort;
 import org.eclipse.jetty.util.component.LifeCycle;
 import org.eclipse.jetty.util.ssl.SslContextFactory;
-import org.eclipse.jetty.util.thread.VirtualThreadPool;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * HTTP server for the swarm part of the Docker Engine API, on any number of unix sockets and TCP
- * addresses. Each request runs on a virtual thread of its own.
+ * addresses. Each request runs on a thread of its own.
  */
 public final class EngineApiServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(EngineApiServer.class);
@@ -166,8 +166,7 @@ public final class EngineApiServer implements AutoCloseable {
       Clock clock,
       Optional<LocalEngineClient> engine)
       throws IOException {
-    // Platform threads would proxy slightly faster, but each open stream would occupy one.
-    Server server = new Server(new VirtualThreadPool());
+    Server server = new Server(RequestThreads.platform("swarm-api"));
     Context.CancellableContext serving = Context.ROOT.withCancellation();
     List<SocketFile> files =
         listenAddresses.sockets().stream().map(path -> new SocketFile(path, "--host")).toList();

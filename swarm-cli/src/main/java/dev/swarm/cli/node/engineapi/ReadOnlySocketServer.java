@@ -15,6 +15,7 @@ import dev.swarm.core.access.Principal;
 import dev.swarm.core.access.Role;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.Reason;
+import dev.swarm.worker.http.RequestThreads;
 import io.grpc.Channel;
 import io.grpc.Context;
 import java.io.IOException;
@@ -25,7 +26,6 @@ import java.util.function.Supplier;
 import org.eclipse.jetty.server.Connector;
 import org.eclipse.jetty.server.NetworkConnectionLimit;
 import org.eclipse.jetty.server.Server;
-import org.eclipse.jetty.util.thread.VirtualThreadPool;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,7 +42,7 @@ public final class ReadOnlySocketServer implements AutoCloseable {
   private static final ApiCaller CALLER =
       ApiCaller.of(new Principal("the read-only socket", Role.VIEWER, List.of(), List.of()));
 
-  private final Server server = new Server(new VirtualThreadPool());
+  private final Server server = new Server(RequestThreads.virtual());
   private final Context.CancellableContext serving = Context.ROOT.withCancellation();
 
   private ReadOnlySocketServer() {}

@@ -2,6 +2,7 @@ package dev.swarm.cli.node.metrics;
 
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.port.Reason;
+import dev.swarm.worker.http.RequestThreads;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -17,7 +18,6 @@ import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
 import org.eclipse.jetty.util.BufferUtil;
 import org.eclipse.jetty.util.Callback;
-import org.eclipse.jetty.util.thread.VirtualThreadPool;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,7 +40,7 @@ public final class MetricsServer implements AutoCloseable {
 
   public static MetricsServer start(InetSocketAddress address, NodeMetrics metrics)
       throws IOException {
-    Server server = new Server(new VirtualThreadPool());
+    Server server = new Server(RequestThreads.virtual());
     HttpConfiguration http = new HttpConfiguration();
     http.setSendServerVersion(false);
     ServerConnector connector =

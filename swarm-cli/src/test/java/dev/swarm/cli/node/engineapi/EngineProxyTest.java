@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -167,6 +169,22 @@ class EngineProxyTest {
       assertTrue(FakeEngine.head(client).contains("200"));
       client.close();
       assertEquals("", call.readAll(), "the engine is told");
+    }
+  }
+
+  @Test
+  void hundredsOfOpenStreamsDoNotBlockOtherRequests() throws Exception {
+    List<AutoCloseable> streams = new ArrayList<>();
+    try {
+      for (int i = 0; i < 300; i++) {
+        streams.add(apiServerFixture.send("GET /containers/x/logs?follow=1 HTTP/1.1\nHost: x"));
+        streams.add(apiServerFixture.engine.next());
+      }
+      assertEquals(200, apiServerFixture.client.get("/_ping").status());
+    } finally {
+      for (AutoCloseable stream : streams) {
+        stream.close();
+      }
     }
   }
 
