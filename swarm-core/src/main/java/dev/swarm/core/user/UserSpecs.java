@@ -41,9 +41,7 @@ public final class UserSpecs {
 
   public static UserSpec of(Principal user) {
     UserSpec.Builder spec = UserSpec.newBuilder();
-    for (Grant kind : Grant.values()) {
-      kind.set(spec, "", user.granted(kind));
-    }
+    user.grants().forEach((kind, names) -> kind.set(spec, "", names));
     return spec.setName(user.name())
         .setRole(
             switch (user.role()) {

@@ -108,7 +108,6 @@ class EngineApiTlsTest {
         try (FakeEngine.Call call = apiServerFixture.engine.next()) {
           call.write(reply);
           assertEquals(reply, read(client, reply.length()));
-          assertEquals("", call.readAll());
         }
         write(client, i == 0 ? "" : ping);
         assertEquals("HTTP/1.1 200 OK", read(client, 15));

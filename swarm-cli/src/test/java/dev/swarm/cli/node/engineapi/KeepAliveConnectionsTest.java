@@ -57,7 +57,9 @@ class KeepAliveConnectionsTest {
       assertEquals(body, call.read(body.length()));
       call.write(reply);
       assertEquals(reply, FakeEngine.read(client, reply.length()));
-      assertEquals("", call.readAll(), "the engine's side is over");
+      if (call.head().startsWith("POST ")) {
+        assertEquals("", call.readAll(), "the engine's side is over");
+      }
     }
   }
 
@@ -259,7 +261,33 @@ class KeepAliveConnectionsTest {
       }
       engine.join();
       assertPong(client);
+      client.shutdownOutput();
       assertEquals("", call.readAll());
+    }
+  }
+
+  @Test
+  void requestThatIsPipelinedDuringASlowReadIsAnswered() throws Exception {
+    try (SocketChannel client = apiServerFixture.client.open()) {
+      ApiServerFixture.write(client, VOLUMES);
+      try (FakeEngine.Call call = apiServerFixture.engine.next()) {
+        ApiServerFixture.write(client, PING);
+        awaitCheckForDisconnects();
+        call.write(REPLY);
+        assertEquals(REPLY, FakeEngine.read(client, REPLY.length()));
+        assertPong(client);
+      }
+    }
+  }
+
+  /** The connections are checked in the order of their requests. */
+  private void awaitCheckForDisconnects() throws Exception {
+    try (SocketChannel later = apiServerFixture.client.open()) {
+      ApiServerFixture.write(later, VOLUMES);
+      later.shutdownOutput();
+      try (FakeEngine.Call call = apiServerFixture.engine.next()) {
+        assertEquals("", call.readAll());
+      }
     }
   }
 
@@ -345,8 +373,7 @@ class KeepAliveConnectionsTest {
 
   @Test
   void connectionBecomesARawTunnelIfTheEngineSendsBytesAfterItsResponse() throws Exception {
-    try (SocketChannel client = apiServerFixture.client.open()) {
-      ApiServerFixture.write(client, VOLUMES);
+    try (SocketChannel client = apiServerFixture.send("POST /containers/x/attach HTTP/1.1\nHost: x")) {
       try (FakeEngine.Call call = apiServerFixture.engine.next()) {
         call.write(REPLY + "more");
         assertEquals(REPLY + "more", FakeEngine.read(client, REPLY.length() + 4));
@@ -354,6 +381,38 @@ class KeepAliveConnectionsTest {
         assertEquals(PING, call.read(PING.length()));
       }
       assertEquals("", FakeEngine.readAll(client));
+    }
+  }
+
+  @Test
+  void connectionClosesIfTheEngineSendsBytesAfterItsResponseToARead() throws Exception {
+    try (SocketChannel client = apiServerFixture.client.open()) {
+      ApiServerFixture.write(client, VOLUMES);
+      try (FakeEngine.Call call = apiServerFixture.engine.next()) {
+        call.write(REPLY + "more");
+        assertEquals(REPLY + "more", FakeEngine.readAll(client));
+        assertEquals("", call.readAll());
+      }
+    }
+  }
+
+  @Test
+  void readsShareAnEngineConnectionOnlyWithTheSameClient() throws Exception {
+    SocketChannel client = apiServerFixture.client.open();
+    ApiServerFixture.write(client, VOLUMES);
+    try (FakeEngine.Call call = apiServerFixture.engine.next();
+        SocketChannel other = apiServerFixture.client.open()) {
+      call.write(REPLY);
+      assertEquals(REPLY, FakeEngine.read(client, REPLY.length()));
+      ApiServerFixture.write(other, VOLUMES);
+      answer(other, REPLY);
+
+      ApiServerFixture.write(client, VOLUMES);
+      assertEquals(call.head(), FakeEngine.head(call.channel()));
+      call.write(REPLY);
+      assertEquals(REPLY, FakeEngine.read(client, REPLY.length()));
+      client.close();
+      assertEquals("", call.readAll());
     }
   }
 

@@ -3,6 +3,7 @@ package dev.swarm.cli.node.engineapi.http;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
+import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.util.thread.Scheduler;
@@ -15,6 +16,7 @@ public final class ClientDisconnectDetector {
   private static final long CHECK_PERIOD_MILLIS = 1000;
 
   private final EndPoint connection;
+  private final ByteBuffer readAhead = ByteBuffer.allocate(1).flip();
   private final Scheduler scheduler;
   private final Runnable onDisconnect;
   private Scheduler.Task next = () -> false;
@@ -31,12 +33,15 @@ public final class ClientDisconnectDetector {
   }
 
   /**
-   * Stops checking for a client disconnect. The check reads from the connection, so it would
-   * consume bytes of the client's next request.
+   * Stops checking. A check may have read the first byte of the client's next request, which this
+   * method returns to Jetty. Call it on the handler's thread, before the request completes.
    */
   public synchronized void stop() {
     stopped = true;
     var _ = next.cancel();
+    if (readAhead.hasRemaining() && connection.getConnection() instanceof Connection.UpgradeTo http) {
+      http.onUpgradeTo(readAhead);
+    }
   }
 
   private synchronized void check() {
@@ -45,14 +50,14 @@ public final class ClientDisconnectDetector {
     }
     if (isDisconnected()) {
       onDisconnect.run();
-    } else {
+    } else if (!readAhead.hasRemaining()) {
       start();
     }
   }
 
   private boolean isDisconnected() {
     try {
-      return !connection.isOpen() || connection.fill(ByteBuffer.allocate(1).flip()) < 0;
+      return !connection.isOpen() || connection.fill(readAhead) < 0;
     } catch (IOException e) {
       return true;
     }

@@ -2,6 +2,7 @@ package dev.swarm.cli.node.engineapi.proxy;
 
 import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.http.JsonErrorHandler;
+import dev.swarm.cli.node.engineapi.http.ProxiedRequest;
 import dev.swarm.cli.node.engineapi.http.ProxiedRequestEncoder;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
@@ -17,10 +18,7 @@ import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.util.Callback;
 
-/**
- * Proxies a request by tunnelling the client's connection to the container engine. The tunnel lasts
- * for one request and response or, if their length is unknown, until the connection closes.
- */
+/** Proxies a request to the container engine, without buffering or changing any body. */
 final class EngineProxyHandler extends Handler.Abstract {
   private final Path socket;
 
@@ -30,14 +28,27 @@ final class EngineProxyHandler extends Handler.Abstract {
 
   @Override
   public boolean handle(Request request, Response response, Callback callback) {
-    SocketChannel engine;
+    ProxiedRequest proxied = ProxiedRequestEncoder.toProxiedRequest(request);
     try {
-      // One connection per request: a reused one could leak a response to another client.
-      engine = SocketChannel.open(UnixDomainSocketAddress.of(socket));
+      if (EngineReadRelay.accepts(request)) {
+        EngineReadRelay.of(request, socket).relay(request, proxied);
+      } else {
+        tunnel(request, proxied);
+      }
     } catch (IOException e) {
       JsonErrorHandler.send(response, engineUnreachable(socket, e), callback);
       return true;
     }
+    request.addHttpStreamWrapper(HijackedHttpStream::new);
+    callback.succeeded();
+    return true;
+  }
+
+  /**
+   * Tunnels the client's connection for one request and response or, if their length is unknown,
+   * until the connection closes.
+   */
+  private void tunnel(Request request, ProxiedRequest proxied) throws IOException {
     Components components = request.getComponents();
     Connector connector = request.getConnectionMetaData().getConnector();
     HttpConnectionFactory httpFactory = connector.getConnectionFactory(HttpConnectionFactory.class);
@@ -48,12 +59,9 @@ final class EngineProxyHandler extends Handler.Abstract {
             client,
             components.getExecutor(),
             components.getByteBufferPool(),
-            engine,
-            ProxiedRequestEncoder.toProxiedRequest(request),
+            SocketChannel.open(UnixDomainSocketAddress.of(socket)),
+            proxied,
             () -> httpFactory.newConnection(connector, client)));
-    request.addHttpStreamWrapper(HijackedHttpStream::new);
-    callback.succeeded();
-    return true;
   }
 
   static ApiErrorException engineUnreachable(Path socket, IOException why) {

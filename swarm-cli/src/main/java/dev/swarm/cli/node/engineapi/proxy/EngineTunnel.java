@@ -30,8 +30,8 @@ import org.slf4j.LoggerFactory;
  * thread is released when the request is complete; the tunnel then waits for more input without
  * blocking.
  *
- * <p>Each request has its own engine connection. Reusing connections would cut the latency by a
- * sixth, but a framing error could then deliver one client's response to another.
+ * <p>Each request has its own engine connection. If a used one failed, the request could not be
+ * repeated, because the engine may have carried it out.
  */
 final class EngineTunnel extends AbstractConnection
     implements Connection.UpgradeTo, Connection.UpgradeFrom {

@@ -10,8 +10,8 @@ import org.eclipse.jetty.util.Callback;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Jetty stream wrapper that neither reads the request body nor sends a response, so that the
- * connection can be tunnelled to the container engine.
+ * A Jetty stream wrapper that neither reads the request body nor sends a response, because the
+ * proxy uses the client's connection directly.
  */
 final class HijackedHttpStream implements HttpStream {
   private final HttpStream stream;
