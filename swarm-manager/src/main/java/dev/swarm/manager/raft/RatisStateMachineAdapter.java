@@ -94,7 +94,7 @@ final class RatisStateMachineAdapter extends BaseStateMachine implements Snapsho
    * The newest Raft snapshot that was written or loaded. Ratis treats its entries as applied, so a
    * fetched snapshot must be loaded first.
    */
-  private volatile Optional<Snapshots.Stored> inEffect = Optional.empty();
+  private volatile Optional<SnapshotInfo> inEffect = Optional.empty();
 
   private volatile Optional<GuardedRatisStorage> storage = Optional.empty();
 
@@ -161,7 +161,7 @@ final class RatisStateMachineAdapter extends BaseStateMachine implements Snapsho
     }
     try {
       loop.call(() -> restore(latest.get()));
-      inEffect = latest;
+      inEffect = latest.map(RatisStateMachineAdapter::describe);
     } catch (IOException e) {
       listener.failed(e);
       throw e;
@@ -180,7 +180,7 @@ final class RatisStateMachineAdapter extends BaseStateMachine implements Snapsho
 
   @Override
   public @Nullable SnapshotInfo getLatestSnapshot() {
-    return inEffect.map(RatisStateMachineAdapter::describe).orElse(null);
+    return inEffect.orElse(null);
   }
 
   private static SnapshotInfo describe(Snapshots.Stored stored) {
@@ -357,7 +357,7 @@ final class RatisStateMachineAdapter extends BaseStateMachine implements Snapsho
 
   @Override
   public void covered(Snapshots.Stored stored) {
-    inEffect = Optional.of(stored);
+    inEffect = Optional.of(describe(stored));
     lastPurge = division().getRaftLog().purge(Math.min(stored.index(), retained.lastDispensable()));
   }
 

@@ -5,6 +5,7 @@ import dev.swarm.core.kernel.KernelState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,6 +22,7 @@ final class FirewallForwardingConfigurer {
   private final FirewalldZoneAssigner zone;
   private boolean dropPolicyPending;
   private List<String> lastFailures = List.of();
+  private OptionalLong allowedAt = OptionalLong.empty();
 
   FirewallForwardingConfigurer(KernelPrograms programs) {
     this.programs = programs;
@@ -37,12 +39,21 @@ final class FirewallForwardingConfigurer {
       if (batch.namespace().equals(KernelState.HOST) && batch.lines().contains(IP_FORWARD + "=1")) {
         ProcessResult current = programs.run(List.of("sysctl", "-n", IP_FORWARD), "");
         dropPolicyPending |= current.out().strip().equals("0");
+        allowedAt = OptionalLong.empty();
       }
     }
   }
 
-  /** Lets routing mesh traffic through the host's iptables rules and firewalld. */
-  void allow() {
+  /**
+   * Lets routing mesh traffic through the host's iptables rules and firewalld. A check takes two
+   * processes, so it is skipped if the rules are those of the last successful check.
+   *
+   * @param generation changes with the host's rules; empty if their changes cannot be detected
+   */
+  void allow(OptionalLong generation) {
+    if (generation.isPresent() && generation.equals(allowedAt)) {
+      return;
+    }
     List<String> failures = new ArrayList<>();
     try {
       installRules();
@@ -60,6 +71,7 @@ final class FirewallForwardingConfigurer {
           String.join("; ", failures));
     }
     lastFailures = failures;
+    allowedAt = failures.isEmpty() ? generation : OptionalLong.empty();
   }
 
   private void installRules() throws KernelException {
@@ -77,6 +89,7 @@ final class FirewallForwardingConfigurer {
 
   /** Removes the iptables rules and firewalld zone assignment that {@link #allow} added. */
   void forbid() {
+    allowedAt = OptionalLong.empty();
     try {
       table.apply(
           table

@@ -4,6 +4,7 @@ import dev.swarm.core.kernel.Settings;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -23,6 +24,17 @@ record KernelFeatures(Path root) {
     return Settings.asked().stream()
         .filter(name -> Files.exists(root.resolve("proc/sys/" + name.replace('.', '/'))))
         .collect(Collectors.toUnmodifiableSet());
+  }
+
+  /** Returns whether this network namespace has a filter table in the legacy backend. */
+  boolean hasLegacyIptables() {
+    try {
+      return Files.readAllLines(root.resolve("proc/net/ip_tables_names")).contains("filter");
+    } catch (NoSuchFileException notLoaded) {
+      return false;
+    } catch (IOException unknown) {
+      return true;
+    }
   }
 
   /** Returns a value that changes with the loaded modules, and the installed modules and tools. */

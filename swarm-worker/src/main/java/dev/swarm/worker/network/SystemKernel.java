@@ -172,7 +172,9 @@ public final class SystemKernel implements NetworkKeeper.Kernel {
   @Override
   public void settled(boolean publishes) {
     if (publishes && (inspected || !forwards)) {
-      firewallForwardingConfigurer.allow();
+      // The legacy backend of iptables reports no changes.
+      boolean legacy = features.hasLegacyIptables();
+      firewallForwardingConfigurer.allow(legacy ? OptionalLong.empty() : hostRulesGeneration());
     } else if (!publishes && forwards) {
       firewallForwardingConfigurer.forbid();
     }

@@ -72,6 +72,10 @@ final class ProxyResolvers {
     }
   }
 
+  boolean hasAny() {
+    return !proxies.isEmpty();
+  }
+
   /** Opens and closes sockets. Must run on a platform thread, because it enters namespaces. */
   void reconcile() {
     Map<Path, Proxy> wanted = new HashMap<>();

@@ -43,6 +43,7 @@ import org.slf4j.LoggerFactory;
 public final class Resolver implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Resolver.class);
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration IDLE_CHECK_INTERVAL = Duration.ofSeconds(5);
   private static final Duration CHECK_EVERY = Duration.ofSeconds(3);
   private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(1);
 
@@ -223,7 +224,9 @@ public final class Resolver implements AutoCloseable {
     shutAllBut(wanted.keySet());
     wanted.forEach(this::keepOpen);
     proxies.reconcile();
-    next = loop.schedule(CHECK_INTERVAL, this::reconcileListeners);
+    // A proxy's container starts without an update, and needs its listener soon.
+    boolean waits = !open.keySet().containsAll(wanted.keySet()) || proxies.hasAny();
+    next = loop.schedule(waits ? CHECK_INTERVAL : IDLE_CHECK_INTERVAL, this::reconcileListeners);
   }
 
   private void shut(String network) {
