@@ -92,9 +92,6 @@ final class Assemble {
           // C2 and its profiling use more CPU than they save in a burst of a few minutes. They also
           // slow the first API calls and add 10 MB to an idle daemon.
           "-XX:TieredStopAtLevel=1",
-          // Compiles code that runs once per request after about 60 requests instead of 250. That
-          // costs 7 MB, and lowers the latency of writes and the CPU time of a burst.
-          "-XX:CompileThresholdScaling=0.25",
           // Otherwise loaded classes and compiled code trigger collections.
           "-XX:MetaspaceSize=128m",
           "-XX:ReservedCodeCacheSize=240m",
@@ -293,8 +290,9 @@ final class Assemble {
 
   /**
    * Creates the daemon's AOT cache, which halves its startup time. The training daemon initializes
-   * a swarm, runs a process, admits a manager and leaves. If that fails, the build continues. The
-   * cache holds linked classes, the JVM's default; without linking, init takes twice as long.
+   * a swarm, runs a process and containers, admits a manager and leaves. If that fails, the build
+   * continues. The cache holds linked classes, the JVM's default; without linking, init takes twice
+   * as long.
    */
   private static void trainDaemon(Path home) throws Exception {
     Path cache = home.resolve("lib/daemon.aot");
@@ -336,6 +334,7 @@ final class Assemble {
       client(home, socket, "service", "ps", "training");
       client(home, socket, "service", "scale", "-d", "training=0");
       client(home, socket, "service", "rm", "training");
+      trainContainers(home, socket);
       Path stack = folder.resolve("stack.yml");
       Files.writeString(
           stack,
@@ -350,6 +349,25 @@ final class Assemble {
     } finally {
       stop(daemon);
     }
+  }
+
+  /** Starts and removes containers on the stub engine. */
+  private static void trainContainers(Path home, Path socket) throws Exception {
+    client(home, socket, "network", "create", "--driver=bridge", "--scope=swarm", "local");
+    client(
+        home,
+        socket,
+        "service",
+        "create",
+        "-q",
+        "--name=containers",
+        "--replicas=2",
+        "--network=local",
+        "--env=A=B",
+        "--no-resolve-image",
+        "--update-monitor=1s",
+        "web:1");
+    client(home, socket, "service", "rm", "containers");
   }
 
   /** Only a graceful stop writes the AOT cache, and deletes the daemon's sockets in /run. */
@@ -555,7 +573,7 @@ final class Assemble {
             + "'Spec':{'ContainerSpec':{'Image':'nginx:1'}},'DesiredState':'running','Status':"
             + "{'Timestamp':'2026-01-01T00:00:00.123456789Z','State':'running','PortStatus':{}}}";
     Map<String, String> answers = new TreeMap<>();
-    answers.put("/info", "{'Swarm':{'NodeID':'n1','ControlAvailable':true}}");
+    answers.put("/info", "{'Swarm':{'NodeID':'n1','ControlAvailable':true},'OSType':'linux','Plugins':{'Network':['bridge']}}");
     answers.put("/version", "{'Version':'1','ApiVersion':'1.44'}");
     answers.put(
         "/swarm",
@@ -605,6 +623,17 @@ final class Assemble {
     // Engine routes: a node that cannot list its leftovers takes a minute to leave.
     answers.put("/containers/json", "[]");
     answers.put("/networks", "[]");
+    answers.put("/networks/create", "{'Id':'n1'}");
+    answers.put("/images/create", "{'status':'Status: Image is up to date for web:1'}");
+    answers.put("/images/web:1/json", "{'Id':'sha256:00','Config':{}}");
+    answers.put("/containers/create", "{'Id':'c1'}");
+    answers.put("/containers/c1", "{}");
+    answers.put("/containers/c1/start", "{}");
+    answers.put("/containers/c1/stop", "{}");
+    answers.put(
+        "/containers/c1/json",
+        "{'Id':'c1','State':{'Status':'running','Running':true,'StartedAt':'2026-01-01T00:00:00Z'},"
+            + "'HostConfig':{'LogConfig':{'Type':'json-file'}}}");
 
     return answers.getOrDefault(path, "").replace('\'', '"');
   }

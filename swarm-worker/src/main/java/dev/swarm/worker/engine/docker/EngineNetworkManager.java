@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -56,8 +57,7 @@ final class EngineNetworkManager {
   private final KeyedLocks changing = new KeyedLocks();
   // By name: held to choose a name and create the network.
   private final KeyedLocks naming = new KeyedLocks();
-  // The network IDs of each call of joining() that is in progress.
-  private final Map<Object, List<String>> joined = new ConcurrentHashMap<>();
+  private final Set<Join> joins = ConcurrentHashMap.newKeySet();
   // By task ID: the local names of networks reserved for a container that is not connected yet.
   private final ConcurrentHashMap<String, Set<String>> reserved = new ConcurrentHashMap<>();
   // By task ID: the IDs of the networks of a container that is known to run.
@@ -67,6 +67,19 @@ final class EngineNetworkManager {
   private volatile long emptyAfter = -1;
   // This version never creates a legacy bridge, so the check ends once there is none.
   private volatile boolean mayHaveLegacyBridges = true;
+
+  /** A call of {@link #joining} that is in progress. */
+  private static final class Join {
+    private final List<String> networkIds;
+    private final Map<LocalNetwork, String> names = new ConcurrentHashMap<>();
+
+    Join(Task task) {
+      networkIds = networkIds(task);
+    }
+  }
+
+  /** The ingress network can exist under two names. */
+  private record LocalNetwork(String id, boolean sortsFirst) {}
 
   EngineNetworkManager(EngineApi api, Supplier<String> nodeId, OwnAddresses addresses) {
     this.api = api;
@@ -82,14 +95,15 @@ final class EngineNetworkManager {
     if (!Places.of(task).isEmpty()) {
       var _ = migrateLegacyBridges();
     }
-    Object call = new Object();
-    joined.put(call, networkIds(task));
+    Join call = new Join(task);
+    joins.add(call);
     try {
       return join.apply(
           withLocalSubnets(
-              task, resolve(task, network -> ensure(network, needsFirstName(network, task)))));
+              task,
+              resolve(task, network -> ensure(network, needsFirstName(network, task), call))));
     } finally {
-      joined.remove(call);
+      joins.remove(call);
     }
   }
 
@@ -257,12 +271,22 @@ final class EngineNetworkManager {
   }
 
   /** Creates the network in the engine if it is missing, and returns its engine name. */
-  private String ensure(Network network, boolean sortsFirst) {
+  private String ensure(Network network, boolean sortsFirst, Join call) {
+    LocalNetwork local = new LocalNetwork(network.getId(), sortsFirst);
     String name = (sortsFirst ? SORTS_FIRST : "") + network.getSpec().getAnnotations().getName();
     try {
       return changing.holding(
           network.getId(),
-          () -> existing(network, sortsFirst).orElseGet(() -> make(network, name)));
+          () -> {
+            if (!call.names.containsKey(local)) {
+              String found = existing(network, sortsFirst).orElseGet(() -> make(network, name));
+              // The tasks that start together share one lookup.
+              joins.stream()
+                  .filter(join -> join.networkIds.contains(local.id()))
+                  .forEach(join -> join.names.put(local, found));
+            }
+            return Objects.requireNonNull(call.names.get(local));
+          });
     } catch (ApiException e) {
       if (e.isUnanswered()) {
         throw e;
@@ -466,7 +490,7 @@ final class EngineNetworkManager {
   /** Whether a task needs the network. In this order, because a join can end in a reservation. */
   private boolean isClaimed(JsonNode network) {
     String id = swarmId(network);
-    return joined.values().stream().anyMatch(ids -> ids.contains(id))
+    return joins.stream().anyMatch(join -> join.networkIds.contains(id))
         || running.values().stream().anyMatch(ids -> ids.contains(id))
         || reserved.values().stream().anyMatch(names -> names.contains(name(network)));
   }

@@ -237,6 +237,15 @@ final class HangingMountTest {
   }
 
   @Test
+  void networkThatIsPrunedDuringAHangingCreationIsCreatedAgain() throws Exception {
+    var _ = runUntil("/containers/create", withVolume("media", "nfs"));
+    networks.remove("back");
+
+    done(run(task("web", "back").build()));
+    assertEquals(Set.of("back"), networks.keySet());
+  }
+
+  @Test
   void hangingRemovalOfANetworkDelaysNoTaskOnAnotherNetwork() throws Exception {
     Task stuck = task("stuck", "back").build();
     Task web = task("web", "front").build();
