@@ -350,7 +350,7 @@ final class ProjectImages {
       if (!succeeds("tag", localName(name), pushedName(name) + WITHOUT_FILES)) {
         untag(pushedName(name) + WITHOUT_FILES);
       }
-      return addFiles(name, localName(name), platform, binds, output);
+      return addFiles(name, localName(name), platform, binds, cluster, output);
     } catch (IOException e) {
       throw service.at("build").error("cannot build the image: " + e.getMessage());
     }
@@ -449,21 +449,40 @@ final class ProjectImages {
   }
 
   private String addFiles(
-      String name, String base, String platform, LocalBinds binds, Consumer<String> output)
+      String name,
+      String base,
+      String platform,
+      LocalBinds binds,
+      ProjectCluster cluster,
+      Consumer<String> output)
       throws IOException {
     String image = pushedName(name) + WITH_FILES;
+    LayerContext context = new LayerContext(base, embeddedIn(name), binds, find(image, cluster));
     ImageIdFile.Build build =
         flags -> {
           List<String> words = new ArrayList<>(List.of("build", platform, "--tag=" + image, "-"));
           words.addAll(1, flags);
-          LocalCommands.docker(
-              loading(words),
-              Map.of(BUILDER, ""),
-              new LayerContext(base, embeddedIn(name), binds)::write,
-              output);
+          LocalCommands.docker(loading(words), Map.of(BUILDER, ""), context::write, output);
         };
     ImageIdFile.capture(build, build).ifPresent(id -> built.record(List.of(image), id));
+
+    // Another state of the layer cache divides the same files differently, which is no change.
+    Optional<InspectedImage> same = context.previousWithSameFiles();
+    if (same.isPresent()
+        && context.haveSameBase(
+            same.get(), built.inspect(List.of(image), cluster.json()).getFirst())
+        && succeeds("tag", same.get().id(), image)) {
+      built.record(List.of(image), same.get().id());
+    }
     return image;
+  }
+
+  private static Optional<InspectedImage> find(String tag, ProjectCluster cluster) {
+    try {
+      return Optional.of(InspectedImage.all(List.of(tag), cluster.json()).getFirst());
+    } catch (IOException missing) {
+      return Optional.empty();
+    }
   }
 
   /**
@@ -489,9 +508,12 @@ final class ProjectImages {
             succeeds("image", "inspect", base) ? base : localName(name),
             "--platform=" + before.platform(),
             binds,
+            cluster,
             line -> {});
     InspectedImage after = built.inspect(List.of(rebuilt), cluster.json()).getFirst();
-    return after.differsOnlyInLastLayers(before, embeddedIn(name).size())
+    int mounts = embeddedIn(name).size();
+    return after.differsOnlyInLastLayers(
+            LayerContext.layersIn(after, mounts), before, LayerContext.layersIn(before, mounts))
         ? Optional.of(cluster.push(pushedName(name), after))
         : Optional.empty();
   }

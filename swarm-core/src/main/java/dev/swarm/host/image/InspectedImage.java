@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -35,7 +36,7 @@ public final class InspectedImage extends ImageSource {
   private final DockerImageSource docker;
   private final Map<?, ?> details;
 
-  private InspectedImage(DockerImageSource docker, Map<?, ?> details) {
+  InspectedImage(DockerImageSource docker, Map<?, ?> details) {
     this.docker = docker;
     this.details = details;
   }
@@ -86,14 +87,41 @@ public final class InspectedImage extends ImageSource {
     return !Collections.disjoint(layers(details), layers(other.details));
   }
 
-  /** Whether both images have the same layers, apart from the last {@code count}. */
-  public boolean differsOnlyInLastLayers(InspectedImage other, int count) {
+  /** Whether both images have the same layers, apart from the given numbers of last ones. */
+  public boolean differsOnlyInLastLayers(int count, InspectedImage other, int otherCount) {
     List<?> own = layers(details);
     List<?> others = layers(other.details);
     int common = own.size() - count;
     return common >= 0
-        && own.size() == others.size()
+        && common == others.size() - otherCount
         && own.subList(0, common).equals(others.subList(0, common));
+  }
+
+  /** Whether both images run their files in the same way, apart from the labels with a prefix. */
+  public boolean hasSettingsOf(InspectedImage other, String ignoredLabels) {
+    return platform().equals(other.platform())
+        && settings(ignoredLabels).equals(other.settings(ignoredLabels));
+  }
+
+  private Map<Object, @Nullable Object> settings(String ignoredLabels) {
+    Map<Object, @Nullable Object> settings = new HashMap<>();
+    if (details.get("Config") instanceof Map<?, ?> config) {
+      settings.putAll(config);
+    }
+    settings.remove("Image"); // the classic builder's previous step
+    Map<?, ?> labels =
+        settings.get("Labels") instanceof Map<?, ?> all ? new HashMap<>(all) : new HashMap<>();
+    labels.keySet().removeIf(key -> String.valueOf(key).startsWith(ignoredLabels));
+    settings.put("Labels", labels);
+    return settings;
+  }
+
+  public Optional<String> label(String key) {
+    return details.get("Config") instanceof Map<?, ?> config
+            && config.get("Labels") instanceof Map<?, ?> labels
+            && labels.get(key) instanceof String value
+        ? Optional.of(value)
+        : Optional.empty();
   }
 
   /** Returns a platform such as {@code linux/arm/v7}. */

@@ -36,4 +36,24 @@ class InspectedImageTest {
         InspectedImage.contentId(parse(IMAGE))
             .equals(InspectedImage.contentId(parse(IMAGE.replace(before, after)))));
   }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          true  | [x]    | [y]
+          true  | [a, b] | [a, b], Image: step
+          true  | [a, b] | [a, b], Labels: {own.one: x}
+          false | [a, b] | [a, b], Labels: {other: x}
+          false | [a, b] | [a, b], Env: [A=B]
+          false | amd64  | arm64
+          """)
+  void settingsIgnoreLayersBuildStepsAndTheGivenLabels(boolean same, String before, String after) {
+    assertEquals(same, image(IMAGE).hasSettingsOf(image(IMAGE.replace(before, after)), "own."));
+  }
+
+  private static InspectedImage image(String details) {
+    return new InspectedImage(new DockerImageSource("image", Map.of()), parse(details));
+  }
 }
