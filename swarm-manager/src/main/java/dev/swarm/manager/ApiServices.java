@@ -88,7 +88,7 @@ record ApiServices(
     Clock clock = context.clock();
     IdSource ids = context.ids();
     ExecutorService blocking = context.blocking();
-    WhatIfService whatIf = new WhatIfService(control, voters::status, clock, portCalls);
+    WhatIfService whatIf = new WhatIfService(control::backlog, voters::status, clock, portCalls);
     List<GrpcService> services = new ArrayList<>();
     Collections.addAll(
         services,

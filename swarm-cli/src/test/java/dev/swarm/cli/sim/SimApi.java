@@ -70,7 +70,8 @@ final class SimApi {
     this.clock = clock;
     ControlLoop control = process.control();
     Executor direct = Runnable::run;
-    WhatIfService whatIf = new WhatIfService(control, _ -> Optional.empty(), clock, direct);
+    WhatIfService whatIf =
+        new WhatIfService(control::backlog, _ -> Optional.empty(), clock, direct);
     Stream.<BindableService>of(
             new ControlService(
                 control,

@@ -87,6 +87,10 @@ public final class Controllers implements Rules {
     return list;
   }
 
+  boolean handles(Key key) {
+    return byKey.containsKey(key.getClass());
+  }
+
   @Override
   public Stream<Key> all(Snapshot snapshot) {
     return list.stream().flatMap(controller -> controller.all(snapshot));

@@ -5,7 +5,10 @@ import dev.swarm.core.plan.Plan;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
 import java.time.Instant;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 
 /**
  * The leader's work queue of objects to reconcile now or at a set time, each identified by a {@link
@@ -21,6 +24,9 @@ public final class KeyQueue {
   private final ReconcileTimers reconcileTimers = new ReconcileTimers();
   private final FailedReconcileTracker quarantined = new FailedReconcileTracker();
 
+  /** The objects whose timer is for more than a refresh of messages. */
+  private final Set<Key> withDeadline = new LinkedHashSet<>();
+
   public KeyQueue(Rules rules, KeyEvents events) {
     this.rules = rules;
     this.events = events;
@@ -30,6 +36,7 @@ public final class KeyQueue {
   public void clear() {
     pending.clear();
     reconcileTimers.clear();
+    withDeadline.clear();
     quarantined.clear();
   }
 
@@ -59,6 +66,17 @@ public final class KeyQueue {
   /** Returns the objects whose controller threw at their last reconciliation. */
   public List<Key> failing() {
     return quarantined.keys();
+  }
+
+  /** Returns the remaining work. The queue must have seen every change up to {@code snapshot}. */
+  public Backlog backlog(Snapshot snapshot) {
+    if (pending.isSweeping()) {
+      return Backlog.unknown(snapshot);
+    }
+    Set<Key> keys = new LinkedHashSet<>(pending.woken());
+    keys.addAll(withDeadline);
+    keys.addAll(quarantined.keys());
+    return new Backlog(snapshot, Optional.of(List.copyOf(keys)));
   }
 
   /**
@@ -93,6 +111,11 @@ public final class KeyQueue {
       pending.add(key);
     }
     reconcileTimers.set(key, plan.wakeAt());
+    if (plan.deadline().equals(Instant.MAX)) {
+      withDeadline.remove(key);
+    } else {
+      withDeadline.add(key);
+    }
     if (quarantined.succeeded(key)) {
       events.recovered(key);
     }

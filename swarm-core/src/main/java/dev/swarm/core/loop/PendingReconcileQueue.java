@@ -1,6 +1,7 @@
 package dev.swarm.core.loop;
 
 import dev.swarm.core.plan.Key;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -17,6 +18,16 @@ final class PendingReconcileQueue {
 
   boolean isEmpty() {
     return woken.isEmpty() && !sweep.hasNext();
+  }
+
+  /** Whether a full resync has objects left. */
+  boolean isSweeping() {
+    return sweep.hasNext();
+  }
+
+  /** Returns the objects that changes or timers have queued, in order. */
+  Collection<Key> woken() {
+    return Collections.unmodifiableCollection(woken);
   }
 
   void add(Key key) {

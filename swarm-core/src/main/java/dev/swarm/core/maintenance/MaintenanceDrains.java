@@ -3,6 +3,7 @@ package dev.swarm.core.maintenance;
 import dev.swarm.core.drain.DrainControl;
 import dev.swarm.core.drain.DrainReport;
 import dev.swarm.core.drain.DrainRisks;
+import dev.swarm.core.loop.Backlog;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.plan.Rejection;
@@ -36,7 +37,9 @@ final class MaintenanceDrains {
     Optional<Rejection> refusal = DrainControl.check(state, request);
     if (refusal.isEmpty() && !DrainRisks.areAccepted(request)) {
 
-      refusal = DrainRisks.refusal(state, request, WhatIf.drain(state, request, now, () -> false));
+      refusal =
+          DrainRisks.refusal(
+              state, request, WhatIf.drain(Backlog.unknown(state), request, now, () -> false));
     }
     return refusal.map(Rejection::message);
   }

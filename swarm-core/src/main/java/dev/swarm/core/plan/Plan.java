@@ -10,8 +10,9 @@ import java.util.List;
  * @param commands to carry out, in order
  * @param wakeAt when to reconcile again even if nothing changes; {@link Instant#MAX} for never
  * @param more whether work may remain, so that the object must be requeued immediately
+ * @param deadline like {@code wakeAt}, but without a timer that only refreshes messages
  */
-public record Plan(List<Command> commands, Instant wakeAt, boolean more) {
+public record Plan(List<Command> commands, Instant wakeAt, boolean more, Instant deadline) {
   public static final Plan NOTHING = new Plan(List.of(), Instant.MAX, false);
 
   /**
@@ -19,6 +20,10 @@ public record Plan(List<Command> commands, Instant wakeAt, boolean more) {
    * small. The scheduler's assignments have their own, higher limit.
    */
   public static final int COMMANDS_MAX = 5_000;
+
+  public Plan(List<Command> commands, Instant wakeAt, boolean more) {
+    this(commands, wakeAt, more, wakeAt);
+  }
 
   public static Builder builder() {
     return new Builder();
@@ -28,6 +33,7 @@ public record Plan(List<Command> commands, Instant wakeAt, boolean more) {
   public static final class Builder {
     private final List<Command> commands = new ArrayList<>();
     private Instant wakeAt = Instant.MAX;
+    private Instant deadline = Instant.MAX;
     private boolean more;
 
     public Builder add(Command command) {
@@ -50,6 +56,14 @@ public record Plan(List<Command> commands, Instant wakeAt, boolean more) {
 
     /** Requests another reconciliation at {@code at}. The earliest requested time wins. */
     public Builder wakeAt(Instant at) {
+      if (at.isBefore(deadline)) {
+        deadline = at;
+      }
+      return refreshAt(at);
+    }
+
+    /** Like {@link #wakeAt}, for a reconciliation that can only bring messages up to date. */
+    public Builder refreshAt(Instant at) {
       if (at.isBefore(wakeAt)) {
         wakeAt = at;
       }
@@ -61,7 +75,7 @@ public record Plan(List<Command> commands, Instant wakeAt, boolean more) {
     }
 
     public Plan build() {
-      return new Plan(List.copyOf(commands), wakeAt, more);
+      return new Plan(List.copyOf(commands), wakeAt, more, deadline);
     }
   }
 }

@@ -15,6 +15,7 @@ import dev.swarm.core.deploy.DeployCancellation;
 import dev.swarm.core.deploy.StackTakeovers;
 import dev.swarm.core.drain.DrainControl;
 import dev.swarm.core.drain.DrainRisks;
+import dev.swarm.core.loop.Backlog;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.permission.Permissions;
 import dev.swarm.core.plan.Decision;
@@ -172,7 +173,8 @@ public final class RequestPreview {
     Refuse.ifPresent(DrainControl.check(state, request));
     if (!DrainRisks.areAccepted(request)) {
       Refuse.ifPresent(
-          DrainRisks.refusal(state, request, WhatIf.drain(state, request, clock, timedOut)));
+          DrainRisks.refusal(
+              state, request, WhatIf.drain(Backlog.unknown(state), request, clock, timedOut)));
     }
     preview.addAllWarnings(submit(DrainControl.start(request)).warnings());
   }

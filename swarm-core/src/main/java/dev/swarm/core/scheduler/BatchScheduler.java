@@ -19,6 +19,7 @@ import dev.swarm.core.spec.TaskPolicy;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoppingTasks;
 import dev.swarm.core.volume.HeldPaths;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -37,10 +38,12 @@ final class BatchScheduler {
       "no suitable node (the nodes that fit have an older or incomplete copy of the task's volume;"
           + " see 'swarm volume ls', and remove one with 'swarm volume rm NAME --node NODE')";
 
+  /** A change that frees capacity requeues the service; this timer only refreshes the reason. */
+  private static final Duration EXPLAIN_AGAIN_AFTER = Duration.ofSeconds(30);
+
   private final Snapshot snapshot;
   private final Service service;
   private final Instant now;
-  private final Instant explainAgainAt;
   private final Plan.Builder plan;
   private final TaskNetworks networks;
   private final TaskPolicy policy;
@@ -56,16 +59,10 @@ final class BatchScheduler {
   private NodeId skippedForData = NodeId.NONE;
 
   private BatchScheduler(
-      Snapshot snapshot,
-      Service service,
-      Task first,
-      Instant now,
-      Instant explainAgainAt,
-      Plan.Builder plan) {
+      Snapshot snapshot, Service service, Task first, Instant now, Plan.Builder plan) {
     this.snapshot = snapshot;
     this.service = service;
     this.now = now;
-    this.explainAgainAt = explainAgainAt;
     this.plan = plan;
     networks = TaskNetworks.of(snapshot, first.template(), new AddressBook(snapshot));
     policy = Scheduler.policyOf(service, first);
@@ -78,15 +75,9 @@ final class BatchScheduler {
    * whether any task was placed.
    */
   static boolean place(
-      Snapshot snapshot,
-      Service service,
-      List<Task> tasks,
-      Instant now,
-      Instant explainAgainAt,
-      Plan.Builder plan) {
+      Snapshot snapshot, Service service, List<Task> tasks, Instant now, Plan.Builder plan) {
     Task first = tasks.getFirst();
-    BatchScheduler batch =
-        new BatchScheduler(snapshot, service.at(first.slot()), first, now, explainAgainAt, plan);
+    BatchScheduler batch = new BatchScheduler(snapshot, service.at(first.slot()), first, now, plan);
     List<Task> rest = batch.volumes.restricts(first) ? batch.returnToVolumes(tasks) : tasks;
     if (!batch.placed && batch.needs.neighbors().ownPattern().isPresent()) {
       batch.joinPredecessors(rest);
@@ -252,11 +243,20 @@ final class BatchScheduler {
   }
 
   private void explain(Deque<Task> tasks, String why) {
-    plan.wakeAt(explainAgainAt);
+    // The error of a replacement can decide whether the task that it replaces stops.
+    if (tasks.stream().anyMatch(this::isReplacement)) {
+      plan.wakeAt(now.plus(EXPLAIN_AGAIN_AFTER));
+    } else {
+      plan.refreshAt(now.plus(EXPLAIN_AGAIN_AFTER));
+    }
     for (Task task : tasks) {
       Scheduler.explain(
           task, volumes.waitingFor(task).orElseGet(() -> reason(task, why)), now, plan);
     }
+  }
+
+  private boolean isReplacement(Task task) {
+    return snapshot.tasksIn(service.id(), task.slot()).stream().anyMatch(Task::occupiesNode);
   }
 
   private String reason(Task task, String why) {

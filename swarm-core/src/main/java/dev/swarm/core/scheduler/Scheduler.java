@@ -32,7 +32,6 @@ import dev.swarm.core.store.StoppingTasks;
 import dev.swarm.core.store.Table;
 import dev.swarm.core.volume.HostPathRule;
 import dev.swarm.core.volume.VolumeRule;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -52,9 +51,6 @@ public final class Scheduler {
    */
   static final int TASKS_PER_PASS = 10_000;
 
-  /** A change that frees capacity requeues the service; this timer only refreshes the reason. */
-  private static final Duration EXPLAIN_AGAIN_AFTER = Duration.ofSeconds(30);
-
   private Scheduler() {}
 
   /**
@@ -62,16 +58,6 @@ public final class Scheduler {
    * pending.
    */
   public static Plan reconcile(Snapshot snapshot, ServiceId serviceId, Instant now) {
-    return plan(snapshot, serviceId, now, now.plus(EXPLAIN_AGAIN_AFTER));
-  }
-
-  /** Like {@link #reconcile}, but sets no timer that would only refresh the tasks' errors. */
-  static Plan reconcileWithoutRefresh(Snapshot snapshot, ServiceId serviceId, Instant now) {
-    return plan(snapshot, serviceId, now, Instant.MAX);
-  }
-
-  private static Plan plan(
-      Snapshot snapshot, ServiceId serviceId, Instant now, Instant explainAgainAt) {
     Optional<Service> service = snapshot.services().find(serviceId);
     Table<TaskId, TaskId> waiting = snapshot.tasksOf(serviceId).unscheduled();
     if (service.isEmpty() || waiting.isEmpty()) {
@@ -117,7 +103,7 @@ public final class Scheduler {
     if (!plan.isEmpty() && !anywhere.isEmpty()) {
       return plan.more().build(); // remaining capacity is known once these are placed
     }
-    placeAnywhere(snapshot, service.get(), anywhere, now, explainAgainAt, plan);
+    placeAnywhere(snapshot, service.get(), anywhere, now, plan);
     if (truncated && plan.isEmpty()) {
       explainRest(snapshot, waiting, anywhere, now, plan);
     } else if (truncated) {
@@ -151,7 +137,7 @@ public final class Scheduler {
    */
   public static Plan dryRun(Snapshot snapshot, Service service, List<Task> proposed, Instant now) {
     Plan.Builder plan = Plan.builder();
-    BatchScheduler.place(snapshot, service, proposed, now, now.plus(EXPLAIN_AGAIN_AFTER), plan);
+    BatchScheduler.place(snapshot, service, proposed, now, plan);
     return plan.build();
   }
 
@@ -322,12 +308,7 @@ public final class Scheduler {
    * that the next run sees the used capacity.
    */
   private static void placeAnywhere(
-      Snapshot snapshot,
-      Service service,
-      List<Task> tasks,
-      Instant now,
-      Instant explainAgainAt,
-      Plan.Builder plan) {
+      Snapshot snapshot, Service service, List<Task> tasks, Instant now, Plan.Builder plan) {
     tasks.sort(Scheduler::inOrder);
     List<List<Task>> groups = new ArrayList<>();
     Map<TaskTemplate, List<Task>> byTemplate = new IdentityHashMap<>();
@@ -347,7 +328,7 @@ public final class Scheduler {
         plan.more();
         return;
       }
-      placed = BatchScheduler.place(snapshot, service, alike, now, explainAgainAt, plan);
+      placed = BatchScheduler.place(snapshot, service, alike, now, plan);
     }
   }
 

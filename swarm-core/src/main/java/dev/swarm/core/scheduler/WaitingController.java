@@ -14,21 +14,6 @@ import java.util.stream.Stream;
 
 /** The controller that schedules pending tasks, one service at a time, using {@link Scheduler}. */
 public final class WaitingController implements Controller<WaitingKey> {
-  private final boolean refreshesErrors;
-
-  public WaitingController() {
-    this(true);
-  }
-
-  private WaitingController(boolean refreshesErrors) {
-    this.refreshesErrors = refreshesErrors;
-  }
-
-  /** Returns a controller that runs only after a change or at a deadline, so errors can be old. */
-  public static WaitingController withoutRefresh() {
-    return new WaitingController(false);
-  }
-
   /** The work queue key for scheduling the pending tasks of one service. */
   public record WaitingKey(ServiceId service) implements Key {
     @Override
@@ -55,8 +40,6 @@ public final class WaitingController implements Controller<WaitingKey> {
 
   @Override
   public Plan reconcile(Snapshot snapshot, WaitingKey key, Instant now) {
-    return refreshesErrors
-        ? Scheduler.reconcile(snapshot, key.service(), now)
-        : Scheduler.reconcileWithoutRefresh(snapshot, key.service(), now);
+    return Scheduler.reconcile(snapshot, key.service(), now);
   }
 }

@@ -29,26 +29,26 @@ final class PendingReasons {
 
   private final Snapshot snapshot;
   private final Instant now;
-  private final boolean hasLeader;
   private final Map<ServiceId, String> schedulingErrors = new HashMap<>();
   private final Map<ServiceId, Map<TaskId, String>> newErrors = new HashMap<>();
 
-  /** {@code hasLeader} is false if no scheduler could refresh a task's error. */
-  PendingReasons(Snapshot snapshot, Instant now, boolean hasLeader) {
-    this.hasLeader = hasLeader;
+  PendingReasons(Snapshot snapshot, Instant now) {
     this.snapshot = snapshot;
     this.now = now;
   }
 
-  String of(Task task) {
+  /** {@code refresh} asks the scheduler again, instead of using the error that the task has. */
+  String of(Task task, boolean refresh) {
     Service service =
         snapshot.services().find(task.serviceId()).map(found -> found.at(task.slot())).orElse(null);
     Node node = snapshot.nodes().get(task.node());
     if (service == null || node == null || task.isUnscheduled()) {
       String error =
-          newErrors
-              .computeIfAbsent(task.serviceId(), this::newErrors)
-              .getOrDefault(task.id(), task.status().err());
+          refresh
+              ? newErrors
+                  .computeIfAbsent(task.serviceId(), this::newErrors)
+                  .getOrDefault(task.id(), task.status().err())
+              : task.status().err();
       return error.isEmpty() ? UNSCHEDULED : error;
     }
     if (node.isDown() && waitsForNode(service, task, node)) {
@@ -71,9 +71,6 @@ final class PendingReasons {
 
   /** A simulation does not refresh the errors of pending tasks that no change has concerned. */
   private Map<TaskId, String> newErrors(ServiceId service) {
-    if (!hasLeader) {
-      return Map.of();
-    }
     Map<TaskId, String> errors = new HashMap<>();
     for (Command command : Scheduler.reconcile(snapshot, service, now).commands()) {
       if (command instanceof Command.Make(Change.AdvanceTask report, Cause cause)) {

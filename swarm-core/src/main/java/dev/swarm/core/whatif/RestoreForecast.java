@@ -2,6 +2,7 @@ package dev.swarm.core.whatif;
 
 import dev.swarm.core.control.node.Restoration;
 import dev.swarm.core.control.node.Returned;
+import dev.swarm.core.loop.Backlog;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
@@ -101,7 +102,7 @@ public final class RestoreForecast {
   }
 
   private static Snapshot finished(Snapshot paused, List<Returned> nodes, Instant now) {
-    Simulation simulation = new Simulation(Simulation.Start.of(paused, now));
+    Simulation simulation = new Simulation(Simulation.Start.of(Backlog.unknown(paused), now));
     while (simulation.snapshot().holdsStill()) {
       var _ = simulation.submit(Restoration.finish(nodes));
     }

@@ -119,6 +119,10 @@ record Scenario(
     return Stream.concat(lost.stream(), drained.stream()).toList();
   }
 
+  boolean vacatesAny() {
+    return !lost.isEmpty() || !drained.isEmpty();
+  }
+
   boolean vacates(NodeId node) {
     return lost.contains(node) || drained.contains(node);
   }

@@ -3,6 +3,7 @@ package dev.swarm.core.whatif;
 import dev.swarm.core.csi.internal.ClusterVolumes;
 import dev.swarm.core.csi.internal.DriverCalls;
 import dev.swarm.core.csi.internal.TaskVolumes;
+import dev.swarm.core.loop.Backlog;
 import dev.swarm.core.loop.Draft;
 import dev.swarm.core.loop.KeyEvents;
 import dev.swarm.core.loop.KeyQueue;
@@ -63,19 +64,19 @@ final class Simulation {
   private String incompleteReason = "";
 
   /**
-   * A snapshot with the work that is in progress in it. Finding that work takes one pass over the
-   * cluster, which all simulations of a request share.
+   * A snapshot with the work that is in progress in it, which all simulations of a request share.
    *
-   * @param activeKeys the objects whose controller has commands or a timer
+   * @param activeKeys the objects whose controller has commands or a deadline
    * @param unreported the tasks that their agent has yet to start or stop
    */
   record Start(Snapshot snapshot, Instant now, List<Key> activeKeys, List<TaskId> unreported) {
-    static Start of(Snapshot snapshot, Instant now) {
+    static Start of(Backlog backlog, Instant now) {
+      Snapshot snapshot = backlog.snapshot();
       Instant at = now.isBefore(snapshot.at()) ? snapshot.at() : now;
       return new Start(
           snapshot,
           at,
-          SimulatedRules.activeKeys(snapshot, at),
+          SimulatedRules.activeKeys(backlog, at),
           snapshot.tasks().stream()
               .filter(task -> nextState(task).isPresent())
               .map(Task::id)

@@ -26,6 +26,9 @@ final class SlotOutcome {
   private final Snapshot after;
   private final SlotKey key;
 
+  /** The tasks that were meant to run before, oldest first. */
+  private final List<Task> previous;
+
   /** The task that served the slot before. */
   private final Optional<Task> current;
 
@@ -36,8 +39,8 @@ final class SlotOutcome {
     this.before = before;
     this.after = after;
     this.key = key;
-    List<Task> live = live(before, key);
-    current = live.isEmpty() ? Optional.empty() : Optional.of(UpdateRules.serving(live));
+    previous = live(before, key);
+    current = previous.isEmpty() ? Optional.empty() : Optional.of(UpdateRules.serving(previous));
     remaining = live(after, key);
   }
 
@@ -111,7 +114,10 @@ final class SlotOutcome {
    * Returns the stops of the slot's other running tasks, which a paused start-first update leaves.
    */
   List<TaskChange> furtherStops() {
-    return live(before, key).stream()
+    if (previous.size() < 2) {
+      return List.of();
+    }
+    return previous.stream()
         .filter(task -> task.state() == TaskState.RUNNING && !task.id().value().equals(currentId()))
         .filter(task -> remaining.stream().noneMatch(kept -> kept.id().equals(task.id())))
         .map(task ->
@@ -165,6 +171,13 @@ final class SlotOutcome {
     return mustLeave || task.state() != TaskState.RUNNING ? Optional.of(task) : Optional.empty();
   }
 
+  /** Whether the slot's only task had no node before, and still has none. */
+  boolean staysUnscheduled() {
+    return remaining.size() == 1
+        && remaining.getFirst().isUnscheduled()
+        && remaining.equals(previous);
+  }
+
   PendingTask pending(String reason, boolean alreadyPending) {
     return PendingTask.newBuilder()
         .setService(service())
@@ -183,7 +196,7 @@ final class SlotOutcome {
       return Optional.empty();
     }
     Task next = remaining.getLast();
-    if (!next.occupiesNode() && scenario.vacated().isEmpty()) {
+    if (!next.occupiesNode() && !scenario.vacatesAny()) {
       return Optional.empty();
     }
     List<String> volumes =

@@ -4,6 +4,7 @@ import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.service.MountWarnings;
 import dev.swarm.core.deploy.DeployControl;
 import dev.swarm.core.deploy.StackPlans;
+import dev.swarm.core.loop.Backlog;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
@@ -31,14 +32,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * Predicts the state in which the cluster settles after a failure or a change. A second simulation,
  * without any event, shows which results the cluster's work in progress has anyway.
  *
- * <p>A prediction makes one pass over the cluster, so it must not run on the control loop.
+ * <p>A prediction can take seconds, so it must not run on the control loop.
  */
 public final class WhatIf {
   static final String TIMED_OUT = "the simulation reached its time limit";
@@ -54,28 +54,27 @@ public final class WhatIf {
   private final Simulation.Start start;
   private final Map<NodeId, Boolean> managers;
   private final BooleanSupplier timedOut;
-  private final Set<SlotKey> changedAnyway;
-  private final Set<SlotKey> pendingAnyway;
+
+  /** The slots in which a task changes without any event. */
+  private final Set<SlotKey> touchedAnyway;
+
+  /** The state in which the cluster settles without any event; empty if that is unknown. */
+  private final Optional<Snapshot> settled;
 
   private WhatIf(
-      Snapshot snapshot, Map<NodeId, Boolean> managers, Instant now, BooleanSupplier timedOut) {
+      Backlog backlog, Map<NodeId, Boolean> managers, Instant now, BooleanSupplier timedOut) {
     this.managers = managers;
     this.timedOut = timedOut;
-    start = Simulation.Start.of(snapshot, now);
+    start = Simulation.Start.of(backlog, now);
     Simulation baseline = new Simulation(start);
-    List<SlotOutcome> outcomes =
-        baseline.settle(timedOut) ? outcomes(baseline, List.of()) : List.of();
-    changedAnyway =
-        keys(
-            outcomes.stream()
-                .filter(slot -> slot.change().isPresent() || !slot.furtherStops().isEmpty()));
-    pendingAnyway = keys(outcomes.stream().filter(slot -> slot.stuckTask().isPresent()));
+    settled = baseline.settle(timedOut) ? Optional.of(baseline.snapshot()) : Optional.empty();
+    touchedAnyway = baseline.changedSlots();
   }
 
   /** Predicts the effect of draining an existing node. The result has no quorum information. */
   public static Prediction drain(
-      Snapshot snapshot, DrainNodeRequest request, Instant now, BooleanSupplier timedOut) {
-    return new WhatIf(snapshot, Map.of(), now, timedOut).predict(Scenario.draining(request));
+      Backlog backlog, DrainNodeRequest request, Instant now, BooleanSupplier timedOut) {
+    return new WhatIf(backlog, Map.of(), now, timedOut).predict(Scenario.draining(request));
   }
 
   /**
@@ -84,10 +83,11 @@ public final class WhatIf {
    * @param timedOut polled often; once it is true, the prediction ends as incomplete
    */
   public static StackPlan deploy(
-      Snapshot snapshot, DeployControl.Preview preview, Instant now, BooleanSupplier timedOut)
+      Backlog backlog, DeployControl.Preview preview, Instant now, BooleanSupplier timedOut)
       throws RejectedException {
+    Snapshot snapshot = backlog.snapshot();
     requireOrchestration(snapshot);
-    WhatIf whatIf = new WhatIf(snapshot, Map.of(), now, timedOut);
+    WhatIf whatIf = new WhatIf(backlog, Map.of(), now, timedOut);
     Simulation simulation = new Simulation(whatIf.start);
     Scenario scenario = Scenario.deploying(snapshot, preview);
     StackPlan.Builder plan =
@@ -107,15 +107,15 @@ public final class WhatIf {
    * @throws RejectedException if the request is empty or too large, or names an unknown object
    */
   public static Prediction predict(
-      Snapshot snapshot,
+      Backlog backlog,
       WhatIfRequest request,
       Map<NodeId, Boolean> managers,
       Instant now,
       BooleanSupplier timedOut)
       throws RejectedException {
-    check(snapshot, request);
-    Scenario scenario = Scenario.of(snapshot, request);
-    WhatIf whatIf = new WhatIf(snapshot, managers, now, timedOut);
+    check(backlog.snapshot(), request);
+    Scenario scenario = Scenario.of(backlog.snapshot(), request);
+    WhatIf whatIf = new WhatIf(backlog, managers, now, timedOut);
     Prediction prediction = whatIf.predict(scenario);
     return request.getLoseAny() ? whatIf.withLosses(prediction, scenario) : prediction;
   }
@@ -170,11 +170,11 @@ public final class WhatIf {
           .build();
     }
     prediction.setIncompleteReason(simulation.incompleteReason());
-    PendingReasons reasons = new PendingReasons(simulation.snapshot(), simulation.now(), hasLeader);
+    PendingReasons reasons = new PendingReasons(simulation.snapshot(), simulation.now());
     Set<String> deployed = scenario.deployment().serviceNames();
     Set<ServiceId> removed = Set.copyOf(scenario.deployment().removed());
     Set<String> moved = new HashSet<>();
-    for (SlotOutcome slot : outcomes(simulation, scenario.vacated())) {
+    for (SlotOutcome slot : outcomes(simulation, scenario, allPending)) {
       if (entries(prediction) >= ENTRIES_MAX) {
         prediction.setIncompleteReason(TOO_LARGE);
         break;
@@ -183,7 +183,7 @@ public final class WhatIf {
           scenario.vacates(slot.currentNode())
               || deployed.contains(slot.service())
               || removed.contains(slot.key().service());
-      if (named || !changedAnyway.contains(slot.key())) {
+      if (named || !changesAnyway(slot.key())) {
         slot.change().ifPresent(prediction::addChanges);
         prediction.addAllChanges(slot.furtherStops());
         slot.volumeLeft(scenario).ifPresent(prediction::addVolumesLeft);
@@ -193,12 +193,14 @@ public final class WhatIf {
       }
       // A global task is bound to its node, so vacating that node does not make it pending.
       boolean affected = slot.globalNode().isEmpty() ? named : deployed.contains(slot.service());
-      boolean already = !affected && pendingAnyway.contains(slot.key());
+      boolean already = !affected && isPendingAnyway(slot);
       if (already && !allPending) {
         continue;
       }
+      // A vacated node changes every error that counts nodes.
+      boolean refresh = hasLeader && (!already || scenario.vacatesAny());
       slot.stuckTask()
-          .map(task -> hasLeader || already ? reasons.of(task) : NO_QUORUM)
+          .map(task -> hasLeader || already ? reasons.of(task, refresh) : NO_QUORUM)
           .ifPresent(reason -> prediction.addPending(slot.pending(reason, already)));
     }
     // The snapshot has the previous spec of a rejected service.
@@ -220,6 +222,24 @@ public final class WhatIf {
                 && prediction.getVolumesLeftList().stream().noneMatch(VolumeLeft::getLost)
                 && prediction.getPendingList().stream().allMatch(PendingTask::getAlreadyPending))
         .build();
+  }
+
+  private boolean changesAnyway(SlotKey key) {
+    return touchedAnyway.contains(key)
+        && withoutEvents(key)
+            .filter(slot -> slot.change().isPresent() || !slot.furtherStops().isEmpty())
+            .isPresent();
+  }
+
+  private boolean isPendingAnyway(SlotOutcome slot) {
+    if (slot.staysUnscheduled() && !touchedAnyway.contains(slot.key())) {
+      return settled.isPresent();
+    }
+    return withoutEvents(slot.key()).flatMap(SlotOutcome::stuckTask).isPresent();
+  }
+
+  private Optional<SlotOutcome> withoutEvents(SlotKey key) {
+    return settled.map(end -> new SlotOutcome(start.snapshot(), end, key));
   }
 
   private static Stream<Service> services(Simulation simulation, Set<String> names) {
@@ -277,14 +297,25 @@ public final class WhatIf {
         .build();
   }
 
-  /** Returns the slots that changed, wait for a node, or are on a Down or drained node. */
-  private List<SlotOutcome> outcomes(Simulation simulation, List<NodeId> vacated) {
+  /**
+   * Returns the slots that changed, wait for a node, or are on a Down or drained node. Without
+   * {@code allPending}, the result can omit slots that wait anyway.
+   */
+  private List<SlotOutcome> outcomes(Simulation simulation, Scenario scenario, boolean allPending) {
     Snapshot end = simulation.snapshot();
     Set<SlotKey> slots = new HashSet<>(simulation.changedSlots());
+    // Any pending task may have its data on a vacated node.
+    Stream<ServiceId> waiting =
+        allPending || scenario.vacatesAny()
+            ? end.waiting().stream()
+            : Stream.concat(
+                    services(simulation, scenario.deployment().serviceNames()).map(Service::id),
+                    touchedAnyway.stream().map(SlotKey::service))
+                .distinct();
     Stream.of(
-            end.waiting().stream().map(service -> end.tasksOf(service).unscheduled()),
+            waiting.map(service -> end.tasksOf(service).unscheduled()),
             end.onDownNodes().stream(),
-            vacated.stream().map(node -> end.tasksOn(node).tasks()))
+            scenario.vacated().stream().map(node -> end.tasksOn(node).tasks()))
         .flatMap(tables -> tables)
         .flatMap(Table::stream)
         .flatMap(id -> end.tasks().find(id).stream())
@@ -298,9 +329,5 @@ public final class WhatIf {
                 .thenComparing(SlotOutcome::globalNode)
                 .thenComparing(slot -> slot.key().slot()))
         .toList();
-  }
-
-  private static Set<SlotKey> keys(Stream<SlotOutcome> slots) {
-    return slots.map(SlotOutcome::key).collect(Collectors.toSet());
   }
 }

@@ -27,6 +27,7 @@ import dev.swarm.core.control.volume.DataGate;
 import dev.swarm.core.control.volume.HostPathSurvey;
 import dev.swarm.core.control.volume.InventoryControl;
 import dev.swarm.core.control.volume.PathCopySurvey;
+import dev.swarm.core.loop.Backlog;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.HostPath;
 import dev.swarm.core.model.Meta;
@@ -443,7 +444,9 @@ class ProjectHostPathsTest {
         DeployControl.preview(state, request, cluster.now(), stack.caller);
     assertEquals(
         "n3",
-        WhatIf.deploy(state, preview, cluster.now(), () -> false).getVolumes(0).getImportNode());
+        WhatIf.deploy(Backlog.unknown(state), preview, cluster.now(), () -> false)
+            .getVolumes(0)
+            .getImportNode());
   }
 
   @Test

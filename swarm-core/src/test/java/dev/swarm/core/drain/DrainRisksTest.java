@@ -36,7 +36,7 @@ class DrainRisksTest {
     return DrainRisks.refusal(
             cluster.snapshot(),
             request.build(),
-            WhatIf.drain(cluster.snapshot(), request.build(), cluster.now(), () -> false))
+            WhatIf.drain(cluster.backlog(), request.build(), cluster.now(), () -> false))
         .map(Rejection::message)
         .orElse("");
   }

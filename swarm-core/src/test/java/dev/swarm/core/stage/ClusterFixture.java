@@ -7,6 +7,7 @@ import dev.swarm.core.codec.ImageWriter;
 import dev.swarm.core.control.node.Restoration;
 import dev.swarm.core.control.service.ServiceControl;
 import dev.swarm.core.control.task.TaskControl;
+import dev.swarm.core.loop.Backlog;
 import dev.swarm.core.loop.Controllers;
 import dev.swarm.core.loop.Draft;
 import dev.swarm.core.loop.KeyEvents;
@@ -408,6 +409,10 @@ public final class ClusterFixture {
 
   // ---- controllers ----
 
+  public Backlog backlog() {
+    return keys.backlog(snapshot);
+  }
+
   public Plan reconcileKey(Key key) {
     return rules.reconcile(snapshot, key, now);
   }
@@ -459,7 +464,7 @@ public final class ClusterFixture {
   }
 
   /** Whether the command only refreshes a pending task's error, which the scheduler does lazily. */
-  private boolean isExplanation(Command command) {
+  public boolean isExplanation(Command command) {
     return command instanceof Command.Make(Change.AdvanceTask advance, Cause cause)
         && advance.status().filter(status -> status.state() == TaskState.PENDING).isPresent()
         && task(advance.id()).isUnscheduled()

@@ -103,6 +103,12 @@ class RequestCostTest {
   }
 
   @Test
+  void backlogOmitsPendingTasksThatOnlyAChangeCanStart() {
+    assertEquals(
+        cluster(0, 0).backlog().stream().toList(), cluster(0, 20).backlog().stream().toList());
+  }
+
+  @Test
   void predictionGivesAPendingTaskTheErrorThatItWillHave() throws RejectedException {
     ClusterFixture cluster = cluster(0, 0);
     NodeId second = cluster.node("b");
@@ -111,7 +117,7 @@ class RequestCostTest {
     WhatIfRequest request = WhatIfRequest.newBuilder().addLose("b").build();
 
     Prediction prediction =
-        WhatIf.predict(cluster.snapshot(), request, Map.of(), cluster.now(), () -> false);
+        WhatIf.predict(cluster.backlog(), request, Map.of(), cluster.now(), () -> false);
     cluster.state(second, Node.State.DOWN);
     cluster.advanceTime(Duration.ofMinutes(1));
 
@@ -191,7 +197,7 @@ class RequestCostTest {
     AtomicInteger rounds = new AtomicInteger();
     Prediction prediction =
         WhatIf.predict(
-            cluster.snapshot(),
+            cluster.backlog(),
             request,
             Map.of(),
             cluster.now(),

@@ -44,7 +44,7 @@ class ImportPlacementTest {
     }
     var preview =
         DeployControl.preview(cluster.snapshot(), request.build(), cluster.now(), Permissions.ALL);
-    return WhatIf.deploy(cluster.snapshot(), preview, cluster.now(), () -> false)
+    return WhatIf.deploy(cluster.backlog(), preview, cluster.now(), () -> false)
         .getVolumesList()
         .stream()
         .map(one -> one.getName() + ":" + one.getImportNode() + one.getImportObstacle())

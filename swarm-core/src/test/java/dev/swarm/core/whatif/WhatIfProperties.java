@@ -13,10 +13,12 @@ import static dev.swarm.core.stage.ServiceSpecFixtures.volume;
 import static dev.swarm.core.stage.ServiceSpecFixtures.with;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.control.node.NodeControl;
 import dev.swarm.core.control.node.Voters;
 import dev.swarm.core.control.service.ServiceControl;
+import dev.swarm.core.loop.Backlog;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -24,6 +26,8 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.plan.Key;
+import dev.swarm.core.plan.Plan;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.spec.MultipleWriters;
 import dev.swarm.core.spec.RescheduleDelay;
@@ -40,6 +44,7 @@ import docker.swarmkit.v1.UpdateNodeRequest;
 import docker.swarmkit.v1.UpdateServiceRequest;
 import docker.swarmkit.v1.Version;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -60,7 +65,7 @@ class WhatIfProperties {
       throws RejectedException {
     Random random = new Random(seed);
     ClusterFixture cluster = randomCluster(random);
-    Snapshot before = cluster.snapshot();
+    Backlog before = cluster.backlog();
     var now = cluster.now();
 
     WhatIfRequest request = causeRandomEvent(cluster, random);
@@ -78,7 +83,7 @@ class WhatIfProperties {
             .collect(Collectors.toCollection(TreeSet::new)),
         request::toString);
     assertEquals(
-        stopped(before, cluster),
+        stopped(before.snapshot(), cluster),
         prediction.getChangesList().stream()
             .map(TaskChange::getTaskId)
             .filter(id -> !id.isEmpty())
@@ -89,6 +94,27 @@ class WhatIfProperties {
       coverage.check(true).percentage(share -> share > 15);
       coverage.check(false).percentage(share -> share > 15);
     });
+  }
+
+  @Property(tries = 200)
+  void backlogOmitsOnlyWorkThatRefreshesErrors(@ForAll int seed) {
+    Random random = new Random(seed);
+    ClusterFixture cluster = randomCluster(random);
+    var _ = causeRandomEvent(cluster, random);
+    switch (random.nextInt(3)) {
+      case 0 -> cluster.settle();
+      case 1 -> runAgents(cluster);
+      default -> {} // the leader has not reacted yet
+    }
+
+    Set<Key> backlog = cluster.backlog().stream().collect(Collectors.toSet());
+    for (Key key : Backlog.unknown(cluster.snapshot()).stream().toList()) {
+      if (!backlog.contains(key)) {
+        Plan plan = cluster.reconcileKey(key);
+        assertEquals(Instant.MAX, plan.deadline(), key::toString);
+        assertTrue(plan.commands().stream().allMatch(cluster::isExplanation), plan::toString);
+      }
+    }
   }
 
   private static ClusterFixture randomCluster(Random random) {

@@ -51,8 +51,7 @@ class WhatIfTest {
   }
 
   private Prediction predict(WhatIfRequest.Builder request) throws RejectedException {
-    return WhatIf.predict(
-        cluster.snapshot(), request.build(), managers, cluster.now(), () -> false);
+    return WhatIf.predict(cluster.backlog(), request.build(), managers, cluster.now(), () -> false);
   }
 
   private String rejection(WhatIfRequest.Builder request) {
@@ -80,7 +79,7 @@ class WhatIfTest {
 
     Prediction prediction =
         WhatIf.drain(
-            cluster.snapshot(),
+            cluster.backlog(),
             DrainNodeRequest.newBuilder().setNodeId(a.value()).setLeaveVolumes(true).build(),
             cluster.now(),
             () -> false);
@@ -162,6 +161,38 @@ class WhatIfTest {
 
     assertEquals(List.of("START web.2 >"), changes(prediction));
     assertFalse(prediction.getFits());
+  }
+
+  @Test
+  void pendingTaskThatTheLeaderIsAboutToStartUsesCapacity() throws RejectedException {
+    cluster.running(cpus(replicated("web", 1), 1));
+    cluster.running(constraint(cpus(replicated("big", 3), 1), "node.labels.gpu==yes"));
+    assertTrue(predict(request().putScale("web", 2)).getFits());
+
+    cluster.label(a, "gpu", "yes");
+
+    assertEquals(List.of("START web.2 >"), changes(predict(request().putScale("web", 2))));
+  }
+
+  @Test
+  void newLeaderChecksEveryPendingTask() throws RejectedException {
+    cluster.running(replicated("web", 1));
+    cluster.running(constraint(replicated("stuck", 1), "node.labels.gpu==yes"));
+    cluster.label(a, "gpu", "yes");
+    cluster.failOver();
+
+    assertEquals(List.of(), pending(predict(request().putScale("web", 2))));
+  }
+
+  @Test
+  void pendingTaskTakesTheCapacityThatTheRequestFrees() throws RejectedException {
+    cluster.running(cpus(replicated("web", 4), 1));
+    cluster.running(cpus(replicated("waiting", 1), 1));
+
+    Prediction prediction = predict(request().putScale("web", 3));
+
+    assertEquals(List.of("STOP web.4 a>"), changes(prediction));
+    assertEquals(List.of(), pending(prediction));
   }
 
   @Test
@@ -271,7 +302,7 @@ class WhatIfTest {
 
     Prediction prediction =
         WhatIf.predict(
-            cluster.snapshot(),
+            cluster.backlog(),
             request().putScale("web", 2).setLoseAny(true).build(),
             managers,
             cluster.now(),

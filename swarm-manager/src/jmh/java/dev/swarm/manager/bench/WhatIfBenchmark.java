@@ -1,5 +1,6 @@
 package dev.swarm.manager.bench;
 
+import dev.swarm.core.loop.Backlog;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.whatif.WhatIf;
@@ -53,7 +54,7 @@ public class WhatIfBenchmark {
     WhatIfRequest.Builder request = WhatIfRequest.newBuilder();
     Prediction prediction =
         WhatIf.predict(
-            snapshot,
+            Backlog.unknown(snapshot),
             (event.equals("lose") ? request.addLose("host-7") : request.addDrain("host-7")).build(),
             Map.of(),
             snapshot.at().plusSeconds(60),

@@ -8,6 +8,7 @@ import dev.swarm.core.deploy.DeployControl;
 import dev.swarm.core.deploy.DeployRequests;
 import dev.swarm.core.deploy.HostPathPreparation;
 import dev.swarm.core.deploy.HostPathPreparation.Findings;
+import dev.swarm.core.loop.Backlog;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.permission.Permissions;
 import dev.swarm.core.plan.Rejection;
@@ -201,12 +202,13 @@ public final class DeploysService extends DeploysGrpc.DeploysImplBase {
       DeployRequest request, Permissions caller, Findings findings) {
     return whatIf
         .simulate((stored, timedOut) -> {
-          Snapshot snapshot = findings.applyTo(stored);
+          Backlog backlog = stored.after(findings.changes(stored.snapshot()));
+          Snapshot snapshot = backlog.snapshot();
           DeployControl.Preview preview =
               DeployControl.preview(snapshot, request, now(snapshot), caller);
           CompletionStage<List<String>> outdated =
               images.warnings(snapshot, preview.run().keptServices());
-          StackPlan plan = WhatIf.deploy(snapshot, preview, now(snapshot), timedOut);
+          StackPlan plan = WhatIf.deploy(backlog, preview, now(snapshot), timedOut);
           return outdated.thenCombine(
               inspection.addTo(plan, snapshot, request),
               (warnings, inspected) -> inspected.toBuilder().addAllWarnings(warnings).build());

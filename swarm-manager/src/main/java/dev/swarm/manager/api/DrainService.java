@@ -73,11 +73,13 @@ public final class DrainService extends DrainsGrpc.DrainsImplBase {
     }
     var _ =
         whatIf
-            .simulate((state, timedOut) ->
-                DrainControl.check(state, request)
+            .simulate((backlog, timedOut) ->
+                DrainControl.check(backlog.snapshot(), request)
                     .or(() ->
                         DrainRisks.refusal(
-                            state, request, WhatIf.drain(state, request, clock.now(), timedOut))))
+                            backlog.snapshot(),
+                            request,
+                            WhatIf.drain(backlog, request, clock.now(), timedOut))))
             .whenComplete((refusal, failure) -> {
               if (failure == null) {
                 startUnless(refusal, retried, request, observer);

@@ -25,8 +25,9 @@ public final class PreviewsService extends PreviewsGrpc.PreviewsImplBase {
   public void getPreview(PreviewRequest request, StreamObserver<Preview> observer) {
     Permissions caller = Replies.caller();
     Replies.answer(
-        whatIf.simulate((state, timedOut) ->
-            new RequestPreview(state, caller, voters, clock.now(), timedOut).of(request)),
+        whatIf.simulate((backlog, timedOut) ->
+            new RequestPreview(backlog.snapshot(), caller, voters, clock.now(), timedOut)
+                .of(request)),
         observer);
   }
 }

@@ -1,10 +1,10 @@
 package dev.swarm.manager.api;
 
+import dev.swarm.core.loop.Backlog;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
-import dev.swarm.core.plan.Requests;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.whatif.WhatIf;
@@ -27,6 +27,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,7 +44,7 @@ public final class WhatIfService extends WhatIfGrpc.WhatIfImplBase {
       new Rejection(
           Rejection.Kind.UNAVAILABLE, "the leader is busy with other what-if requests: try again");
 
-  private final Requests requests;
+  private final Supplier<CompletionStage<Backlog>> backlogs;
   private final Function<NodeId, Optional<ManagerStatus>> managers;
   private final Clock clock;
   private final Executor executor;
@@ -53,15 +54,16 @@ public final class WhatIfService extends WhatIfGrpc.WhatIfImplBase {
   /**
    * Creates the service.
    *
+   * @param backlogs performs a linearizable read
    * @param managers returns a node's Raft member status; empty for a non-member
    * @param executor must use platform threads: a simulation would hold a virtual thread's carrier
    */
   public WhatIfService(
-      Requests requests,
+      Supplier<CompletionStage<Backlog>> backlogs,
       Function<NodeId, Optional<ManagerStatus>> managers,
       Clock clock,
       Executor executor) {
-    this.requests = requests;
+    this.backlogs = backlogs;
     this.managers = managers;
     this.clock = clock;
     this.executor = executor;
@@ -70,14 +72,14 @@ public final class WhatIfService extends WhatIfGrpc.WhatIfImplBase {
   @Override
   public void predict(WhatIfRequest request, StreamObserver<Prediction> observer) {
     Replies.answer(
-        simulate((snapshot, timedOut) ->
-            WhatIf.predict(snapshot, request, voters(snapshot), clock.now(), timedOut)),
+        simulate((backlog, timedOut) ->
+            WhatIf.predict(backlog, request, voters(backlog.snapshot()), clock.now(), timedOut)),
         observer);
   }
 
   /** A simulation on a snapshot, which ends early once {@code timedOut} is true. */
   interface Simulation<R> {
-    R run(Snapshot snapshot, BooleanSupplier timedOut) throws RejectedException;
+    R run(Backlog backlog, BooleanSupplier timedOut) throws RejectedException;
   }
 
   /** Queues a simulation for the current gRPC call. */
@@ -86,12 +88,12 @@ public final class WhatIfService extends WhatIfGrpc.WhatIfImplBase {
       return CompletableFuture.failedStage(new RejectedException(BUSY));
     }
     Context call = Context.current();
-    return requests
-        .read()
+    return backlogs
+        .get()
         .thenApplyAsync(
-            snapshot -> {
+            backlog -> {
               try {
-                return runAlone(simulation, snapshot, call);
+                return runAlone(simulation, backlog, call);
               } catch (RejectedException e) {
                 throw new CompletionException(e);
               } catch (RuntimeException e) {
@@ -103,7 +105,7 @@ public final class WhatIfService extends WhatIfGrpc.WhatIfImplBase {
         .whenComplete((_, error) -> admitted.release());
   }
 
-  private <R> R runAlone(Simulation<R> simulation, Snapshot snapshot, Context call)
+  private <R> R runAlone(Simulation<R> simulation, Backlog backlog, Context call)
       throws RejectedException {
     try {
       if (!running.tryAcquire(QUEUE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
@@ -116,7 +118,7 @@ public final class WhatIfService extends WhatIfGrpc.WhatIfImplBase {
     try {
       long started = clock.nanoTime();
       return simulation.run(
-          snapshot, () -> call.isCancelled() || clock.nanoTime() - started > TIME_LIMIT.toNanos());
+          backlog, () -> call.isCancelled() || clock.nanoTime() - started > TIME_LIMIT.toNanos());
     } finally {
       running.release();
     }

@@ -3,6 +3,7 @@ package dev.swarm.manager.loop;
 import dev.swarm.core.codec.TimeRewind;
 import dev.swarm.core.control.cluster.UnlockKeys;
 import dev.swarm.core.control.volume.VolumeWaits;
+import dev.swarm.core.loop.Backlog;
 import dev.swarm.core.loop.Draft;
 import dev.swarm.core.loop.KeyQueue;
 import dev.swarm.core.loop.Rules;
@@ -14,6 +15,7 @@ import dev.swarm.core.plan.Key;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Requests;
+import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.port.Cancellable;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.EventLoop;
@@ -193,6 +195,17 @@ public final class ControlLoop implements Requests {
       wakeUp();
     });
     return reply;
+  }
+
+  /**
+   * Like {@link #read}, and also returns the work that remains in that state. Only a request sees
+   * the state and the work queue at the same moment.
+   */
+  public CompletionStage<Backlog> backlog() {
+    return submit((draft, _) -> {
+      Backlog backlog = keys.backlog(draft);
+      return Verdict.accept(List.of(), _ -> backlog);
+    });
   }
 
   /**

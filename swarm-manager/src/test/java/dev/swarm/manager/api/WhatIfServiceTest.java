@@ -2,6 +2,7 @@ package dev.swarm.manager.api;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.swarm.core.loop.Backlog;
 import dev.swarm.manager.Manager;
 import dev.swarm.manager.loop.SystemClock;
 import dev.swarm.v1.Prediction;
@@ -28,7 +29,10 @@ class WhatIfServiceTest {
       manager.ready().toCompletableFuture().join();
       WhatIfService service =
           new WhatIfService(
-              manager.requests(), id -> Optional.empty(), new SystemClock(), queued::add);
+              () -> manager.requests().read().thenApply(Backlog::unknown),
+              id -> Optional.empty(),
+              new SystemClock(),
+              queued::add);
 
       for (int i = 0; i < 9; i++) {
         service.predict(REQUEST, new Recorder());

@@ -104,7 +104,8 @@ final class InProcessLeader implements AutoCloseable {
         .submit((snapshot, context) -> Verdict.accept(bootstrap.changes(), _ -> true))
         .toCompletableFuture()
         .join();
-    WhatIfService whatIf = new WhatIfService(control, _ -> Optional.empty(), clock, Runnable::run);
+    WhatIfService whatIf =
+        new WhatIfService(control::backlog, _ -> Optional.empty(), clock, Runnable::run);
     server =
         InProcessServerBuilder.forName(name)
             .directExecutor()

@@ -168,7 +168,7 @@ class TaskLimitAdmissionTest {
     WhatIfRequest request = WhatIfRequest.newBuilder().putScale("web", 1_000_000).build();
 
     Prediction prediction =
-        WhatIf.predict(cluster.snapshot(), request, Map.of(), cluster.now(), () -> false);
+        WhatIf.predict(cluster.backlog(), request, Map.of(), cluster.now(), () -> false);
 
     assertTrue(prediction.getErrors(0).getMessage().contains("can manage"));
     assertEquals(0, prediction.getChangesCount());

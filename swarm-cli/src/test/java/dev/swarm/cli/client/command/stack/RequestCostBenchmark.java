@@ -102,6 +102,7 @@ final class RequestCostBenchmark {
       millis.put(
           "stack plan", cpuMillis(ROUNDS, _ -> run(cluster, plan, planned, PLAN_HAS_CHANGES)));
       millis.put("whatif", cpuMillis(ROUNDS, _ -> run(cluster, "whatif --scale=app_s0=4")));
+      millis.put("whatif --lose", cpuMillis(ROUNDS, _ -> run(cluster, "whatif --lose=worker")));
       return millis;
     }
   }
