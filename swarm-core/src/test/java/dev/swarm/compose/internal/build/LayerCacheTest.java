@@ -63,7 +63,7 @@ final class LayerCacheTest {
 
   @Test
   void newPathsModesAndLinksAccumulateInOneLayer() throws IOException {
-    var unused = layers("site");
+    var _ = layers("site");
     Path deep = Files.createDirectories(site.resolve("n".repeat(120) + "/empty"));
     Files.writeString(deep.resolveSibling("new"), "new");
     assertEquals(2, layers("site").size());
@@ -92,7 +92,7 @@ final class LayerCacheTest {
   @ParameterizedTest
   @ValueSource(strings = {"removal", "directory", "symlink", "linked", "link", "large", "damage"})
   void otherChangeStartsANewSingleLayer(String change) throws IOException {
-    var unused = layers("site");
+    var _ = layers("site");
     Path page = site.resolve("a/b/page");
     switch (change) {
       case "removal" -> Files.delete(page);
@@ -113,7 +113,7 @@ final class LayerCacheTest {
   @Test
   void unusableCacheGivesTheWholeArchive() throws IOException {
     Files.writeString(kept, "not a directory");
-    var unused = layers("site");
+    var _ = layers("site");
     Files.writeString(site.resolve("later"), "later");
 
     assertEquals(1, layers("site").size());
@@ -122,16 +122,16 @@ final class LayerCacheTest {
   @Test
   void cacheIsPrivateAndDropsTheLeastRecentlyUsedArchive() throws IOException {
     cache = new LayerCache(kept, 5 << 20);
-    var unused = layers("used");
+    var _ = layers("used");
     Files.setLastModifiedTime(keptFiles().getFirst(), FileTime.fromMillis(0));
-    unused = layers("unused");
+    var _ = layers("unused");
     for (Path file : keptFiles()) {
       long millis = Math.min(1_000, Files.getLastModifiedTime(file).toMillis());
       Files.setLastModifiedTime(file, FileTime.fromMillis(millis));
       assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
     }
-    unused = layers("used");
-    unused = layers("new");
+    var _ = layers("used");
+    var _ = layers("new");
     Files.writeString(site.resolve("later"), "later");
 
     assertEquals(2, keptFiles().size());
