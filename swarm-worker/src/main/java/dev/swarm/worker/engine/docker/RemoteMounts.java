@@ -91,6 +91,7 @@ final class RemoteMounts {
     // With a name, because a volume without one counts as no storage, whatever its driver.
     return Storage.of(Storage.describe("any", driver.getName(), driver.getOptionsMap()))
             == Storage.SHARED
-        || Storage.isShared(node, mount.getSource());
+        || Storage.isShared(node, mount.getSource())
+        || HostData.boundPath(mount).filter(path -> HostData.isOnSharedMount(node, path)).isPresent();
   }
 }
