@@ -2,6 +2,7 @@ package dev.swarm.core.health;
 
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.feature.internal.ClusterFeature;
+import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.store.NodeNames;
 import dev.swarm.core.store.Snapshot;
@@ -49,8 +50,20 @@ public record MissingData(
   /** The record does not know that a bound volume's directory is on a shared file system. */
   private static boolean sharesEarlierData(Snapshot state, NodeVolume copy) {
     return state.has(ClusterFeature.DATA_SAFETY)
-        && Volumes.isShared(state, copy.name(), copy.node())
-        && (Volumes.isShared(state, copy.name(), copy.dataLeftOn())
+        && mayBeShared(state, copy, copy.node())
+        && (mayBeShared(state, copy, copy.dataLeftOn())
             || !state.nodes().contains(copy.dataLeftOn()));
+  }
+
+  /** Only a service's mount names the directory of a volume with options, which has no mark. */
+  private static boolean mayBeShared(Snapshot state, NodeVolume copy, NodeId node) {
+    return Volumes.isShared(state, copy.name(), node)
+        || (copy.mark().getDataId() == 0
+            && Volumes.users(state, copy.name()).isEmpty()
+            && state
+                .nodes()
+                .find(node)
+                .filter(found -> found.description().getEngine().getSharedMountsMap().containsValue(true))
+                .isPresent());
   }
 }

@@ -29,7 +29,8 @@ import java.util.stream.Stream;
 
 /**
  * Moves the volumes that a drain, an update or a deploy with {@code --move-volumes} takes off a
- * node, one group at a time. A move that fails is not repeated until the request is.
+ * node, one group at a time. A move that fails is not repeated until the request is, unless the
+ * node's engine has stopped.
  */
 public record VolumeDrain(Snapshot snapshot, NodeId node) {
   /** Returns why no drain of the node can move volumes. */
@@ -95,6 +96,9 @@ public record VolumeDrain(Snapshot snapshot, NodeId node) {
     if (earlier.stream().anyMatch(one -> !one.hasEnded())) {
       return Plan.NOTHING;
     }
+    if (awaitsEngine()) {
+      return forgetFailures(earlier);
+    }
     if (snapshot.has(ClusterFeature.DATA_SAFETY)
         && snapshot.down().contains(node)
         && drain().filter(found -> !found.paced()).isPresent()) {
@@ -142,6 +146,22 @@ public record VolumeDrain(Snapshot snapshot, NodeId node) {
       return new Plan(List.of(), deadline, false);
     }
     return expectsNode ? Plan.NOTHING : failure;
+  }
+
+  /** A paced drain has a user who waits for its result, so it fails instead. */
+  private boolean awaitsEngine() {
+    return snapshot.nodes().find(node).filter(Node::lacksItsEngine).isPresent()
+        && drain().filter(Drain::paced).isEmpty();
+  }
+
+  /** A move can fail before the outage is known. It is repeated when the engine returns. */
+  private static Plan forgetFailures(List<VolumeOperation> moves) {
+    Plan.Builder plan = Plan.builder();
+    moves.stream()
+        .filter(move -> move.phase() == Phase.FAILED && !move.isExport())
+        .map(move -> new Command.Make(VolumeOperations.remove(move), Cause.Plain.VOLUME_CHANGED))
+        .forEach(plan::add);
+    return plan.build();
   }
 
   private static String explain(VolumeGroup group, List<NodeId> candidates) {

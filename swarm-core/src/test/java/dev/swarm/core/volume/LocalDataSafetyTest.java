@@ -7,13 +7,16 @@ import static dev.swarm.core.stage.ServiceSpecFixtures.volume;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import dev.swarm.core.control.node.NodeDecisions;
 import dev.swarm.core.health.Diagnoses;
 import dev.swarm.core.health.MissingData;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.move.VolumeControl;
+import dev.swarm.core.move.VolumeOperations;
 import dev.swarm.core.spec.LeaveVolumes;
+import docker.swarmkit.v1.NodeDescription;
 import docker.swarmkit.v1.NodeSpec;
 import docker.swarmkit.v1.ServiceSpec;
 import java.time.Duration;
@@ -103,6 +106,41 @@ class LocalDataSafetyTest extends DataSafetyScenario {
   }
 
   @Test
+  void drainDuringAnEngineOutageMovesTheVolumeWhenTheEngineReturns() {
+    NodeDescription healthy = cluster.node(a).description();
+    register(withoutEngine(healthy));
+    drain(a);
+    assertEquals(List.of(), VolumeOperations.all(cluster.snapshot()).toList());
+    register(healthy);
+    assertRunOn(a, "db");
+    assertRunOn(finishMove(), "db");
+  }
+
+  @Test
+  void moveThatFailedAtTheStartOfAnEngineOutageIsRepeated() {
+    NodeDescription healthy = cluster.node(a).description();
+    drain(a);
+    failMoveInItsLastPass();
+    register(withoutEngine(healthy));
+    register(healthy);
+    assertRunOn(finishMove(), "db");
+  }
+
+  private static NodeDescription withoutEngine(NodeDescription healthy) {
+    NodeDescription.Builder away = healthy.toBuilder();
+    away.getEngineBuilder()
+        .addPluginsBuilder()
+        .setType(Node.RUNTIME_PLUGIN)
+        .setName(Node.ENGINE_AWAY);
+    return away.build();
+  }
+
+  private void register(NodeDescription description) {
+    cluster.accept(NodeDecisions.register(a, description, "10.0.0.1"));
+    cluster.run();
+  }
+
+  @Test
   void nodeLabelIsConsentForOneDrain() {
     fail(a);
     drain(a);
@@ -140,6 +178,8 @@ class LocalDataSafetyTest extends DataSafetyScenario {
     fail(c);
     settle(Duration.ofDays(1));
     assertAdvises("app", "make sure that the node is off");
+    remove("app");
+    assertEquals(List.of(), MissingData.of(cluster.snapshot()));
   }
 
   @Test
