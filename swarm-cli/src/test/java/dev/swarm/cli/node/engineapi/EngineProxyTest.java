@@ -2,9 +2,11 @@ package dev.swarm.cli.node.engineapi;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -169,6 +171,22 @@ class EngineProxyTest {
       assertTrue(FakeEngine.head(client).contains("200"));
       client.close();
       assertEquals("", call.readAll(), "the engine is told");
+    }
+  }
+
+  @Test
+  void abandonedRequestsEndAlthoughTheEngineHangs() throws Exception {
+    try (SocketChannel read = apiServerFixture.send("GET /images/json HTTP/1.1\nHost: x");
+        FakeEngine.Call hungRead = apiServerFixture.engine.next();
+        SocketChannel write = apiServerFixture.send("DELETE /images/x HTTP/1.1\nHost: x");
+        FakeEngine.Call hungWrite = apiServerFixture.engine.next()) {
+      read.shutdownOutput();
+      write.shutdownOutput();
+
+      assertTrue(FakeEngine.readAll(read).startsWith("HTTP/1.1 503"));
+      assertEquals("", FakeEngine.readAll(write));
+      assertThrows(IOException.class, () -> hungRead.channel().write(ByteBuffer.allocate(1)));
+      assertEquals("", hungWrite.readAll());
     }
   }
 

@@ -58,6 +58,10 @@ final class ConnectionHandoff {
     return owner == Owner.DAEMON;
   }
 
+  synchronized boolean hasEngineResponded() {
+    return engineResponded;
+  }
+
   synchronized void onEngineOutput() {
     engineResponded = true;
   }

@@ -9,7 +9,6 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import org.eclipse.jetty.io.EndPoint;
-import org.eclipse.jetty.server.Components;
 import org.eclipse.jetty.server.Connector;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.HttpConnectionFactory;
@@ -49,7 +48,6 @@ final class EngineProxyHandler extends Handler.Abstract {
    * until the connection closes.
    */
   private void tunnel(Request request, ProxiedRequest proxied) throws IOException {
-    Components components = request.getComponents();
     Connector connector = request.getConnectionMetaData().getConnector();
     HttpConnectionFactory httpFactory = connector.getConnectionFactory(HttpConnectionFactory.class);
     EndPoint client = request.getConnectionMetaData().getConnection().getEndPoint();
@@ -57,8 +55,7 @@ final class EngineProxyHandler extends Handler.Abstract {
         HttpStream.UPGRADE_CONNECTION_ATTRIBUTE,
         new EngineTunnel(
             client,
-            components.getExecutor(),
-            components.getByteBufferPool(),
+            connector,
             SocketChannel.open(UnixDomainSocketAddress.of(socket)),
             proxied,
             () -> httpFactory.newConnection(connector, client)));

@@ -16,6 +16,7 @@ import org.eclipse.jetty.io.RetainableByteBuffer;
 import org.eclipse.jetty.server.ConnectionMetaData;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.util.IO;
+import org.eclipse.jetty.util.thread.Scheduler;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +33,7 @@ final class EngineReadRelay implements Connection.Listener {
   private final EndPoint client;
   private volatile @Nullable SocketChannel engine;
   private volatile boolean inputEnded;
+  private volatile boolean answered;
 
   private EngineReadRelay(Path socket, EndPoint client) {
     this.socket = socket;
@@ -66,11 +68,15 @@ final class EngineReadRelay implements Connection.Listener {
   void relay(Request request, ProxiedRequest proxied) throws IOException {
     RetainableByteBuffer pooled =
         request.getComponents().getByteBufferPool().acquire(EngineTunnel.BUFFER_BYTES, true);
-    ClientDisconnectDetector watch = new ClientDisconnectDetector(request, this::endInput);
+    Scheduler scheduler = request.getComponents().getScheduler();
+    ClientDisconnectDetector watch = new ClientDisconnectDetector(request, () -> endInput(scheduler));
+    answered = false;
     watch.start();
     try {
       ByteBuffer buffer = pooled.getByteBuffer();
-      if (!deliver(ask(proxied, buffer), proxied, buffer) || !proxied.staysOpen()) {
+      SocketChannel from = ask(proxied, buffer);
+      answered = true;
+      if (!deliver(from, proxied, buffer) || !proxied.staysOpen()) {
         client.close();
       }
     } finally {
@@ -127,8 +133,9 @@ final class EngineReadRelay implements Connection.Listener {
   }
 
   /** Passes the client's end of input on, which makes the engine end a stream. */
-  private void endInput() {
+  private void endInput(Scheduler scheduler) {
     inputEnded = true;
+    var _ = scheduler.schedule(this::closeIfUnanswered, EngineTunnel.ABANDONED_AFTER);
     SocketChannel current = engine;
     try {
       if (current != null) {
@@ -136,6 +143,12 @@ final class EngineReadRelay implements Connection.Listener {
       }
     } catch (IOException e) {
       IO.close(current);
+    }
+  }
+
+  private void closeIfUnanswered() {
+    if (!answered) {
+      IO.close(engine);
     }
   }
 

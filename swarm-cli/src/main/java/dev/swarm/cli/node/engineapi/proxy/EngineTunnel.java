@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.Executor;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.eclipse.jetty.io.AbstractConnection;
@@ -15,7 +15,9 @@ import org.eclipse.jetty.io.ByteBufferPool;
 import org.eclipse.jetty.io.Connection;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.io.RetainableByteBuffer;
+import org.eclipse.jetty.server.Connector;
 import org.eclipse.jetty.util.BufferUtil;
+import org.eclipse.jetty.util.thread.Scheduler;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,6 +44,9 @@ final class EngineTunnel extends AbstractConnection
   /** How long a client may stay idle after the engine has closed its connection. */
   private static final long LINGER_MILLIS = 30_000;
 
+  /** How long the engine has to begin its response after the client has ended its input. */
+  static final Duration ABANDONED_AFTER = Duration.ofSeconds(30);
+
   /** The most client bytes to discard after the engine has stopped reading. */
   private static final long DRAIN_BYTES_MAX = 8 << 20;
 
@@ -51,6 +56,7 @@ final class EngineTunnel extends AbstractConnection
 
   private final SocketChannel engine;
   private final ByteBufferPool buffers;
+  private final Scheduler scheduler;
   private final ProxiedRequest proxied;
   private final Supplier<Connection> nextConnection;
   private final BlockingClientConnection client;
@@ -67,13 +73,13 @@ final class EngineTunnel extends AbstractConnection
    */
   EngineTunnel(
       EndPoint client,
-      Executor executor,
-      ByteBufferPool buffers,
+      Connector connector,
       SocketChannel engine,
       ProxiedRequest proxied,
       Supplier<Connection> nextConnection) {
-    super(client, executor);
-    this.buffers = buffers;
+    super(client, connector.getExecutor());
+    this.buffers = connector.getByteBufferPool();
+    this.scheduler = connector.getScheduler();
     this.engine = engine;
     this.proxied = proxied;
     this.nextConnection = nextConnection;
@@ -209,6 +215,14 @@ final class EngineTunnel extends AbstractConnection
   private void endInput() throws IOException {
     engine.shutdownOutput();
     directionEnds();
+    var _ = scheduler.schedule(this::closeIfUnanswered, ABANDONED_AFTER);
+  }
+
+  /** A hung engine would otherwise hold a thread for each client that has given up. */
+  private void closeIfUnanswered() {
+    if (!handoff.hasEngineResponded()) {
+      getEndPoint().close();
+    }
   }
 
   /**

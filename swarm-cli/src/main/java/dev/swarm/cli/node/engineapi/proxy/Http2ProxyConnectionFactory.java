@@ -75,8 +75,7 @@ final class Http2ProxyConnectionFactory extends AbstractConnectionFactory
     client.setIdleTimeout(0);
     return new EngineTunnel(
         client,
-        connector.getExecutor(),
-        connector.getByteBufferPool(),
+        connector,
         engine,
         new ProxiedRequest(
             StandardCharsets.US_ASCII.encode(CONSUMED),
