@@ -57,6 +57,9 @@ public enum TaskPhrase {
   JOB_EXITED_UNOBSERVED(
       TaskReason.OUTCOME_UNKNOWN_PREFIX
           + "it exited with code 0, either by itself or because Docker Engine or its host stopped"),
+  JOB_EXIT_CODE_LOST(
+      TaskReason.OUTCOME_UNKNOWN_PREFIX
+          + "it ended while Docker Engine was stopped, and its exit code is lost"),
   JOB_CONTAINER_REMOVED(
       TaskReason.OUTCOME_UNKNOWN_PREFIX
           + "its container was removed before its exit code was read"),

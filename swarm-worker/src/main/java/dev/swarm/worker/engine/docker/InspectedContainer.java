@@ -21,7 +21,7 @@ import java.util.Optional;
 /**
  * The parsed result of inspecting a container.
  *
- * @param interruption why the container exited with code 0, if it did not choose to
+ * @param interruption why the container ended, if its exit code is not its own choice
  */
 record InspectedContainer(JsonNode inspected, Optional<Interruption> interruption) {
   private static final int HEALTH_RETRIES_DEFAULT = 3;
@@ -59,13 +59,17 @@ record InspectedContainer(JsonNode inspected, Optional<Interruption> interruptio
     return state().path("Status").asText().equals("created");
   }
 
-  boolean exitedWithZero() {
-    return !isRunning() && !isNew() && state().path("ExitCode").asInt() == 0;
+  boolean exitedWith(int code) {
+    return !isRunning() && !isNew() && state().path("ExitCode").asInt() == code;
   }
 
   /** Returns the stop signal's number, or its name without "SIG"; empty for the default. */
   String stopSignal() {
     return inspected.at("/Config/StopSignal").asText().toUpperCase(Locale.ROOT).replace("SIG", "");
+  }
+
+  Optional<Instant> startedAt() {
+    return time(state().path("StartedAt"));
   }
 
   Optional<Instant> finishedAt() {
@@ -166,11 +170,13 @@ record InspectedContainer(JsonNode inspected, Optional<Interruption> interruptio
     // Only a signal is on record. The other causes are inferred from the absence of events.
     if (task.hasJobIteration()
         && interruption.filter(cause -> cause != Interruption.SIGNAL).isPresent()) {
-      return new Exit(unit(task), TaskPhrase.JOB_EXITED_UNOBSERVED.text());
+      TaskPhrase unknown =
+          exitedWith(0) ? TaskPhrase.JOB_EXITED_UNOBSERVED : TaskPhrase.JOB_EXIT_CODE_LOST;
+      return new Exit(unit(task), unknown.text());
     }
     return interruption
         .map(cause -> new Exit(unit(task), cause.error()))
-        .orElseGet(() -> Exit.of(unit(task), exitedWithZero() ? error : withOomKill(error)));
+        .orElseGet(() -> Exit.of(unit(task), exitedWith(0) ? error : withOomKill(error)));
   }
 
   /** The engine reports the OOM kill of any process, also if the whole node ran out of memory. */

@@ -18,8 +18,12 @@ import java.util.stream.Stream;
  * Finds out whether a container that exited with code 0 chose to. Its state does not tell, and this
  * daemon may not have been running, so the evidence is the host's boot time and the recent events
  * that Docker Engine keeps in memory. Without evidence, the exit counts as chosen.
+ *
+ * <p>Also finds out whether the code 255 is the container's. An engine that starts gives that code
+ * to each container that has ended without it, whatever the container's own code was.
  */
 record InterruptionDetector(EngineApi api) {
+  private static final int CODE_OF_A_LOST_EXIT = 255;
   private static final int EVENTS_KEPT = 256;
   private static final int CLOCK_READS_MAX = 20;
   private static final int NEIGHBORS_MAX = 20;
@@ -36,18 +40,32 @@ record InterruptionDetector(EngineApi api) {
 
   /** Adds the interruption, if there was one. Throws if the engine does not respond. */
   InspectedContainer explain(InspectedContainer container) {
-    return container.exitedWithZero()
-        ? new InspectedContainer(container.inspected(), find(container))
+    if (container.exitedWith(0)) {
+      return new InspectedContainer(container.inspected(), find(container));
+    }
+    return container.exitedWith(CODE_OF_A_LOST_EXIT) && lostItsExit(container)
+        ? new InspectedContainer(container.inspected(), Optional.of(Interruption.ENGINE_SHUTDOWN))
         : container;
+  }
+
+  /** A container that ran before the boot was killed with its host, and so did not finish. */
+  private boolean lostItsExit(InspectedContainer container) {
+    JsonNode info = info();
+    return isDockerEngine(info)
+        && container.startedAt().filter(InterruptionDetector::precedesBoot).isEmpty()
+        && !history(container, info).has(container, "die");
+  }
+
+  /** Podman, which has no overlay driver, may keep no events, and its containers outlive it. */
+  private static boolean isDockerEngine(JsonNode info) {
+    return info.at("/Plugins/Network")
+        .valueStream()
+        .anyMatch(driver -> driver.asText().equals("overlay"));
   }
 
   private Optional<Interruption> find(InspectedContainer container) {
     JsonNode info = info();
-    // Podman, which has no overlay driver, may keep no events, and its containers outlive it.
-    boolean docker =
-        info.at("/Plugins/Network")
-            .valueStream()
-            .anyMatch(driver -> driver.asText().equals("overlay"));
+    boolean docker = isDockerEngine(info);
     History history = docker ? history(container, info) : History.UNKNOWN;
     if (history.of(container).anyMatch(event -> isStopSignal(event, container.stopSignal()))) {
       return Optional.of(Interruption.SIGNAL);
@@ -85,7 +103,7 @@ record InterruptionDetector(EngineApi api) {
     Instant killed = exit.plusSeconds(grace).plus(SHUTDOWN_MARGIN);
     // With 255, the time is that of the engine's next start, which found the container dead.
     return grace >= 0
-        && other.at("/State/ExitCode").asInt() != 255
+        && other.at("/State/ExitCode").asInt() != CODE_OF_A_LOST_EXIT
         && InspectedContainer.time(other.at("/State/StartedAt")).filter(exit::isAfter).isPresent()
         && InspectedContainer.time(other.at("/State/FinishedAt"))
             .filter(killed::isBefore)

@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.core.model.Interruption;
+import dev.swarm.core.model.TaskPhrase;
 import dev.swarm.worker.engine.docker.FakeDocker.Reply;
+import docker.swarmkit.v1.Task;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -35,6 +37,7 @@ final class InterruptionDetectorTest {
   /** How many requests for /info get the same answer, from before the exit. */
   private int sharedAnswers;
 
+  private final ObjectNode state = EngineApi.JSON.createObjectNode();
   private final ObjectNode neighbor = EngineApi.JSON.createObjectNode();
 
   @ParameterizedTest
@@ -104,6 +107,35 @@ final class InterruptionDetectorTest {
         explain(2001, "overlay", _ -> event("kill", "c1", signal) + event("die", "c1", 0)));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "2998, overlay, start, ENGINE_SHUTDOWN",
+    "2998, overlay, die,",
+    "2998, podman, start,",
+    "2001, overlay, start,"
+  })
+  void code255IsALostExitIfNeitherAnEventNorARebootExplainsIt(
+      int startYear, String driver, String action, @Nullable Interruption expected)
+      throws IOException {
+    state.put("ExitCode", 255).put("StartedAt", startYear + "-01-01T00:00:00Z");
+
+    assertEquals(Optional.ofNullable(expected), explain(2999, driver, _ -> event(action, "c1", 0)));
+  }
+
+  @Test
+  void jobWhoseExitIsLostHasAnUnknownOutcome() {
+    ObjectNode container = EngineApi.JSON.createObjectNode();
+    container.set("State", state.put("Status", "exited").put("ExitCode", 255));
+    Task.Builder job = Task.newBuilder();
+    job.getJobIterationBuilder().setIndex(1);
+
+    assertEquals(
+        TaskPhrase.JOB_EXIT_CODE_LOST.text(),
+        new InspectedContainer(container, Optional.of(Interruption.ENGINE_SHUTDOWN))
+            .exit(job.build())
+            .failure());
+  }
+
   private static String others(int first, int count) {
     return IntStream.range(first, first + count)
         .mapToObj(i -> event("die", "other" + i, 0))
@@ -124,10 +156,8 @@ final class InterruptionDetectorTest {
       int exitYear, String driver, UnaryOperator<String> eventsByPath) throws IOException {
     info.putObject("Plugins").putArray("Network").add(driver);
     ObjectNode container = EngineApi.JSON.createObjectNode().put("Id", "c1");
-    container
-        .putObject("State")
-        .put("Status", "exited")
-        .put("FinishedAt", exitYear + "-01-01T00:00:00Z");
+    container.set(
+        "State", state.put("Status", "exited").put("FinishedAt", exitYear + "-01-01T00:00:00Z"));
     try (FakeDocker docker = new FakeDocker(directory);
         EngineApi api = new EngineApi(docker.address())) {
       docker.hasEvents = false;
