@@ -85,6 +85,7 @@ final class ApiLatencyBenchmark {
     private final LatencyRecorder create = new LatencyRecorder();
     private final LatencyRecorder list = new LatencyRecorder();
     private final LatencyRecorder proxied = new LatencyRecorder();
+    private final LatencyRecorder images = new LatencyRecorder();
   }
 
   /** One side of the comparison: two manager hosts and the latencies measured on them. */
@@ -160,7 +161,7 @@ final class ApiLatencyBenchmark {
       client.get(RequestTarget.of("services").with("status", "true"));
     }
 
-    /** Makes a non-swarm API call, which the Swarm daemon forwards to the engine. */
+    /** Makes a call that the Swarm daemon proxies, after a check for cluster volumes. */
     private static void askEngine(ApiClient client) throws IOException {
       client.get(RequestTarget.of("volumes"));
     }
@@ -191,6 +192,7 @@ final class ApiLatencyBenchmark {
       phase.create.measure(() -> createConfig(client));
       phase.list.measure(() -> listServices(client));
       phase.proxied.measure(() -> askEngine(client));
+      phase.images.measure(() -> client.get(RequestTarget.of("images", "json")));
     }
   }
 
@@ -247,6 +249,7 @@ final class ApiLatencyBenchmark {
     log.compared("service update, " + phase, swarm.update, docker.update, writeTarget);
     log.compared("config create, " + phase, swarm.create, docker.create, writeTarget);
     log.compared("service list, " + phase, swarm.list, docker.list, READ);
-    log.compared("proxied request, " + phase, swarm.proxied, docker.proxied, PROXIED);
+    log.compared("proxied volume list, " + phase, swarm.proxied, docker.proxied, PROXIED);
+    log.compared("proxied image list, " + phase, swarm.images, docker.images, PROXIED);
   }
 }

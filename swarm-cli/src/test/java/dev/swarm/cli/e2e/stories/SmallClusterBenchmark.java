@@ -80,8 +80,8 @@ final class SmallClusterBenchmark {
 
   /** A target is a ratio to Docker, unless only Swarm has the row. */
   private enum Row {
-    CREATE("s until 30 containers run, first create", 1.4),
-    WARM_CREATE("s until 30 containers run, fourth create", 1.05),
+    CREATE("s until 30 containers run, first create", 1),
+    WARM_CREATE("s until 30 containers run, fourth create", 1),
     MACHINE_CPU("s of the machine's CPU to start 30 containers, first create", 1.2),
     WARM_MACHINE_CPU("s of the machine's CPU to start 30 containers, fourth create", 1.2),
     ENTRIES("Raft entries to start 30 tasks", 20),
@@ -90,7 +90,7 @@ final class SmallClusterBenchmark {
     ANONYMOUS("MB anonymous per daemon", 130),
     LOGS("s for 100,000 lines of service logs", 1),
     UPDATE("s for a rolling update, 6 at a time", 0.7),
-    IDLE_CPU("% of a core per idle node", 1.8),
+    IDLE_CPU("% of a core per idle node", 1),
     MEMORY("MB resident per node", 2.4),
     EXEC("s for 200 MB from exec, first time", 3),
     WARM_EXEC("s for 200 MB from exec, repeated", 3),
