@@ -53,24 +53,16 @@ public final class ProxyControl {
     }
   }
 
-  /** {@code fresh} becomes the account, unless the swarm has one. */
+  /**
+   * Keeps the stored settings that the request omits, also those of a disabled proxy. {@code fresh}
+   * becomes the account, unless the swarm has one.
+   */
   public static Decision<ProxyStatus> enable(ProxySettings requested, AcmeAccount fresh) {
-    return (draft, context) -> {
-      ProxySettings old = ProxyCatalog.plan(draft).getSettings();
-      try {
-        return Verdict.accept(
-            start(draft, context, requested, fresh),
-            snapshot -> statusWithResets(snapshot, old, requested, context.now()));
-      } catch (RejectedException e) {
-        return Verdict.reject(e.rejection());
-      }
-    };
-  }
-
-  private static ProxyStatus statusWithResets(
-      Snapshot state, ProxySettings old, ProxySettings requested, Instant now) {
-    List<String> reset = ProxyOptions.reset(old, requested, ProxyCatalog.plan(state).getSettings());
-    return ProxyReport.status(state, now).toBuilder().addAllResetSettings(reset).build();
+    var changes = UpdateProxyRequest.newBuilder().setSettings(requested).build();
+    return decide((draft, context) -> {
+      ProxySettings settings = ProxyOptions.updated(ProxyCatalog.plan(draft).getSettings(), changes);
+      return start(draft, context, settings, fresh);
+    });
   }
 
   /** Changes the named settings, and keeps the others. */

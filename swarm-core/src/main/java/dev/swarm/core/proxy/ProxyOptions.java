@@ -13,7 +13,6 @@ import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.spec.DefaultImage;
 import dev.swarm.v1.ProxySettings;
 import dev.swarm.v1.UpdateProxyRequest;
-import java.util.List;
 import java.util.Optional;
 
 /** Completes, merges and checks the proxy's settings. */
@@ -53,15 +52,6 @@ final class ProxyOptions {
     }
     request.getSettings().getAllFields().forEach(settings::setField);
     return settings.build();
-  }
-
-  /** Returns the names of the settings that changed although the request omitted them. */
-  static List<String> reset(ProxySettings old, ProxySettings requested, ProxySettings stored) {
-    return old.getAllFields().keySet().stream()
-        .filter(field -> !requested.getAllFields().containsKey(field))
-        .filter(field -> !old.getField(field).equals(stored.getField(field)))
-        .map(FieldDescriptor::getName)
-        .toList();
   }
 
   private static void check(ProxySettings settings) throws RejectedException {

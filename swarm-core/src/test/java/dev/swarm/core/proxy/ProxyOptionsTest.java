@@ -74,7 +74,7 @@ class ProxyOptionsTest {
   }
 
   @Test
-  void updateKeepsOmittedSettingsAndEnableNamesThoseThatItResets() {
+  void updateKeepsOmittedSettings() {
     startAt(FeatureLevel.known());
     update(settings().setHealthPath("/up").addTrustedProxies("192.0.2.1"));
 
@@ -85,11 +85,19 @@ class ProxyOptionsTest {
             .addTrustedProxies("fd00::/8")
             .build(),
         update(settings().addTrustedProxies("fd00::/8"), "health_path"));
+  }
+
+  @Test
+  void repeatedEnableKeepsOmittedSettingsAlsoAfterADisable() {
+    startAt(FeatureLevel.known());
+    ProxySettings chosen = update(settings().setImage("caddy:3").addTrustedProxies("192.0.2.1"));
+
+    assertEquals(chosen, enable(settings()).getSettings());
+
+    cluster.accept(ProxyControl.disable());
     assertEquals(
-        List.of("acme_directory", "trusted_proxies"),
-        enable(settings().setImage("caddy:3")).getResetSettingsList());
-    assertEquals(List.of("image"), enable(settings()).getResetSettingsList());
-    assertEquals(List.of(), enable(settings()).getResetSettingsList());
+        chosen.toBuilder().setHealthPath("/up").build(),
+        enable(settings().setHealthPath("/up")).getSettings());
   }
 
   @Test
@@ -100,6 +108,7 @@ class ProxyOptionsTest {
 
     cluster.cluster(FeatureLevel.known(), 5);
     assertEquals(DefaultImage.CADDY.reference(), image());
+    assertEquals(DefaultImage.SETTING, enable(settings()).getSettings().getImage());
 
     update(settings().setImage("caddy:2.11.2"));
     update(settings().setHealthPath("/up"));

@@ -29,8 +29,8 @@ public final class HttpsProxy {
   }
 
   /**
-   * Starts the proxy, or replaces all its settings; the result names those that it reset. This
-   * accepts the CA's terms of service.
+   * Starts the proxy, and keeps the earlier settings that {@code settings} omits; {@link #update}
+   * can reset them. This accepts the CA's terms of service.
    *
    * @throws AlreadyExistsException if a service publishes port 80 or 443
    */

@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 /** Implements {@code swarm proxy enable} and {@code swarm proxy update}. */
 public final class ProxySettingsCommands {
   private static final int FILE_BYTES_MAX = 48 << 10;
+  private static final String PROXY_PROTOCOL = "proxy_protocol";
 
   /** Each is named after its field in {@link ProxySettings}. */
   private static final List<Flag> FLAGS =
@@ -65,11 +66,10 @@ public final class ProxySettingsCommands {
           ProxyStatus status =
               ProxyCommands.post(
                   context, "enable", ProxyJsonMappings.SETTINGS.write(settings(flags)));
-          if (status.getResetSettingsCount() > 0) {
-            context.warn(
-                "these settings returned to their defaults: --%s; 'swarm proxy update' keeps the settings that you omit"
-                    .formatted(
-                        String.join(", --", status.getResetSettingsList()).replace('_', '-')));
+          // The request cannot tell "false" from an omitted setting.
+          if (turnsOffProxyProtocol(flags) && status.getSettings().getProxyProtocol()) {
+            status =
+                post(context, UpdateProxyRequest.newBuilder().addResetSettings(PROXY_PROTOCOL));
           }
           return await(context, status);
         });
@@ -90,14 +90,20 @@ public final class ProxySettingsCommands {
           UpdateProxyRequest.Builder request =
               UpdateProxyRequest.newBuilder().setSettings(settings(flags));
           items(flags, "reset").forEach(name -> request.addResetSettings(name.replace('-', '_')));
-          if (flags.has("proxy-protocol") && !flags.on("proxy-protocol")) {
-            request.addResetSettings("proxy_protocol");
+          if (turnsOffProxyProtocol(flags)) {
+            request.addResetSettings(PROXY_PROTOCOL);
           }
-          return await(
-              context,
-              ProxyCommands.post(
-                  context, "update", ProxyJsonMappings.CHANGES.write(request.build())));
+          return await(context, post(context, request));
         });
+  }
+
+  private static boolean turnsOffProxyProtocol(ParsedFlags flags) {
+    return flags.has("proxy-protocol") && !flags.on("proxy-protocol");
+  }
+
+  private static ProxyStatus post(CommandContext context, UpdateProxyRequest.Builder request)
+      throws IOException {
+    return ProxyCommands.post(context, "update", ProxyJsonMappings.CHANGES.write(request.build()));
   }
 
   private static ProxySettings settings(ParsedFlags flags) throws IOException {
