@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -23,6 +24,7 @@ final class DeployedCheckout {
   private final KeptFiles kept;
   private final Set<String> keptDependencies = new TreeSet<>();
   private final boolean forJob;
+  private final boolean confirmed;
 
   /** {@code deployed} has the stack's services by their full names. */
   DeployedCheckout(
@@ -41,6 +43,7 @@ final class DeployedCheckout {
             deployed.values(),
             options.send());
     forJob = mode == ProjectMode.JOB;
+    confirmed = options.confirmed();
     ServiceSelection selection = origin.project().selection();
     selection.all().stream()
         .filter(name -> forJob && !selection.named().contains(name))
@@ -112,6 +115,31 @@ final class DeployedCheckout {
                 "%s: the job needs your local edits, so they are sent to volume %s, where running tasks see them too"
                     .formatted(volume.shown(), volume.name())));
     return warnings;
+  }
+
+  /** Requires consent to a deploy whose tasks would lack some of this checkout's edits. */
+  void confirmUnsent(ProjectVolumes volumes, ProjectCluster cluster) throws IOException {
+    requireConsent(
+        volumes.existing().stream().flatMap(volume -> volume.unsent().stream()).toList(),
+        "Deploy without these edits?",
+        "To deploy without these edits, pass --skip PATH for them, or --yes for all",
+        cluster);
+  }
+
+  private void requireConsent(
+      List<String> problems, String question, String remedy, ProjectCluster cluster)
+      throws IOException {
+    if (problems.isEmpty() || confirmed) {
+      return;
+    }
+    String text = String.join("\n", problems);
+    Optional<Boolean> answer = cluster.ask(text + "\n" + question);
+    if (answer.isEmpty()) {
+      throw new ComposeError("%s\nNo service was changed. %s.".formatted(text, remedy));
+    }
+    if (!answer.get()) {
+      throw new IOException("cancelled: no service was changed");
+    }
   }
 
   /** Asks a user, if there is one, before the deploy undoes another checkout's work. */

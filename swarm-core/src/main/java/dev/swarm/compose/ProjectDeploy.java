@@ -220,6 +220,7 @@ public final class ProjectDeploy {
   public DeployRequest prepare() throws IOException {
     volumes.created().forEach(volumes::requireUnused);
     volumes.requireReplaceable();
+    parts.checkout().confirmUnsent(volumes, cluster);
     prepareImages();
     parts.checkout().confirm(draft.plan(), draft.translator().binds(), volumes, cluster);
     storeDirectory();

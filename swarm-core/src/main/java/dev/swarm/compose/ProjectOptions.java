@@ -11,9 +11,15 @@ import java.util.List;
  * @param send the local paths whose version replaces the volume's
  * @param skip the local paths whose edits are not sent
  * @param replace the sources that replace all data of their volumes
+ * @param confirmed whether the user has accepted in advance what a deploy would ask about
  */
 public record ProjectOptions(
-    boolean recreate, boolean renew, List<Path> send, List<Path> skip, List<Path> replace) {
+    boolean recreate,
+    boolean renew,
+    List<Path> send,
+    List<Path> skip,
+    List<Path> replace,
+    boolean confirmed) {
   public static final ProjectOptions DEFAULTS =
       new ProjectOptions(false, false, List.of(), List.of());
 
@@ -24,6 +30,10 @@ public record ProjectOptions(
   }
 
   public ProjectOptions(boolean recreate, boolean renew, List<Path> send, List<Path> skip) {
-    this(recreate, renew, send, skip, List.of());
+    this(recreate, renew, send, skip, List.of(), false);
+  }
+
+  public ProjectOptions withConfirmed() {
+    return new ProjectOptions(recreate, renew, send, skip, replace, true);
   }
 }

@@ -46,6 +46,7 @@ final class SourceVolume {
   private final List<String> send;
   private final List<String> skip;
   private final List<String> warnings = new ArrayList<>();
+  private final List<String> unsent = new ArrayList<>();
   private Optional<SentFiles> stored = Optional.empty();
   private Optional<SentFiles> record = Optional.empty();
   private Optional<LocalEdits> edits = Optional.empty();
@@ -141,6 +142,11 @@ final class SourceVolume {
 
   List<String> warnings() {
     return warnings;
+  }
+
+  /** Returns the warnings about edits that the tasks would lack, and that were not skipped. */
+  List<String> unsent() {
+    return unsent;
   }
 
   /** Returns how many files a deploy writes to the existing volume. */
@@ -314,7 +320,7 @@ final class SourceVolume {
             "cannot compare %1$s with its volume: %2$s; try again, or pass --skip %1$s to deploy without its edits"
                 .formatted(shown(), Reason.of(e)));
       }
-      warnOfDifference("%s: local edits are not sent: %s".formatted(shown(), Reason.of(e)));
+      warnOfUnsent("%s: local edits are not sent: %s".formatted(shown(), Reason.of(e)), true);
       return;
     }
     stored = Optional.of(last);
@@ -324,15 +330,25 @@ final class SourceVolume {
       throw error(
           "its volume has no record of sent files; pass --send " + shown() + " to send them all");
     } else if (isMissing(last) && !skip.contains(whole())) {
-      warnOfDifference(messages.noRecord());
+      warnOfUnsent(messages.noRecord(), compare(last).isPresent());
     } else {
       note = "it holds data, so local files are not sent";
       if (isMissing(last)) {
         record = Optional.of(recordOf(List.of()));
       }
-      compare(last)
-          .ifPresent(difference -> warnOfDifference(difference + messages.notSent(shown())));
+      Optional<String> difference = compare(last);
+      if (difference.isPresent()) {
+        warnOfUnsent(difference.get() + messages.notSent(shown()), onlySourceHasFiles());
+      }
     }
+  }
+
+  /** If the tasks have written nothing, the source is more likely code that came later. */
+  private boolean onlySourceHasFiles() throws IOException {
+    LocalFiles found = LocalFiles.list(local, source);
+    return InPlaceFiles.hasContent(source)
+        && !found.isTooLarge()
+        && new VolumeFiles(volume, found, SentFiles.getDefaultInstance(), List.of()).isEmpty();
   }
 
   /** A volume without a record returns an empty one. */
@@ -348,6 +364,13 @@ final class SourceVolume {
   private void warnOfDifference(String warning) {
     differs = true;
     warnings.add(warning);
+  }
+
+  private void warnOfUnsent(String warning, boolean needsConsent) {
+    warnOfDifference(warning);
+    if (needsConsent && !skip.contains(whole())) {
+      unsent.add(warning);
+    }
   }
 
   /** Warns if the source differs from the volume, and plans no change. */
@@ -383,7 +406,7 @@ final class SourceVolume {
   private void planChanges(SentFiles last) throws IOException {
     LocalFiles found = LocalFiles.read(local, source, last);
     if (found.isTooLarge()) {
-      warnOfDifference(messages.tooLarge());
+      warnOfUnsent(messages.tooLarge(), true);
       return;
     }
     if (found.isEmpty()) {
@@ -446,7 +469,7 @@ final class SourceVolume {
       warnings.add(messages.overwrite(planned.overwritten()));
     }
     if (!planned.withheld().isEmpty()) {
-      warnOfDifference(messages.withheld(planned.withheld()));
+      warnOfUnsent(messages.withheld(planned.withheld()), planned.withholdsContent());
     }
     List<String> rest = planned.differences();
     if (!rest.isEmpty()) {

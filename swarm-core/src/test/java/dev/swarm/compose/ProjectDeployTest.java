@@ -63,9 +63,11 @@ class ProjectDeployTest {
   }
 
   @Test
-  void volumeWithoutARecordGetsNothingAndCausesAWarning() throws IOException {
+  void volumeWithoutARecordGetsNothingAndNeedsConsent() throws IOException {
     cluster.listing.addCopiesBuilder().setName("app_dir-data").setNodeName("one");
-    ProjectDeploy deploy = deploy();
+    assertThrows(ComposeError.class, deploy()::prepare);
+    assertEquals(Map.of(), cluster.created);
+    ProjectDeploy deploy = cluster.plan(folder, ProjectOptions.DEFAULTS.withConfirmed());
     var _ = deploy.prepare();
     assertEquals(Set.of("app_dir-missing"), cluster.created.keySet());
     assertLinesMatch(

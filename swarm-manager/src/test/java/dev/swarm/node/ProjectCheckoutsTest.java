@@ -98,7 +98,8 @@ class ProjectCheckoutsTest {
             false,
             paths.apply("--send="),
             paths.apply("--skip="),
-            paths.apply("--replace=")));
+            paths.apply("--replace="),
+            List.of(flags).contains("--yes")));
   }
 
   private void assertRejected(String part, Path checkout, String... flags) throws IOException {
@@ -142,9 +143,11 @@ class ProjectCheckoutsTest {
     Files.copy(first.resolve("data/key"), second.resolve("data/key"));
     assertEquals(UNCHANGED, up(second).changes());
     write(second, "== key\ntest\n== key-wal\ntest");
-    assertHeld("./data/key, ./data/key-wal", up(second));
+    assertRejected("./data/key, ./data/key-wal", second);
+    assertRejected("--yes", second, "--skip=data/key");
+    assertHeld("./data/key, ./data/key-wal", up(second, "--skip=data/key", "--skip=data/key-wal"));
     up(second, "--skip=data");
-    up(second);
+    up(second, "--yes");
     assertVolume("{key=live, main.py=2}");
     up(first);
     write(first, "== key\nrotated");
@@ -152,7 +155,7 @@ class ProjectCheckoutsTest {
     assertVolume("{key=rotated, main.py=1}");
     Files.delete(second.resolve("data/key-wal"));
     up(second, "--send=data/key");
-    assertHeld("./data/key", up(first));
+    assertHeld("./data/key", up(first, "--yes"));
     assertVolume("{key=test, main.py=1}");
   }
 
@@ -166,7 +169,7 @@ class ProjectCheckoutsTest {
     expected.put("main.py", "2");
     write(first, "== main.py\n2\n== " + edited + "\ndevelopment");
 
-    String warnings = up(first).warnings().toString();
+    String warnings = up(first, "--yes").warnings().toString();
 
     assertTrue(warnings.contains("held back the changes to ./data/" + edited + ":"), warnings);
     assertEquals(expected, content(volume));
@@ -178,7 +181,7 @@ class ProjectCheckoutsTest {
     up(first);
     run(first, "git clean -qfdx");
     assertHeld("./data/empty, ./data/key", up(first));
-    assertHeld("./data/empty, ./data/key", up(checkout("first", "== key\ntest\n== main.py\n2")));
+    assertHeld("./data/empty, ./data/key", up(checkout("first", "== key\ntest\n== main.py\n2"), "--yes"));
     assertVolume("{key=live, main.py=2}");
   }
 
@@ -203,7 +206,7 @@ class ProjectCheckoutsTest {
     up(first);
     Path second = checkout("second", "== key\ntest");
     run(second, nest);
-    assertFalse(up(second).plan().getChanged());
+    assertFalse(up(second, "--yes").plan().getChanged());
     assertEquals("live", Files.readString(volume.resolve("key")).strip());
   }
 
@@ -222,6 +225,32 @@ class ProjectCheckoutsTest {
       up(checkout("ci", "== new.py\n1\n== dist/" + name + "\n1"), "--send=data/dist");
       assertVolume("{dist/" + name + "=1, key=live, new.py=1}");
     }
+  }
+
+  @Test
+  void newCloneFailsInsteadOfDeployingWithoutItsBuildOutput() throws IOException {
+    write(first, "== dist/app\n1");
+    up(first);
+    Path clone = checkout("ci", "== main.py\n2\n== dist/app\n2");
+
+    assertRejected("held back the changes to ./data/dist/app", clone);
+
+    up(clone, "--send=data/dist");
+    assertVolume("{dist/app=2, key=live, main.py=2}");
+  }
+
+  @Test
+  void volumeWithoutARecordNeedsAChoiceOnlyIfItDiffers() throws IOException {
+    up(first);
+    cluster.record = ByteString.EMPTY;
+    up(first);
+    write(first, "== main.py\n2");
+
+    assertRejected("has no record of what was sent", first);
+
+    up(first, "--skip=data");
+    up(first);
+    assertVolume("{key=live, main.py=1}");
   }
 
   @ParameterizedTest
@@ -335,7 +364,7 @@ class ProjectCheckoutsTest {
     cluster.failAfterBytes = -1;
     assertEquals(restart, up(first).changes());
     Path second = ComposeFixture.write(checkout("second", "== key\ntest"), project);
-    assertHeld("./data/key", up(second));
+    assertRejected("held back the changes to ./data/key", second);
     assertVolume("{file=again}");
     up(second, "--send=data/key");
     assertVolume("{file=test}");
@@ -431,7 +460,7 @@ class ProjectCheckoutsTest {
       Map<String, String> before = content(volume);
       diverged |= flag.startsWith("--skip");
       try {
-        checkSuccess(checkout, flag, before, up(checkout, flag));
+        checkSuccess(checkout, flag, before, up(checkout, flag, "--yes"));
       } catch (ComposeError e) {
         assertTrue(diverged, e::getMessage);
         assertEquals(before, content(volume));

@@ -128,9 +128,12 @@ class ProjectEditsTest {
   void directoryThatWasEmptyIsDataUntilTheUserSendsIt() throws IOException {
     var _ = cluster.up(folder);
     ComposeFixture.write(local, "== rows\nlocal");
+    assertTrue(refusal().contains("pass --send ./code"), refusal());
+    assertEquals(Map.of(), content(volume));
+    ComposeFixture.write(volume, "== rows\ntask");
     assertLinesMatch(
         List.of("./code differs .* ./code/rows.* not sent.*"), cluster.up(folder).warnings());
-    assertEquals(Map.of(), content(volume));
+    assertEquals("{rows=task}", content(volume).toString());
     up(List.of(""), List.of());
     assertEquals(content(local), content(volume));
   }

@@ -189,7 +189,8 @@ record FeatureLevel8Checks(ManagerApi manager, Path directory, Map<String, Strin
   private void assertTheProjectKeepsItsDataAndImage(StubEngineWorker edge) throws IOException {
     JsonNode recorded = manager.taskTemplate("wiki_app");
 
-    asAdministrator("compose", "up", "-q", "-f", directory + "/wiki/compose.yaml").ok();
+    // Version 0.1.0 kept no record of the sent files, so the task's edit needs consent.
+    asAdministrator("compose", "up", "-q", "--yes", "-f", directory + "/wiki/compose.yaml").ok();
 
     assertEquals(recorded, manager.taskTemplate("wiki_app"), "a change would restart the service");
     assertEquals(List.of("wiki_dir-data"), edge.volumes(restart("wiki_app")));

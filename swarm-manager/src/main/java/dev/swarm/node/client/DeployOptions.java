@@ -224,8 +224,18 @@ public final class DeployOptions {
             project.renew(),
             project.send(),
             project.skip(),
-            Stream.concat(project.replace().stream(), Stream.of(source)).toList()),
+            Stream.concat(project.replace().stream(), Stream.of(source)).toList(),
+            project.confirmed()),
         showValues);
+  }
+
+  /**
+   * Deploys a project although some of its local edits are not sent. Without this option, such a
+   * deploy is rejected.
+   */
+  public DeployOptions deployAnyway() {
+    return new DeployOptions(
+        mode, request, ordered, resolveImage, credentials, project.withConfirmed(), showValues);
   }
 
   private DeployOptions with(boolean recreate, boolean renew, List<Path> send, List<Path> skip) {
@@ -240,7 +250,8 @@ public final class DeployOptions {
             renew,
             Stream.concat(project.send().stream(), send.stream()).toList(),
             Stream.concat(project.skip().stream(), skip.stream()).toList(),
-            project.replace()),
+            project.replace(),
+            project.confirmed()),
         showValues);
   }
 

@@ -135,6 +135,11 @@ public final class LocalEdits {
     return held;
   }
 
+  /** Whether a withheld path has a local version, and is not skipped. */
+  public boolean withholdsContent() {
+    return held.stream().anyMatch(path -> !isMissing(path) && !VolumePaths.isIn(path, skip));
+  }
+
   /** Returns the other paths that still differ after the changes. */
   public List<String> differences() {
     return volume.differences().stream()

@@ -109,6 +109,11 @@ public final class VolumeFiles {
     return others;
   }
 
+  /** Whether the volume is known to have no file. */
+  public boolean isEmpty() {
+    return surveyed && others.isEmpty() && actual.values().stream().allMatch(ABSENT::equals);
+  }
+
   /** Returns the paths at which the volume and the source differ. */
   public List<String> differences() {
     return Stream.concat(

@@ -57,7 +57,10 @@ public final class ComposeRunCommand {
             Flag.list("volume", "SOURCE:TARGET", "Mount a volume, or a path of this node")
                 .withLetter('v'),
             Flag.toggle("with-registry-auth", "Send this user's registry credentials to the nodes"),
-            DataPrompt.flag()));
+            Flag.toggle(
+                "yes",
+                "Accept an older version, unsent edits, or a service's separation from its data,"
+                    + " without asking")));
     return Command.of(
             "compose run",
             "SERVICE [COMMAND] [ARG...]",

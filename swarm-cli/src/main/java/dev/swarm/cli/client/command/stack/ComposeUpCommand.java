@@ -74,8 +74,8 @@ public final class ComposeUpCommand {
             Flag.value("wait-timeout", "seconds", "Like --timeout"),
             Flag.toggle(
                 "yes",
-                "Accept an adoption, an older version, or a service's separation from its data,"
-                    + " without asking")));
+                "Accept an adoption, an older version, unsent edits, or a service's separation"
+                    + " from its data, without asking")));
     return Command.of(
         "compose up",
         "[SERVICE...]",
@@ -102,7 +102,8 @@ public final class ComposeUpCommand {
         renew,
         compose.flags().values("send", compose.directory()::resolve),
         compose.flags().values("skip", compose.directory()::resolve),
-        compose.flags().values("replace", compose.directory()::resolve));
+        compose.flags().values("replace", compose.directory()::resolve),
+        compose.flags().isDeclared("yes") && compose.flags().on("yes"));
   }
 
   private static ProjectMode mode(ParsedFlags flags) {
