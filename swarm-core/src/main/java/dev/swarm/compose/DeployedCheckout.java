@@ -142,17 +142,15 @@ final class DeployedCheckout {
     }
   }
 
-  /** Asks a user, if there is one, before the deploy undoes another checkout's work. */
-  void confirm(StackPlan plan, ProjectBinds binds, ProjectVolumes volumes, ProjectCluster cluster)
+  /** Requires consent to a deploy that undoes another checkout's work. */
+  void confirmUndone(
+      StackPlan plan, ProjectBinds binds, ProjectVolumes volumes, ProjectCluster cluster)
       throws IOException {
-    List<String> undone = undone(notices(plan, binds), volumes);
-    if (!undone.isEmpty()
-        && !cluster
-            .ask(String.join("\n", undone) + "\nDeploy this checkout's version?")
-            .orElse(true)) {
-      throw new IOException(
-          "cancelled: no service was changed; update this checkout, and deploy again");
-    }
+    requireConsent(
+        undone(notices(plan, binds), volumes),
+        "Deploy this checkout's version?",
+        "Update this checkout, or pass --yes to deploy its version",
+        cluster);
   }
 
   /** Returns the record of a deploy of these services. */

@@ -222,7 +222,7 @@ public final class ProjectDeploy {
     volumes.requireReplaceable();
     parts.checkout().confirmUnsent(volumes, cluster);
     prepareImages();
-    parts.checkout().confirm(draft.plan(), draft.translator().binds(), volumes, cluster);
+    parts.checkout().confirmUndone(draft.plan(), draft.translator().binds(), volumes, cluster);
     storeDirectory();
     for (SourceVolume volume : volumes.created()) {
       Optional<String> node = draft.requireNode(volume);

@@ -103,7 +103,7 @@ public final class ProjectEjection {
       throw refusal(
           String.join("; ", differences.losses())
               + ". Update this checkout, for example with 'git pull', or deploy its version with"
-              + " 'swarm compose up' first");
+              + " 'swarm compose up --yes' first");
     }
     if (!differences.onlyInSwarm().isEmpty()) {
       throw refusal(String.join("\n", differences.onlyInSwarm()));

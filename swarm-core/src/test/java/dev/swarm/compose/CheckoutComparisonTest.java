@@ -182,7 +182,7 @@ class CheckoutComparisonTest {
   }
 
   @Test
-  void upInAnOlderCheckoutAsksOrWarns() throws IOException {
+  void upInAnOlderCheckoutNeedsConsent() throws IOException {
     Path older = checkout("older", PRODUCTION);
     up(older);
     up(checkout("newer", PRODUCTION + "== conf\ntwo\n"));
@@ -192,7 +192,14 @@ class CheckoutComparisonTest {
     assertFiles("text certificate two live");
 
     cluster.answer = Optional.empty();
-    assertContains("returns to this checkout's older version of ./conf", up(older));
+    for (int attempt = 0; attempt < 2; attempt++) {
+      assertContains("older version of ./conf", assertThrows(ComposeError.class, () -> up(older)));
+    }
+    assertFiles("text certificate two live");
+
+    ProjectDeploy confirmed = cluster.planAs(STORED, older, ProjectOptions.DEFAULTS.withConfirmed());
+    cluster.deploy(confirmed.prepare());
+    assertContains("returns to this checkout's older version of ./conf", confirmed.warnings());
     assertFiles("text certificate one live");
     assertEquals("[]", up(older));
   }

@@ -24,6 +24,7 @@ final class ProjectPair {
       Pattern.compile(": (\\./[^:]*) changed both here and in volume");
   private static final Pattern VOLUME_MOVE = Pattern.compile("'swarm (volume move [^']+)'");
 
+  private static final String CONSENT_ADVICE = "pass --yes to deploy its version";
   private static final String LOGIN_FLAG = "--with-registry-auth";
   private static final String LOGIN_ADVICE = "to the service's nodes, pass " + LOGIN_FLAG;
 
@@ -137,6 +138,13 @@ final class ProjectPair {
           && EarlyEnd.in(result.err()).anyMatch(EarlyEnd.VOLUME_UNMOUNTED::equals)
           && !words.contains("--yes")) {
         comparison.note("refused, then accepted the dropped mount");
+        comparison.assertUnchanged(subject);
+        words.add("--yes");
+        continue;
+      }
+      // After a clone's deploy, Swarm cannot tell every edit from an older version.
+      if (!result.succeeded() && result.err().contains(CONSENT_ADVICE) && !words.contains("--yes")) {
+        comparison.note("refused, then accepted: " + result.err().strip());
         comparison.assertUnchanged(subject);
         words.add("--yes");
         continue;
