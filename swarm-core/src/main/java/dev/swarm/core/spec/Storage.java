@@ -131,7 +131,7 @@ public enum Storage {
   }
 
   /** Whether every task gets a new volume: it is anonymous, or named after the task. */
-  static boolean isPerTask(String name) {
+  public static boolean isPerTask(String name) {
     return name.isEmpty()
         || (name.contains("{{") && (name.contains(".Task.ID") || name.contains(".Task.Name")));
   }

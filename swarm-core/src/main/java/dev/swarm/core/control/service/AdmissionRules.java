@@ -44,6 +44,7 @@ final class AdmissionRules {
           HostPathAdmission::checkBackupLabel,
           JobLogin::inherit,
           ProjectControl::keepLeftTag,
+          VolumeDriverAdmission::check,
           SecondWriterAdmission::check,
           RenamedWriterAdmission::check,
           VolumeAdmission::check);
