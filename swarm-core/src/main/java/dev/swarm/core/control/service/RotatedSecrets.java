@@ -8,8 +8,11 @@ import dev.swarm.core.spec.TaskFiles;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.SecretReference;
 import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.TaskSpec;
 import docker.swarmkit.v1.UpdateStatus;
 import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /** Keeps a service's rollback from undoing the rotation of a secret. */
 final class RotatedSecrets {
@@ -19,30 +22,38 @@ final class RotatedSecrets {
     if (!change.origin().isRollback() || TaskFiles.secrets(change.spec().getTask()).isEmpty()) {
       return Checks.OK;
     }
+    TaskSpec stored = change.storedSpec().getTask();
     ServiceSpec.Builder spec = change.spec().toBuilder();
+    SortedSet<String> kept = new TreeSet<>();
     for (SecretReference.Builder reference : TaskFiles.editSecrets(spec.getTaskBuilder())) {
-      replacement(change.state(), reference.getSecretId())
-          .ifPresent(current -> replace(change, reference, current));
+      // The user may have returned to the old version by its name.
+      if (!mounts(stored, reference.getSecretId())) {
+        replacement(change.state(), reference.getSecretId())
+            .ifPresent(current -> {
+              reference.setSecretId(current.id()).setSecretName(current.name());
+              kept.add(current.name());
+            });
+      }
     }
+    // Such a rollback would undo nothing, and give the failing value to the remaining tasks.
+    if (!kept.isEmpty() && spec.getTask().equals(stored) && abortsUpdate(change)) {
+      return Optional.of(
+          Refuse.precondition(
+              "the previous spec differs only in the value of secret %1$s that a rotation has replaced: supply a value that works with 'swarm secret rotate %1$s'"
+                  .formatted(kept.getFirst())));
+    }
+    kept.forEach(name ->
+        change.warn(
+            "secret %s keeps its current value, because the previous value was rotated"
+                .formatted(name)));
     change.amend(spec.build());
     return Checks.OK;
   }
 
-  private static void replace(
-      SpecChange change, SecretReference.Builder reference, Secret current) {
-    if (abortsUpdate(change)) {
-      change.warn(
-          "the service keeps the value of secret %s from before the rotation, because its update did not complete: rotate the secret again"
-              .formatted(current.name()));
-    } else {
-      reference.setSecretId(current.id()).setSecretName(current.name());
-      change.warn(
-          "secret %s keeps its current value, because the previous value was rotated"
-              .formatted(current.name()));
-    }
+  private static boolean mounts(TaskSpec task, String secretId) {
+    return TaskFiles.secrets(task).stream().anyMatch(each -> each.getSecretId().equals(secretId));
   }
 
-  /** The new value may be why the update failed, so it must not reach the remaining tasks. */
   private static boolean abortsUpdate(SpecChange change) {
     Service old = change.old().orElseThrow();
     return change.origin() == SpecChange.Origin.AUTOMATIC_ROLLBACK

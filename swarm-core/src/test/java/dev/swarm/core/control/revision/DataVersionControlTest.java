@@ -5,7 +5,10 @@ import static dev.swarm.core.control.revision.PayloadType.SECRET;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static docker.swarmkit.v1.UpdateStatus.UpdateState.COMPLETED;
+import static docker.swarmkit.v1.UpdateStatus.UpdateState.PAUSED;
 
 import com.google.protobuf.ByteString;
 import dev.swarm.core.control.ControlApiFixture;
@@ -33,6 +36,13 @@ import docker.swarmkit.v1.SecretReference;
 import docker.swarmkit.v1.UpdateServiceRequest;
 import docker.swarmkit.v1.UpdateStatus;
 import java.util.List;
+import java.util.Optional;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.plan.Decision;
+import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.control.service.ServiceAdmission;
+import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.UpdateServiceResponse;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -249,25 +259,86 @@ class DataVersionControlTest {
     assertTrue(api.snapshot.secrets().isEmpty());
   }
 
-  @ParameterizedTest
-  @CsvSource({"COMPLETED, two, keeps its current value", "PAUSED, one, rotate the secret again"})
-  void serviceRollbackKeepsARotationUnlessItsUpdateFailed(
-      UpdateStatus.UpdateState state, String value, String warning) {
+  private void rotateForWeb() {
     createByHand("one");
     stack.put("web", stack.mount(SECRET, "db"));
     stack.rotate(SECRET, "db", "two");
+  }
+
+  private Decision<UpdateServiceResponse> rollbackIn(UpdateStatus.UpdateState state) {
     api.apply(
         new Change.PutService(
             api.service("web")
                 .withUpdateStatus(UpdateStatus.newBuilder().setState(state).build())));
-
-    var rollback =
+    return ServiceControl.update(
         api.updateRequest("web", builder -> {}).toBuilder()
-            .setRollback(UpdateServiceRequest.Rollback.PREVIOUS);
-    String warnings =
-        api.accept(ServiceControl.update(rollback.build())).getWarningsList().toString();
+            .setRollback(UpdateServiceRequest.Rollback.PREVIOUS)
+            .build());
+  }
 
-    assertEquals(value, stack.mounted(SECRET, "web"));
-    assertTrue(warnings.contains(warning), warnings);
+  /** No task runs in this fixture, so no version is known to be good. */
+  private void setPrevious(ServiceSpec good) {
+    Service failing = api.service("web");
+    api.apply(
+        new Change.PutService(
+            failing.withSpec(
+                failing.spec(), failing.endpoint(), failing.specVersion(), Optional.of(good))));
+  }
+
+  private List<Change> automaticRollback() throws RejectedException {
+    return ServiceAdmission.rollBack(
+        api.snapshot, api.service("web"), "a task failed", "", api.snapshot.at());
+  }
+
+  @Test
+  void serviceRollbackKeepsARotation() {
+    rotateForWeb();
+
+    String warnings = api.accept(rollbackIn(COMPLETED)).getWarningsList().toString();
+
+    assertEquals("two", stack.mounted(SECRET, "web"));
+    assertTrue(warnings.contains("keeps its current value"), warnings);
+  }
+
+  @Test
+  void failedRotationIsNotRolledBack() {
+    rotateForWeb();
+
+    String refusal = api.reject(rollbackIn(PAUSED)).message();
+
+    assertTrue(refusal.contains("'swarm secret rotate db'"), refusal);
+    assertEquals(
+        refusal,
+        assertThrows(RejectedException.class, this::automaticRollback).rejection().message());
+  }
+
+  @Test
+  void rollbackOfAFailedImageKeepsARotationThatCameAfterIt() {
+    createByHand("one");
+    stack.put("web", stack.mount(SECRET, "db"));
+    ServiceSpec good = api.service("web").spec();
+    stack.edit("web", StackFixture.image("broken"));
+    stack.rotate(SECRET, "db", "two");
+    setPrevious(good);
+
+    api.accept(rollbackIn(PAUSED));
+
+    assertEquals("two", stack.mounted(SECRET, "web"));
+    assertEquals(
+        good.getTask().getContainer().getImage(),
+        api.service("web").spec().getTask().getContainer().getImage());
+  }
+
+  @Test
+  void rollbackKeepsAnOldVersionThatTheUserHasMountedAgain() {
+    rotateForWeb();
+    stack.put("web", stack.mount(SECRET, "db@1"));
+    ServiceSpec good = api.service("web").spec();
+    stack.edit("web", StackFixture.image("broken"));
+    setPrevious(good);
+
+    api.accept(rollbackIn(PAUSED));
+
+    assertEquals("one", stack.mounted(SECRET, "web"));
   }
 }
