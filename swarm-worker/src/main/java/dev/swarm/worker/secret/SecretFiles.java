@@ -25,13 +25,14 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
- * Writes each task's secrets and configs to a directory that only the daemon's user can enter, on a
- * tmpfs if the host has one. Thread-safe if each task is handled by one thread at a time.
+ * Writes each task's secrets and configs to a directory that only the daemon's user can enter. The
+ * files of {@link #of} are only ever in memory. Thread-safe if each task is handled by one thread at a time.
  */
 @PublicApi
 public final class SecretFiles {
@@ -40,6 +41,7 @@ public final class SecretFiles {
   private static final FileAttribute<?> OWNER_DIRECTORY =
       PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
   private static final Pattern TASK_ID = Pattern.compile("[A-Za-z0-9_-]{1,64}");
+  private static final Set<String> IN_MEMORY = Set.of("tmpfs", "ramfs");
   private static final int MODE_DEFAULT = 0444;
   private final List<Path> roots;
   private final Predicate<Path> isInMemory;
@@ -48,7 +50,7 @@ public final class SecretFiles {
     this(List.of(root), path -> true);
   }
 
-  /** Writes below the first of {@code roots} that is in memory at the time, or else the last. */
+  /** Writes below the first of {@code roots} that is in memory at the time. */
   SecretFiles(List<Path> roots, Predicate<Path> isInMemory) {
     this.roots = roots;
     this.isInMemory = isInMemory;
@@ -64,7 +66,7 @@ public final class SecretFiles {
 
   /** Chooses the secrets directory for the data directory {@code data}, preferring a tmpfs. */
   public static Path place(Path data) {
-    return of(data).bestRoot();
+    return of(data).rootInMemory().orElse(roots(data).getLast());
   }
 
   private static List<Path> roots(Path data) {
@@ -75,14 +77,14 @@ public final class SecretFiles {
   private static boolean isOnTmpfs(Path root) {
     Path mount = root.resolveSibling("");
     try {
-      return Files.isWritable(mount) && Files.getFileStore(mount).type().equals("tmpfs");
+      return Files.isWritable(mount) && IN_MEMORY.contains(Files.getFileStore(mount).type());
     } catch (IOException e) {
       return false;
     }
   }
 
-  private Path bestRoot() {
-    return roots.stream().filter(isInMemory).findFirst().orElse(roots.getLast());
+  private Optional<Path> rootInMemory() {
+    return roots.stream().filter(isInMemory).findFirst();
   }
 
   /** Keeps the task's files where they are, because its container may already mount them. */
@@ -95,13 +97,16 @@ public final class SecretFiles {
         return root;
       }
     }
-    return bestRoot();
+    return rootInMemory()
+        .orElseThrow(() ->
+            new EngineException(
+                "cannot store the task's secrets and configs in memory, and they must not be written to disk: mount a tmpfs that the daemon can write at /dev/shm or /run"));
   }
 
   /**
    * Writes the secrets and configs that {@code task} references.
    *
-   * @throws EngineException if one of them is not assigned to this node
+   * @throws EngineException if one of them is not assigned to this node, or the node has no tmpfs
    */
   public List<FileMount> write(Task task, Dependencies dependencies) {
     return write(task, dependencies, RootIds.UNMAPPED);

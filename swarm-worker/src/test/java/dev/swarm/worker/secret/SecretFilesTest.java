@@ -176,23 +176,35 @@ final class SecretFilesTest {
   }
 
   @Test
+  void withoutATmpfsTheTaskFailsAndNothingIsWritten() {
+    SecretFiles files = new SecretFiles(List.of(root), _ -> false);
+
+    EngineException error =
+        assertThrows(EngineException.class, () -> files.write(task("t1"), SECRETS));
+
+    assertTrue(error.toString().contains("mount a tmpfs"), error::toString);
+    assertFalse(Files.exists(root));
+    assertEquals(List.of(), files.write(Task.newBuilder().setId("plain").build(), SECRETS));
+  }
+
+  @Test
   void secretsFollowTmpfsThatComesAndGoesAndAreRemovedFromEitherPlace() throws IOException {
-    Path disk = directory.resolve("disk");
-    Set<Path> inMemory = new HashSet<>();
-    SecretFiles files = new SecretFiles(List.of(root, disk), inMemory::contains);
+    Path second = directory.resolve("second");
+    Set<Path> inMemory = new HashSet<>(Set.of(second));
+    SecretFiles files = new SecretFiles(List.of(root, second), inMemory::contains);
     files.write(task("early"), SECRETS);
 
     inMemory.add(root);
     files.write(task("late"), SECRETS);
     files.write(task("early"), SECRETS);
     assertTrue(Files.exists(root.resolve("late/0")));
-    assertTrue(Files.exists(disk.resolve("early/0")), "its container mounts this file");
+    assertTrue(Files.exists(second.resolve("early/0")), "its container mounts this file");
     assertFalse(Files.exists(root.resolve("early")));
 
     files.remove("early");
     inMemory.clear();
     files.remove("late");
-    assertFalse(Files.exists(disk.resolve("early")));
+    assertFalse(Files.exists(second.resolve("early")));
     assertFalse(Files.exists(root.resolve("late")));
   }
 }
