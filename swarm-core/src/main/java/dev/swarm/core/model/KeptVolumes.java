@@ -8,10 +8,7 @@ import docker.swarmkit.v1.TaskSpec;
 import java.util.List;
 import java.util.stream.Stream;
 
-/**
- * The anonymous volumes that a service's single replica has written. The record outlives the
- * service until all their copies are deleted.
- */
+/** The anonymous volumes that a service's single replica has written. */
 public record KeptVolumes(Meta meta, KeptVolumeSet state) {
   /** Returns the service's ID. */
   public String id() {

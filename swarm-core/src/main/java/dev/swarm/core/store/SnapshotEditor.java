@@ -580,6 +580,7 @@ final class SnapshotEditor {
       servicesByName.remove(old.name());
       removeObject(StoredKinds.ROLLOUTS, id.value());
       removeObject(StoredKinds.DECLARATIONS, id.value());
+      removeObject(StoredKinds.KEPT_VOLUMES, id.value());
       globals.remove(id);
       placementRules.remove(id);
       volumeNodes.removeAll(id);

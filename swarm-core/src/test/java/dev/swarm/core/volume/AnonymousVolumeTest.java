@@ -15,7 +15,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.control.volume.InventoryControl;
-import dev.swarm.core.control.volume.KeptVolumeCleanup;
+import dev.swarm.core.control.service.ServiceWarnings;
 import dev.swarm.core.drain.DrainControl;
 import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Cluster;
@@ -258,9 +258,7 @@ class AnonymousVolumeTest extends DataSafetyScenario {
 
     assertEquals(successor.id(), task("cache").id());
     assertFalse(AnonymousVolumeRule.hasKeptVolumes(service("cache")));
-    assertEquals(List.of(), deletable());
-    removeService();
-    assertEquals(List.of(FIRST), deletable().stream().map(NodeVolume::name).toList());
+    assertEquals(List.of(lost.node()), nodesWith(FIRST));
   }
 
   @Test
@@ -372,7 +370,7 @@ class AnonymousVolumeTest extends DataSafetyScenario {
     NodeId home = write(task("cache"), SECOND);
     cluster.submit(CACHE);
     assertRunsWith(home, SECOND);
-    assertEquals(List.of(), deletable());
+    assertEquals(List.of(first.node()), nodesWith(FIRST));
   }
 
   @Test
@@ -432,42 +430,29 @@ class AnonymousVolumeTest extends DataSafetyScenario {
   }
 
   @Test
-  void removalDeletesEveryCopyOnceItsNodeIsReady() {
+  void removalLeavesTheVolumeAndNamesIt() {
     NodeId home = write(task("cache"), FIRST);
-    accept(new VolumeControl(FIRST, home).move(a));
-    assertRunsWith(finishMove(), FIRST);
-    cluster.state(home, Node.State.DOWN);
+    assertContains(
+        "swarm volume rm " + FIRST,
+        ServiceWarnings.ofRemoval(cluster.snapshot(), service("cache")).toString());
 
     removeService();
 
-    assertEquals(List.of(a), deletable().stream().map(NodeVolume::node).toList());
-    accept(new VolumeControl(FIRST, a).removed());
-    accept(KeptVolumeCleanup.forgetFinished());
-    cluster.state(home, Node.State.READY);
-    assertEquals(List.of(home), deletable().stream().map(NodeVolume::node).toList());
-    accept(new VolumeControl(FIRST, home).removed());
-    accept(KeptVolumeCleanup.forgetFinished());
-    assertFalse(KeptVolumeCleanup.isPending(cluster.snapshot()));
+    assertEquals(List.of(home), nodesWith(FIRST));
+    assertTrue(cluster.snapshot().table(StoredKinds.KEPT_VOLUMES).isEmpty());
+    cluster.submit(volume(replicated("heir", 1), FIRST));
+    assertRunOn(home, "heir");
   }
 
   @Test
-  void removalSparesAVolumeThatAnotherServiceMountsByName() {
-    write(task("cache"), FIRST);
-    cluster.submit(volume(replicated("heir", 0), FIRST));
-
-    removeService();
-
-    assertEquals(List.of(), deletable());
-  }
-
-  @Test
-  void volumeThatIsReportedAfterTheRemovalIsDeleted() {
+  void volumeThatIsReportedAfterTheRemovalIsListed() {
     Task task = task("cache");
     removeService();
 
     write(task, FIRST);
 
-    assertEquals(List.of(FIRST), deletable().stream().map(NodeVolume::name).toList());
+    assertEquals(List.of(task.node()), nodesWith(FIRST));
+    assertTrue(cluster.snapshot().table(StoredKinds.KEPT_VOLUMES).isEmpty());
   }
 
   private Snapshot.Step raiseLevel() {
@@ -534,8 +519,8 @@ class AnonymousVolumeTest extends DataSafetyScenario {
     cluster.run();
   }
 
-  private List<NodeVolume> deletable() {
-    return KeptVolumeCleanup.deletable(cluster.snapshot());
+  private List<NodeId> nodesWith(String volume) {
+    return Volumes.named(cluster.snapshot(), volume).stream().map(NodeVolume::node).toList();
   }
 
   private List<Task> liveTasks() {

@@ -26,7 +26,6 @@ public final class VolumeFeature {
     control.listen(moves);
     control.listen(new ClusterVolumeRunner(control, agents, context.self(), context.logEvents()));
     control.listen(new LastWriteProbe(control, transfers));
-    control.listen(new KeptVolumeRemover(control, agents, context.logEvents()));
     control.listen(new HostPathProbe(control, HostPathAgents.of(agents), context.logEvents()));
     control.listen(HeldNamesPublisher.of(control, agents, context.logEvents()));
   }

@@ -3,6 +3,7 @@ package dev.swarm.cli.e2e.stories;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.e2e.lab.BackupStore;
 import dev.swarm.cli.e2e.lab.CommandResult;
@@ -69,7 +70,7 @@ final class AnonymousVolumeIT {
   }
 
   @Test
-  void writtenVolumeOutlastsItsTaskAndGoesWithItsService() {
+  void writtenVolumeOutlastsItsTaskAndItsService() {
     manager.engine().of(EngineKind.STOCK);
     start(manager);
     RealImages.shellWithVolumes("store", List.of(manager));
@@ -85,8 +86,14 @@ final class AnonymousVolumeIT {
     assertFalse(docker("service inspect store").ok().contains("Mounts"));
 
     step("removal");
-    manager.swarm("service", "rm", "store").ok();
-    awaitNoVolumes(manager);
+    String volume = volumeAtData(second);
+    CommandResult removal = manager.swarm("service", "rm", "store");
+    assertTrue(removal.err().contains("swarm volume rm " + volume), removal::toString);
+    awaitNoTasks(manager);
+    create("heir", IDLE, List.of("--mount=source=" + volume + ",target=/old", "store"));
+    assertEquals(
+        "image\nsaved\nsaved\n",
+        awaitContainer("heir", Optional.empty()).run("cat /old/file").ok());
   }
 
   @Test
@@ -119,7 +126,7 @@ final class AnonymousVolumeIT {
 
     step("stop and start");
     docker("service scale -d db=0").ok();
-    Poller.await("the containers are gone", LIMIT, () -> containers(worker).isEmpty());
+    awaitNoTasks(worker);
     worker.daemon().stop();
     worker.daemon().start();
     manager.swarm("service", "scale", "-d", "db=1").ok();
@@ -130,13 +137,11 @@ final class AnonymousVolumeIT {
     assertEquals(manager, db.host());
     assertRowsAndAddOne(db);
 
-    step("removal while the node with the old copy is Down");
-    worker.daemon().kill();
-    swarm.awaitStatus(worker, "Down");
+    step("removal");
+    List<String> kept = volumes(manager);
     docker("service rm db").ok();
-    awaitVolumes(manager, List.of("parent"));
-    worker.daemon().start();
-    awaitVolumes(worker, List.of("parent"));
+    awaitNoTasks(manager);
+    assertEquals(kept, volumes(manager));
   }
 
   @Test
@@ -186,8 +191,12 @@ final class AnonymousVolumeIT {
                 .toList()
                 .equals(List.of("image\nsaved\n")));
 
+    step("only the two kept volumes outlast their services");
     docker("service rm store saver").ok();
-    hosts.forEach(this::awaitNoVolumes);
+    Poller.await(
+        "the other volumes are gone",
+        LIMIT,
+        () -> hosts.stream().mapToLong(host -> volumes(host).size()).sum() == 2);
   }
 
   @Test
@@ -283,15 +292,12 @@ final class AnonymousVolumeIT {
     return manager.swarm("volume", "ls", "--format", format).ok().lines().toList();
   }
 
-  private void awaitNoVolumes(Host host) {
-    awaitVolumes(host, List.of());
+  private static void awaitNoTasks(Host host) {
+    Poller.await("the containers are gone", LIMIT, () -> containers(host).isEmpty());
   }
 
-  private void awaitVolumes(Host host, List<String> names) {
-    Poller.await(
-        host + " has the volumes " + names,
-        LIMIT,
-        () -> host.docker("volume", "ls", "-q").ok().lines().toList().equals(names));
+  private static List<String> volumes(Host host) {
+    return host.docker("volume", "ls", "-q").ok().lines().toList();
   }
 
   private void create(String name, String script) {

@@ -104,10 +104,14 @@ final class VolumePruneIT {
     lab.journal().step("the engine of a stopped project restarts without the daemon");
     pruneAfterBootWithoutDaemon(both);
 
-    lab.journal().step("Swarm's own commands delete held volumes");
+    lab.journal().step("a prune deletes the anonymous volume of a removed service");
     shell.run("swarm service rm cache").ok();
     Poller.await(
-        "the anonymous volume is gone", SwarmDriver.LIMIT, () -> volumes().equals("shop_data"));
+        "the anonymous volume is gone",
+        SwarmDriver.LIMIT,
+        () -> shell.run(PRUNE).succeeded() && volumes().equals("shop_data"));
+
+    lab.journal().step("Swarm's own commands delete held volumes");
     shell.run("swarm volume export -o data.tar shop_data; swarm volume rm --force shop_data").ok();
     assertEquals("", volumes());
 

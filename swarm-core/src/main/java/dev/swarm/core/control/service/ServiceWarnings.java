@@ -16,6 +16,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
+import dev.swarm.core.volume.AnonymousVolumeRule;
+import dev.swarm.core.volume.Volumes;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -55,7 +57,16 @@ public final class ServiceWarnings {
   }
 
   public static List<String> ofRemoval(Snapshot state, Service service) {
-    return ProtectedRoutes.warnings(state, service.spec(), Optional.empty());
+    List<String> warnings =
+        new ArrayList<>(ProtectedRoutes.warnings(state, service.spec(), Optional.empty()));
+    AnonymousVolumeRule.find(state, service.id()).stream()
+        .flatMap(kept -> kept.names().stream())
+        .filter(name -> !Volumes.named(state, name).isEmpty())
+        .map(name ->
+            "service %s leaves its data in the anonymous volume %2$s: mount that volume by its name, or delete it with 'swarm volume rm %2$s'"
+                .formatted(service.name(), name))
+        .forEach(warnings::add);
+    return warnings;
   }
 
   private static List<String> skippedPlatforms(Snapshot state, Service service) {

@@ -21,7 +21,6 @@ import dev.swarm.core.spec.AnonymousVolumePolicy;
 import dev.swarm.core.spec.HostPathMount;
 import dev.swarm.core.spec.KeptMounts;
 import dev.swarm.core.store.Change;
-import dev.swarm.core.store.Generations;
 import dev.swarm.core.store.ReplacementPolicy;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
@@ -37,8 +36,7 @@ import java.util.Map;
 
 /**
  * Records the anonymous volumes that a node's tasks have written. A volume with the replica's
- * latest data is mounted in the replica's later tasks. Any other only stays until the service is
- * removed.
+ * latest data is mounted in the replica's later tasks. Any other only stays on its node.
  */
 final class AnonymousVolumeControl {
   /** Limits a service's record. Further volumes stay on their nodes, as found copies. */
@@ -86,14 +84,12 @@ final class AnonymousVolumeControl {
         AnonymousVolumeRule.find(state, id)
             .map(KeptVolumes::state)
             .orElse(KeptVolumeSet.newBuilder().setServiceId(id.value()).build());
-    // A restored swarm may not know a service that was never removed.
-    if ((service == null && Generations.restoredAt(state) != 0)
+    if (service == null
         || kept.getVolumesCount() + kept.getFormerCount() >= VOLUMES_MAX) {
       return;
     }
     Task task = state.tasks().get(new TaskId(volume.getTaskId()));
-    if (service != null
-        && task != null
+    if (task != null
         && task.slot() instanceof Slot.Replica(int replica)
         && mayKeep(service, task, volume.getTarget())
         && hasLatestData(task, kept, volume.getTarget())) {

@@ -3,7 +3,6 @@ package dev.swarm.core.volume.internal;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.Service;
-import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Delta.Changed;
 import dev.swarm.core.store.Snapshot;
@@ -67,7 +66,6 @@ public final class HeldVolumes {
   /** Includes the volumes that only a rollback would mount again. */
   private static Set<String> keptAnonymousVolumes(Snapshot snapshot) {
     return snapshot.table(StoredKinds.KEPT_VOLUMES).stream()
-        .filter(kept -> snapshot.services().contains(new ServiceId(kept.id())))
         .flatMap(kept -> kept.names().stream())
         .collect(Collectors.toSet());
   }
