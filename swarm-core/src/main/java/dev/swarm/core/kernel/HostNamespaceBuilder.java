@@ -16,7 +16,7 @@ import java.util.TreeMap;
 
 /**
  * Builds the desired state of the host's network namespace: NAT from published ports into the
- * ingress network, and firewall rules against forged VXLAN packets.
+ * ingress network, and firewall rules against forged VXLAN and loopback packets.
  */
 final class HostNamespaceBuilder {
   /**
@@ -48,6 +48,11 @@ final class HostNamespaceBuilder {
     Namespace.Builder into = new Namespace.Builder();
     NftTableBuilder table = new NftTableBuilder();
     VxlanFilter.add(view, facts, /* ipv4= */ true, table);
+    // Before Engine 28, the engine's NAT also forwards a neighbour's packets for 127.0.0.1.
+    table.chain(
+        "loopback_ports",
+        NftTableBuilder.FORWARD,
+        List.of("ct status dnat ct original ip daddr 127.0.0.0/8 counter drop"));
     DesiredKernel.ingress(view)
         .ifPresent(ingress -> {
           uplink(ingress, facts, into);

@@ -322,22 +322,48 @@ final class FirewallKernelIT {
     }
   }
 
-  @Test
-  void aPortOnOneAddressIsClosedOnAllOthers() {
-    String entry = beta.host().address();
-    EchoClient outside = EchoClient.from(client);
-    Host neighbourHost = client.lab().host("neighbour");
-    EchoClient neighbour = EchoClient.from(neighbourHost);
-    EchoClient far = EchoClient.from(beta, FAR.name());
+  /** Returns a machine on the LAN that routes the node's local addresses to the node. */
+  private EchoClient neighbourOf(OverlayNode node, String name) {
+    Host neighbour = client.lab().host(name);
     shell(
-        neighbourHost,
+        neighbour,
         """
         sysctl -w net.ipv4.conf.all.route_localnet=1
         ip address flush dev lo
         ip route add 127.0.0.1 via %1$s src %2$s
         ip route add 169.254.66.2 via %1$s
         """
-            .formatted(entry, neighbourHost.address()));
+            .formatted(node.host().address(), neighbour.address()));
+    return EchoClient.from(neighbour);
+  }
+
+  @Test
+  void anOldEnginesPortOnLoopbackIsClosedToTheLan() {
+    // The rules of Engine 27 for two ports. The routing mesh stands in for the container.
+    shell(
+        beta.host(),
+        """
+        nft add table ip engine
+        nft 'add chain ip engine nat { type nat hook prerouting priority -100; }'
+        nft add rule ip engine nat ip daddr 127.0.0.1 tcp dport 7000 dnat to 169.254.66.2:53
+        nft add rule ip engine nat ip daddr %s tcp dport 7000 dnat to 169.254.66.2:53
+        """
+            .formatted(SECOND_ADDRESS));
+    EchoClient neighbour = neighbourOf(beta, "lan");
+
+    answer(neighbour, "tcp", SECOND_ADDRESS, 7000);
+    new ReachabilityProbes().blocked("lan", neighbour, "tcp", "127.0.0.1", 7000).assertAllBlocked();
+    String dropped = shell(beta.host(), "nft list chain ip swarm loopback_ports");
+    assertFalse(dropped.contains("packets 0 "), dropped);
+    shell(beta.host(), "nft delete table ip engine");
+  }
+
+  @Test
+  void aPortOnOneAddressIsClosedOnAllOthers() {
+    String entry = beta.host().address();
+    EchoClient outside = EchoClient.from(client);
+    EchoClient neighbour = neighbourOf(beta, "neighbour");
+    EchoClient far = EchoClient.from(beta, FAR.name());
 
     assertEquals("db " + entry, answer(EchoClient.from(beta.host()), "tcp", "127.0.0.1", 5432));
     answer(EchoClient.from(alpha.host()), "tcp", "127.0.0.1", 5432);
