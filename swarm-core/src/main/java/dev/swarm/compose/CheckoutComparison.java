@@ -407,7 +407,12 @@ final class CheckoutComparison {
                         .noneMatch(source -> source.startsWith(path) || isIn(path, source)))
             .toList();
     return new ProjectOptions(
-        options.recreate(), options.renew(), send, options.skip(), options.replace(), options.confirmed());
+        options.recreate(),
+        options.renew(),
+        send,
+        options.skip(),
+        options.replace(),
+        options.confirmed());
   }
 
   /** A misspelled path must not count as sent. */

@@ -197,7 +197,8 @@ class CheckoutComparisonTest {
     }
     assertFiles("text certificate two live");
 
-    ProjectDeploy confirmed = cluster.planAs(STORED, older, ProjectOptions.DEFAULTS.withConfirmed());
+    ProjectDeploy confirmed =
+        cluster.planAs(STORED, older, ProjectOptions.DEFAULTS.withConfirmed());
     cluster.deploy(confirmed.prepare());
     assertContains("returns to this checkout's older version of ./conf", confirmed.warnings());
     assertFiles("text certificate one live");

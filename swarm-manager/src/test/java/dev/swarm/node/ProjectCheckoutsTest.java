@@ -181,7 +181,8 @@ class ProjectCheckoutsTest {
     up(first);
     run(first, "git clean -qfdx");
     assertHeld("./data/empty, ./data/key", up(first));
-    assertHeld("./data/empty, ./data/key", up(checkout("first", "== key\ntest\n== main.py\n2"), "--yes"));
+    assertHeld(
+        "./data/empty, ./data/key", up(checkout("first", "== key\ntest\n== main.py\n2"), "--yes"));
     assertVolume("{key=live, main.py=2}");
   }
 

@@ -60,7 +60,8 @@ public final class ProxyControl {
   public static Decision<ProxyStatus> enable(ProxySettings requested, AcmeAccount fresh) {
     var changes = UpdateProxyRequest.newBuilder().setSettings(requested).build();
     return decide((draft, context) -> {
-      ProxySettings settings = ProxyOptions.updated(ProxyCatalog.plan(draft).getSettings(), changes);
+      ProxySettings settings =
+          ProxyOptions.updated(ProxyCatalog.plan(draft).getSettings(), changes);
       return start(draft, context, settings, fresh);
     });
   }

@@ -14,8 +14,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.core.control.volume.InventoryControl;
 import dev.swarm.core.control.service.ServiceWarnings;
+import dev.swarm.core.control.volume.InventoryControl;
 import dev.swarm.core.drain.DrainControl;
 import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Cluster;

@@ -64,7 +64,9 @@ class VolumeDriverChangeTest extends DataSafetyScenario {
 
     assertAccepted(image(old, "app:2"));
     assertAccepted(
-        lastMount(old, mount -> mount.getVolumeOptionsBuilder().getDriverConfigBuilder().setName("local")));
+        lastMount(
+            old,
+            mount -> mount.getVolumeOptionsBuilder().getDriverConfigBuilder().setName("local")));
     assertAccepted(onServer(volume(replicated("app", 1), "media2"), "new"));
   }
 
@@ -91,7 +93,8 @@ class VolumeDriverChangeTest extends DataSafetyScenario {
     startOnA(APP);
     VolumeMark written = VolumeMark.newBuilder().setDataId(7).build();
     accept(
-        InventoryControl.record(a, VolumeInventory.newBuilder().putMarks("media", written).build()));
+        InventoryControl.record(
+            a, VolumeInventory.newBuilder().putMarks("media", written).build()));
     assertRefused(onServer(APP, "new"), REFUSAL);
 
     remove("app");

@@ -32,7 +32,8 @@ import java.util.regex.Pattern;
 
 /**
  * Writes each task's secrets and configs to a directory that only the daemon's user can enter. The
- * files of {@link #of} are only ever in memory. Thread-safe if each task is handled by one thread at a time.
+ * files of {@link #of} are only ever in memory. Thread-safe if each task is handled by one thread
+ * at a time.
  */
 @PublicApi
 public final class SecretFiles {
@@ -100,7 +101,9 @@ public final class SecretFiles {
     return rootInMemory()
         .orElseThrow(() ->
             new EngineException(
-                "cannot store the task's secrets and configs in memory, and they must not be written to disk: mount a tmpfs that the daemon can write at /dev/shm or /run"));
+                "cannot store the task's secrets and configs in memory, and they must not be"
+                    + " written to disk: mount a tmpfs that the daemon can write at /dev/shm or"
+                    + " /run"));
   }
 
   /**

@@ -143,7 +143,9 @@ final class ProjectPair {
         continue;
       }
       // After a clone's deploy, Swarm cannot tell every edit from an older version.
-      if (!result.succeeded() && result.err().contains(CONSENT_ADVICE) && !words.contains("--yes")) {
+      if (!result.succeeded()
+          && result.err().contains(CONSENT_ADVICE)
+          && !words.contains("--yes")) {
         comparison.note("refused, then accepted: " + result.err().strip());
         comparison.assertUnchanged(subject);
         words.add("--yes");

@@ -1,6 +1,7 @@
 package dev.swarm.core.control.service;
 
 import dev.swarm.core.control.Checks;
+import dev.swarm.core.control.Refuse;
 import dev.swarm.core.model.Secret;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.plan.Rejection;

@@ -84,8 +84,7 @@ final class AnonymousVolumeControl {
         AnonymousVolumeRule.find(state, id)
             .map(KeptVolumes::state)
             .orElse(KeptVolumeSet.newBuilder().setServiceId(id.value()).build());
-    if (service == null
-        || kept.getVolumesCount() + kept.getFormerCount() >= VOLUMES_MAX) {
+    if (service == null || kept.getVolumesCount() + kept.getFormerCount() >= VOLUMES_MAX) {
       return;
     }
     Task task = state.tasks().get(new TaskId(volume.getTaskId()));

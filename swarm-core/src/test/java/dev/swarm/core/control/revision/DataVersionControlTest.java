@@ -2,17 +2,18 @@ package dev.swarm.core.control.revision;
 
 import static dev.swarm.core.control.revision.PayloadType.CONFIG;
 import static dev.swarm.core.control.revision.PayloadType.SECRET;
+import static docker.swarmkit.v1.UpdateStatus.UpdateState.COMPLETED;
+import static docker.swarmkit.v1.UpdateStatus.UpdateState.PAUSED;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static docker.swarmkit.v1.UpdateStatus.UpdateState.COMPLETED;
-import static docker.swarmkit.v1.UpdateStatus.UpdateState.PAUSED;
 
 import com.google.protobuf.ByteString;
 import dev.swarm.core.control.ControlApiFixture;
 import dev.swarm.core.control.secret.SecretControl;
+import dev.swarm.core.control.service.ServiceAdmission;
 import dev.swarm.core.control.service.ServiceControl;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.NodeId;
@@ -21,6 +22,8 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
+import dev.swarm.core.plan.Decision;
+import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.wire.ToWire;
 import dev.swarm.v1.ApplyDataRequest;
@@ -33,19 +36,13 @@ import docker.swarmkit.v1.CreateSecretRequest;
 import docker.swarmkit.v1.ListSecretsRequest;
 import docker.swarmkit.v1.RemoveSecretRequest;
 import docker.swarmkit.v1.SecretReference;
+import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.UpdateServiceRequest;
+import docker.swarmkit.v1.UpdateServiceResponse;
 import docker.swarmkit.v1.UpdateStatus;
 import java.util.List;
 import java.util.Optional;
-import dev.swarm.core.model.Service;
-import dev.swarm.core.plan.Decision;
-import dev.swarm.core.plan.Rejection.RejectedException;
-import dev.swarm.core.control.service.ServiceAdmission;
-import docker.swarmkit.v1.ServiceSpec;
-import docker.swarmkit.v1.UpdateServiceResponse;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 class DataVersionControlTest {
   private final StackFixture stack = new StackFixture();
@@ -324,15 +321,21 @@ class DataVersionControlTest {
     api.accept(rollbackIn(PAUSED));
 
     assertEquals("two", stack.mounted(SECRET, "web"));
-    assertEquals(
-        good.getTask().getContainer().getImage(),
-        api.service("web").spec().getTask().getContainer().getImage());
+    assertEquals(good.getTask().getContainer().getImage(), stack.imageOf("web"));
   }
 
   @Test
   void rollbackKeepsAnOldVersionThatTheUserHasMountedAgain() {
     rotateForWeb();
-    stack.put("web", stack.mount(SECRET, "db@1"));
+    String old = SECRET.versions(api.snapshot, "db").getFirst().id();
+    stack.edit(
+        "web",
+        spec ->
+            spec.getTaskBuilder()
+                .getContainerBuilder()
+                .getSecretsBuilder(0)
+                .setSecretId(old)
+                .setSecretName("db@1"));
     ServiceSpec good = api.service("web").spec();
     stack.edit("web", StackFixture.image("broken"));
     setPrevious(good);
