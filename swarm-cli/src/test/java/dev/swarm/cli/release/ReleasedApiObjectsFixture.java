@@ -2,6 +2,7 @@ package dev.swarm.cli.release;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -98,7 +99,7 @@ record ReleasedApiObjectsFixture(Map<String, Map<String, JsonNode>> kinds, JsonN
   /**
    * A restore replaces the old manager's node with a new one. It also marks a Down node Unknown, so
    * that node's tasks no longer show the text that is rendered for a Down node. It marks each
-   * cluster volume as restored, which is a new version.
+   * cluster volume as restored, which is a new version. It revokes all join tokens.
    */
   ReleasedApiObjectsFixture afterRestore() {
     Map<String, JsonNode> workers = new TreeMap<>(kinds.get("nodes"));
@@ -111,7 +112,13 @@ record ReleasedApiObjectsFixture(Map<String, Map<String, JsonNode>> kinds, JsonN
         .filter(task -> task.at("/Status/Err").asText().startsWith("node down: waiting for "))
         .forEach(task -> ((ObjectNode) task.get("Status")).remove("Err"));
     rest.put("tasks", tasks);
+    Map<String, JsonNode> clusters = new TreeMap<>(kinds.get("swarm"));
+    clusters.replaceAll((_, cluster) -> cluster.<ObjectNode>deepCopy().without("JoinTokens"));
+    rest.put("swarm", clusters);
     JsonNode others = responses.deepCopy();
+    if (others.path("swarm/join-tokens") instanceof ArrayNode tokens) {
+      tokens.removeAll();
+    }
     others
         .findValues("ClusterVolume")
         .forEach(volume -> ((ObjectNode) volume).remove(List.of("Version", "UpdatedAt")));

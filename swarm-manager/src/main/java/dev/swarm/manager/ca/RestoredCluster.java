@@ -4,10 +4,13 @@ import dev.swarm.core.control.node.Restoration;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.pki.CredentialException;
+import dev.swarm.core.pki.JoinToken;
 import dev.swarm.core.pki.NodeIdentity;
+import dev.swarm.core.pki.RootCertificate;
 import dev.swarm.core.port.IdSource;
 import dev.swarm.core.store.Generations;
 import dev.swarm.core.store.Snapshot;
+import docker.swarmkit.v1.JoinTokens;
 import docker.swarmkit.v1.RootCA;
 import java.security.SecureRandom;
 import java.time.Instant;
@@ -36,8 +39,16 @@ public record RestoredCluster(Snapshot state, NodeIdentity identity) {
           "this swarm uses an external CA, so the backup lacks the root CA key needed to issue a"
               + " certificate for a new manager");
     }
+    RootCertificate certificate = RootCertificate.parse(root.getCaCert().toByteArray());
+    Snapshot state =
+        Restoration.withNewJoinTokens(
+            kept,
+            JoinTokens.newBuilder()
+                .setWorker(JoinToken.generate(certificate, random).format())
+                .setManager(JoinToken.generate(certificate, random).format())
+                .build());
     // Without the new generation, the certificate could pass for one that the restore has revoked.
-    int generation = Generations.after(kept, now).generation();
+    int generation = Generations.after(state, now).generation();
     ManagerCredentials manager =
         ManagerCredentials.issue(
             cluster.id(),
@@ -45,6 +56,6 @@ public record RestoredCluster(Snapshot state, NodeIdentity identity) {
             new NodeId(ids.next()),
             random,
             now);
-    return new RestoredCluster(Restoration.begin(kept, manager.node(), now), manager.identity());
+    return new RestoredCluster(Restoration.begin(state, manager.node(), now), manager.identity());
   }
 }

@@ -80,7 +80,10 @@ class RestoreTest {
     Cluster after = found.cluster();
     assertEquals(id, found.id());
     assertEquals(before.getId(), after.getId());
-    assertEquals(before.getRootCa(), after.getRootCa());
+    assertEquals(
+        before.getRootCa().toBuilder().clearJoinTokens().build(),
+        after.getRootCa().toBuilder().clearJoinTokens().build());
+    assertNotEquals(before.getRootCa().getJoinTokens(), after.getRootCa().getJoinTokens());
     assertTrue(after.getMeta().getVersion().getIndex() >= 1L << 40);
     await("the worker is back", () -> isReady(found, workerId));
     await("so is one that the backup does not know", () -> isReady(found, late.id()));

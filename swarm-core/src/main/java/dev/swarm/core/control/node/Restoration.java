@@ -14,6 +14,7 @@ import dev.swarm.core.store.Generations;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.volume.HeldPaths;
 import dev.swarm.core.volume.RestoredNodes;
+import docker.swarmkit.v1.JoinTokens;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -53,6 +54,21 @@ public final class Restoration {
     changes.add(new Change.PutNode(manager));
     changes.addAll(RestoredAttachments.mark(kept));
     return kept.apply(start.index(), at, changes).snapshot();
+  }
+
+  /**
+   * Returns a backup's state with new join tokens, and without those that have limits. Any of them
+   * may have been revoked or used up after the backup.
+   */
+  public static Snapshot withNewJoinTokens(Snapshot kept, JoinTokens tokens) {
+    Cluster cluster = kept.cluster().orElseThrow();
+    var object = cluster.object().toBuilder();
+    object.getRootCaBuilder().setJoinTokens(tokens);
+    List<Change> changes = new ArrayList<>();
+    changes.add(new Change.PutCluster(cluster.withObject(object.build())));
+    kept.invitations().stream()
+        .forEach(invitation -> changes.add(new Change.RemoveInvitation(invitation.id())));
+    return after(kept, changes, kept.at());
   }
 
   /** Returns a number that rises with each restore; 0 if the cluster was never restored. */
