@@ -191,12 +191,20 @@ final class AnonymousVolumeIT {
                 .toList()
                 .equals(List.of("image\nsaved\n")));
 
-    step("only the two kept volumes outlast their services");
+    step("only the listed volumes outlast their services");
+    List<String> listed = manager.swarm("volume", "ls", "-q").ok().lines().sorted().toList();
+    assertTrue(listed.size() >= 2, listed::toString);
     docker("service rm store saver").ok();
+    hosts.forEach(AnonymousVolumeIT::awaitNoTasks);
     Poller.await(
         "the other volumes are gone",
         LIMIT,
-        () -> hosts.stream().mapToLong(host -> volumes(host).size()).sum() == 2);
+        () ->
+            hosts.stream()
+                .flatMap(host -> volumes(host).stream())
+                .sorted()
+                .toList()
+                .equals(listed));
   }
 
   @Test
