@@ -220,8 +220,9 @@ public final class ProjectDeploy {
   public DeployRequest prepare() throws IOException {
     volumes.created().forEach(volumes::requireUnused);
     volumes.requireReplaceable();
+    parts.checkout().confirmUnsent(volumes, cluster);
     prepareImages();
-    parts.checkout().confirm(draft.plan(), draft.translator().binds(), volumes, cluster);
+    parts.checkout().confirmUndone(draft.plan(), draft.translator().binds(), volumes, cluster);
     storeDirectory();
     for (SourceVolume volume : volumes.created()) {
       Optional<String> node = draft.requireNode(volume);

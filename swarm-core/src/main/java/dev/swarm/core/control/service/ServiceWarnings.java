@@ -9,7 +9,9 @@ import dev.swarm.core.spec.ImagePlatforms;
 import dev.swarm.core.spec.LabelScope;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.VolumeUsers;
+import dev.swarm.core.volume.AnonymousVolumeRule;
 import dev.swarm.core.volume.VolumeRule;
+import dev.swarm.core.volume.Volumes;
 import dev.swarm.core.wire.ToWire;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.ArrayList;
@@ -55,7 +57,16 @@ public final class ServiceWarnings {
   }
 
   public static List<String> ofRemoval(Snapshot state, Service service) {
-    return ProtectedRoutes.warnings(state, service.spec(), Optional.empty());
+    List<String> warnings =
+        new ArrayList<>(ProtectedRoutes.warnings(state, service.spec(), Optional.empty()));
+    AnonymousVolumeRule.find(state, service.id()).stream()
+        .flatMap(kept -> kept.names().stream())
+        .filter(name -> !Volumes.named(state, name).isEmpty())
+        .map(name ->
+            "service %s leaves its data in the anonymous volume %2$s: mount that volume by its name, or delete it with 'swarm volume rm %2$s'"
+                .formatted(service.name(), name))
+        .forEach(warnings::add);
+    return warnings;
   }
 
   private static List<String> skippedPlatforms(Snapshot state, Service service) {
