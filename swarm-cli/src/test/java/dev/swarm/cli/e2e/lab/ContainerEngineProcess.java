@@ -84,6 +84,11 @@ public final class ContainerEngineProcess {
         Stream.concat(Stream.of("docker", "--host=" + url), arguments.stream()).toList());
   }
 
+  /** Returns that CLI's binary, for a measurement that must not include entering its root. */
+  public static Path newerClientFile() {
+    return EngineRootFilesystem.DOCKER.path().resolve("usr/bin/docker");
+  }
+
   /** Adds a dockerd option for later starts. */
   public ContainerEngineProcess with(String option) {
     options.add(option);
