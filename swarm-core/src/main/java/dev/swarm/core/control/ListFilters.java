@@ -2,14 +2,25 @@ package dev.swarm.core.control;
 
 import dev.swarm.core.model.Payload;
 import dev.swarm.core.model.VersionNames;
+import dev.swarm.core.spec.StackLabel;
+import dev.swarm.core.store.Table;
+import dev.swarm.core.store.internal.TableIndex;
 import docker.swarmkit.v1.Annotations;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Matches objects against the filters of list requests. An empty filter matches everything. */
 public final class ListFilters {
   private ListFilters() {}
+
+  /** Returns the objects that may have the wanted labels: only a stack's, if they name one. */
+  public static <V> Stream<V> candidates(
+      Table<?, V> table, TableIndex<? super V, String> byStack, Map<String, String> wanted) {
+    String stack = wanted.getOrDefault(StackLabel.KEY, "");
+    return stack.isEmpty() ? table.stream() : table.in(byStack, stack);
+  }
 
   public static <T> boolean in(Collection<T> wanted, T value) {
     return wanted.isEmpty() || wanted.contains(value);

@@ -1,5 +1,6 @@
 package dev.swarm.core.control;
 
+import dev.swarm.core.store.Lookups;
 import com.google.protobuf.ByteString;
 import dev.swarm.core.csi.internal.ClusterVolumes;
 import dev.swarm.core.model.Meta;
@@ -10,11 +11,14 @@ import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.Table;
+import dev.swarm.core.store.internal.Indexes;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.Version;
 import java.security.MessageDigest;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -98,7 +102,7 @@ public record PayloadControl<T extends Payload<T>>(PayloadKind<T> kind) {
       return References.inUse(
               kind.noun(),
               found.get().name(),
-              draft,
+              Lookups.referringTo(draft, ids),
               service -> ids.stream().anyMatch(each -> kind.uses().test(service, each)))
           .or(() -> usedByVolume(found.get(), draft))
           .map(users -> Verdict.<R>reject(Refuse.invalid(users)))
@@ -121,7 +125,7 @@ public record PayloadControl<T extends Payload<T>>(PayloadKind<T> kind) {
     if (removed.dataVersion().getNumber() == 0 || removed.dataVersion().getSuperseded()) {
       return List.of(removed.id());
     }
-    return kind.table().apply(draft).stream()
+    return Lookups.versions(kind.table().apply(draft), removed.name())
         .filter(version -> version.originalName().equals(removed.name()))
         .map(Payload::id)
         .sorted()
@@ -135,8 +139,27 @@ public record PayloadControl<T extends Payload<T>>(PayloadKind<T> kind) {
         .orElseGet(() -> Verdict.reject(Refuse.notFound(kind.noun(), id)));
   }
 
-  public Stream<T> list(Snapshot snapshot) {
-    return kind.table().apply(snapshot).stream().sorted(Comparator.comparing(Payload::id));
+  /** Returns the objects that match the filters of a list request, sorted by ID. */
+  public Stream<T> list(
+      Snapshot snapshot,
+      List<String> names,
+      List<String> namePrefixes,
+      List<String> idPrefixes,
+      Map<String, String> labels) {
+    Table<String, T> table = kind.table().apply(snapshot);
+    Stream<T> candidates =
+        !names.isEmpty() && namePrefixes.isEmpty() && idPrefixes.isEmpty()
+            ? names.stream()
+                .distinct()
+                .flatMap(name ->
+                    Lookups.versions(table, name).filter(version -> version.name().equals(name)))
+            : ListFilters.candidates(table, Indexes.PAYLOADS_BY_STACK, labels);
+    return candidates
+        .filter(object -> ListFilters.isListed(object, names, namePrefixes, idPrefixes))
+        .filter(object ->
+            ListFilters.any(
+                names, namePrefixes, idPrefixes, labels, object.id(), object.annotations()))
+        .sorted(Comparator.comparing(Payload::id));
   }
 
   private Optional<T> find(Snapshot snapshot, String id) {

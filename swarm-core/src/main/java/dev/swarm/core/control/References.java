@@ -119,13 +119,13 @@ public final class References {
   }
 
   /**
-   * Returns an "in use" error message that names up to ten services that match {@code uses}, for
+   * Returns an "in use" error message that names up to ten candidates that match {@code uses}, for
    * example by mounting a secret; empty if none does.
    */
   public static Optional<String> inUse(
-      String what, String name, Snapshot snapshot, Predicate<ServiceSpec> uses) {
+      String what, String name, Stream<Service> candidates, Predicate<ServiceSpec> uses) {
     List<String> users =
-        snapshot.services().stream()
+        candidates
             .filter(service ->
                 uses.test(service.spec())
                     || service.stable().map(Service::spec).filter(uses).isPresent())

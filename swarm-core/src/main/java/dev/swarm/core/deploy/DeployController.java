@@ -26,6 +26,8 @@ import dev.swarm.core.store.internal.Indexes;
 import dev.swarm.core.user.UserControl;
 import dev.swarm.v1.Deployment;
 import dev.swarm.v1.ServiceProgress;
+import dev.swarm.v1.StackSpec;
+import dev.swarm.v1.UserRole;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -33,6 +35,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The controller that finishes each stack's deploy, and removes what deploys leave behind. */
@@ -46,6 +49,7 @@ public final class DeployController implements Controller<StackKey> {
   private static final int WATCHED_MAX = 500;
 
   private static final Duration POLL_MIN = Duration.ofMillis(200);
+  private static final Duration POLL_PER_SERVICE = Duration.ofMillis(1);
   private static final Duration POLL_PER_REPLICA = Duration.ofNanos(50_000);
 
   /** The work queue key for the deploy of one stack. */
@@ -102,16 +106,25 @@ public final class DeployController implements Controller<StackKey> {
         wakeIfWatched(now, service, wake);
       }
     }
-    if (delta.nodes().stream().anyMatch(Delta::concernsTasks)
-        || !delta.of(StoredKinds.USERS).isEmpty()
-        || RouteChanges.anyIn(delta)) {
+    boolean concernsAll =
+        delta.nodes().stream().anyMatch(Delta::concernsTasks) || RouteChanges.anyIn(delta);
+    if (concernsAll || !delta.of(StoredKinds.USERS).isEmpty()) {
       deploys.stream()
           .filter(deploy -> DeployReport.isActive(deploy.deployment()))
+          .filter(deploy -> concernsAll || dependsOnUsers(deploy.deployment(), delta))
           .map(Deploy::id)
           .sorted()
           .map(StackKey::new)
           .forEach(wake);
     }
+  }
+
+  /** A deployer's permissions depend on the other users' stacks too, unlike an administrator's. */
+  private static boolean dependsOnUsers(Deployment deploy, Delta delta) {
+    return deploy.hasUser()
+        && (deploy.getUser().getRole() != UserRole.USER_ROLE_ADMIN
+            || delta.of(StoredKinds.USERS).stream()
+                .anyMatch(user -> user.latest().id().equals(deploy.getUser().getName())));
   }
 
   private static void wakeIfWatched(
@@ -182,28 +195,20 @@ public final class DeployController implements Controller<StackKey> {
     }
   }
 
-  /** Runs the deploy once to see whether it can move, and again with real IDs if so. */
+  /** Tries one step to see whether the deploy can move, and runs it with real IDs if so. */
   private static void advance(
       Snapshot snapshot, Deployment deploy, Instant now, Plan.Builder plan) {
-    DeployRun.Result trial =
-        run(
-            deploy,
-            new StagedCluster(
-                deploy.getStack(),
-                snapshot,
-                StoredDeploys.trial(snapshot, now),
-                Permissions.of(deploy, snapshot, now)),
-            now);
-    plan.wakeAt(trial.wakeAt());
-    List<ServiceProgress> awaited = trial.status().getServicesList();
-    if (awaited.stream()
-        .flatMap(each -> snapshot.services().find(new ServiceId(each.getServiceId())).stream())
-        .anyMatch(service -> isPolled(snapshot, deploy, service))) {
-      long replicas = awaited.stream().mapToLong(ServiceProgress::getTotal).sum();
-      plan.wakeAt(
-          now.plus(POLL_MIN)
-              .plus(POLL_PER_REPLICA.multipliedBy(Math.min(replicas, snapshot.tasks().size()))));
-    }
+    StagedCluster staged =
+        new StagedCluster(
+            deploy.getStack(),
+            snapshot,
+            StoredDeploys.trial(snapshot, now),
+            Permissions.of(deploy, snapshot, now));
+    DeployRun.Result trial = DeployRun.probe(deploy, staged, parts(deploy, staged), now);
+    plan.wakeAt(
+        pollInterval(snapshot, deploy, trial.status().getServicesList())
+            .map(now::plus)
+            .orElse(trial.wakeAt()));
     if (!trial.status().getDeployment().equals(deploy)) {
       plan.add(
           new Command.Draw(
@@ -214,7 +219,10 @@ public final class DeployController implements Controller<StackKey> {
                         draft,
                         context,
                         Permissions.of(deploy, draft, context.now()));
-                Deployment next = run(deploy, cluster, context.now()).status().getDeployment();
+                Deployment next =
+                    DeployRun.advance(deploy, cluster, parts(deploy, cluster), context.now())
+                        .status()
+                        .getDeployment();
                 return Stream.concat(
                         cluster.changes().stream(),
                         StoredDeploys.replace(draft, deploy.getStack(), Optional.of(next)).stream())
@@ -224,8 +232,26 @@ public final class DeployController implements Controller<StackKey> {
     }
   }
 
-  private static DeployRun.Result run(Deployment deploy, StagedCluster cluster, Instant now) {
-    return DeployRun.advance(
-        deploy, cluster, key -> StoredDeploys.part(cluster.snapshot(), deploy, key), now);
+  /**
+   * Returns the time between the passes of a large deploy. It grows like the cost of a pass, and
+   * replaces the services' own deadlines, so that the cost of the whole wait stays linear.
+   */
+  private static Optional<Duration> pollInterval(
+      Snapshot snapshot, Deployment deploy, List<ServiceProgress> awaited) {
+    if (awaited.stream()
+        .flatMap(each -> snapshot.services().find(new ServiceId(each.getServiceId())).stream())
+        .noneMatch(service -> isPolled(snapshot, deploy, service))) {
+      return Optional.empty();
+    }
+    long replicas = awaited.stream().mapToLong(ServiceProgress::getTotal).sum();
+    return Optional.of(
+        POLL_MIN
+            .plus(POLL_PER_SERVICE.multipliedBy(awaited.size()))
+            .plus(POLL_PER_REPLICA.multipliedBy(Math.min(replicas, snapshot.tasks().size()))));
+  }
+
+  private static Function<String, Optional<StackSpec>> parts(
+      Deployment deploy, StagedCluster cluster) {
+    return key -> StoredDeploys.part(cluster.snapshot(), deploy, key);
   }
 }

@@ -79,7 +79,22 @@ public final class DeployRun {
     while (more && DeployReport.isActive(run.deploy) && !cluster.isFull()) {
       more = run.step();
     }
-    return new Result(DeployReport.of(run.deploy.build(), run.awaited), run.wakeAt);
+    return run.result();
+  }
+
+  /** Like {@link #advance}, but takes at most one step, which shows whether the deploy can move. */
+  static Result probe(
+      Deployment deploy,
+      StackCluster cluster,
+      Function<String, Optional<StackSpec>> parts,
+      Instant now) {
+    DeployRun run = new DeployRun(deploy, cluster, parts, now);
+    var _ = run.step();
+    return run.result();
+  }
+
+  private Result result() {
+    return new Result(DeployReport.of(deploy.build(), awaited), wakeAt);
   }
 
   /** Ends a running deploy at a user's request, without its automatic rollback. */

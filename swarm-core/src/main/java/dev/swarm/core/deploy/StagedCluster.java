@@ -1,5 +1,6 @@
 package dev.swarm.core.deploy;
 
+import dev.swarm.core.store.Lookups;
 import com.google.protobuf.Message;
 import dev.swarm.core.access.Role;
 import dev.swarm.core.codec.EntryCodec;
@@ -57,7 +58,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Applies a deploy's steps to a private copy of the leader's state, with the usual requests. */
@@ -152,11 +152,9 @@ final class StagedCluster implements StackCluster {
 
   @Override
   public Optional<String> dataId(DataKind kind, String name) {
-    Stream<? extends Payload<?>> all =
-        kind == DataKind.DATA_KIND_SECRET
-            ? snapshot().secrets().stream()
-            : snapshot().configs().stream();
-    return all.filter(each -> each.name().equals(name)).findAny().map(each -> each.id());
+    return kind == DataKind.DATA_KIND_SECRET
+        ? Lookups.named(snapshot().secrets(), name).map(Payload::id)
+        : Lookups.named(snapshot().configs(), name).map(Payload::id);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.swarm.core.proxy;
 
+import dev.swarm.core.store.Lookups;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.model.Secret;
 import dev.swarm.core.pki.CredentialException;
@@ -8,8 +9,6 @@ import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.store.internal.Indexes;
-import dev.swarm.core.store.internal.TableIndex;
 import dev.swarm.v1.DomainRecord;
 import java.time.Duration;
 import java.util.Comparator;
@@ -21,8 +20,6 @@ import java.util.stream.Stream;
 /** Takes the certificates that an administrator supplies from their secrets. */
 public final class SuppliedCertificates {
   private static final Duration CLOCK_SKEW = Duration.ofMinutes(1);
-  private static final TableIndex<Secret, String> BY_ORIGINAL_NAME =
-      TableIndex.by(secret -> Indexes.foldCase(secret.originalName()));
 
   private SuppliedCertificates() {}
 
@@ -45,9 +42,8 @@ public final class SuppliedCertificates {
 
   /** A rotation adds a version. */
   private static Optional<Secret> supplied(Snapshot state, String name) {
-    return state
-        .secrets()
-        .in(BY_ORIGINAL_NAME, Indexes.foldCase(name))
+    return Lookups.versions(state.secrets(), name)
+        .filter(secret -> secret.originalName().equalsIgnoreCase(name))
         .max(Comparator.comparingInt(Secret::versionNumber));
   }
 

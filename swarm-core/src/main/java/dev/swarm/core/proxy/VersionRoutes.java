@@ -1,5 +1,6 @@
 package dev.swarm.core.proxy;
 
+import dev.swarm.core.store.Lookups;
 import dev.swarm.core.control.service.RouteOptionAdmission;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.TaskTemplate;
@@ -44,9 +45,7 @@ record VersionRoutes(long version, SiteRoutes routes) {
 
   private static SecretReference current(Snapshot state, SecretReference old) {
     String name = VersionNames.original(old.getSecretName());
-    return state.secrets().stream()
-        .filter(secret -> secret.name().equals(name))
-        .findAny()
+    return Lookups.named(state.secrets(), name)
         .map(secret -> old.toBuilder().setSecretId(secret.id()).build())
         .orElse(old);
   }

@@ -6,8 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The keys in each group of an index, for one version of a table. */
-record BuiltIndex<K, V, G>(TableIndex<V, G> definition, Table<G, Table<K, K>> groups) {
-  static <K, V, G> BuiltIndex<K, V, G> of(TableIndex<V, G> definition, Table<K, V> table) {
+record BuiltIndex<K, V, G>(TableIndex<? super V, G> definition, Table<G, Table<K, K>> groups) {
+  static <K, V, G> BuiltIndex<K, V, G> of(TableIndex<? super V, G> definition, Table<K, V> table) {
     return new BuiltIndex<K, V, G>(definition, Table.empty())
         .after(Table.empty(), table, table.keys());
   }

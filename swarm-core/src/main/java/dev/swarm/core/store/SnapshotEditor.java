@@ -73,6 +73,7 @@ final class SnapshotEditor {
     cluster = base.cluster();
     nodes = base.nodes().edit();
     VolumeUsers.index(base.services());
+    Lookups.buildIndexes(base);
     services = base.services().edit();
     objects = base.objects().edit();
     secretNames = base.secretNames();

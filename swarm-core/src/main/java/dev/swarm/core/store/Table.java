@@ -89,24 +89,24 @@ public final class Table<K, V> {
    * reads the whole table. Later versions of the table then update the index with each edit.
    */
   @PublicApi.Excluded
-  public <G> Stream<V> in(TableIndex<V, G> index, G group) {
+  public <G> Stream<V> in(TableIndex<? super V, G> index, G group) {
     return built(index).getOrDefault(group, empty()).keys().stream().map(map::get);
   }
 
   /** Returns the number of values in one group of an index. */
   @PublicApi.Excluded
-  public <G> int count(TableIndex<V, G> index, G group) {
+  public <G> int count(TableIndex<? super V, G> index, G group) {
     return built(index).getOrDefault(group, empty()).size();
   }
 
   /** Returns the groups of an index that have values, in unspecified order. */
   @PublicApi.Excluded
-  public <G> Collection<G> groups(TableIndex<V, G> index) {
+  public <G> Collection<G> groups(TableIndex<? super V, G> index) {
     return built(index).keys();
   }
 
   @SuppressWarnings("unchecked") // the definition determines the type of the groups
-  private <G> Table<G, Table<K, K>> built(TableIndex<V, G> index) {
+  private <G> Table<G, Table<K, K>> built(TableIndex<? super V, G> index) {
     if (isEmpty()) {
       return empty(); // the empty table is shared, so its versions must not inherit an index
     }

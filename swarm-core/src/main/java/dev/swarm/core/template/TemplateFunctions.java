@@ -98,6 +98,10 @@ final class TemplateFunctions {
 
   /** Formats a value as Go does: maps as {@code map[a:b]}, lists as {@code [a b]}. */
   static String show(Object value) {
+    // Tables need only these two cases. Linking a pattern switch takes a third of a listing's time.
+    if (value instanceof String || value instanceof Boolean) {
+      return value.toString();
+    }
     return switch (value) {
       case Map<?, ?> map -> {
         Map<String, String> sorted = new TreeMap<>();
@@ -117,13 +121,18 @@ final class TemplateFunctions {
 
   /** Returns whether a value is true in an {@code if}: not empty, zero or false. */
   static boolean isTruthy(Object value) {
+    // As in show, the cases of tables avoid the pattern switch.
+    if (value instanceof Boolean bool) {
+      return bool;
+    }
+    if (value instanceof String text) {
+      return !text.isEmpty();
+    }
     return switch (value) {
       case Map<?, ?> map -> !map.isEmpty();
       case List<?> list -> !list.isEmpty();
-      case String text -> !text.isEmpty();
       case Long number -> number != 0;
       case BigDecimal number -> number.signum() != 0;
-      case Boolean bool -> bool;
       default -> false;
     };
   }

@@ -23,6 +23,7 @@ import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.spec.StackLabel;
 import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.DeployStatus;
@@ -39,6 +40,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -183,6 +185,21 @@ class DeployerDeployTest {
     assertTrue(stack.stored().getCancelled());
 
     assertEquals(Map.of("shop_web", "one"), stack.images());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"DEPLOYER,1", "ADMIN,0"})
+  void changeOfAnotherUserWakesOnlyADeployersDeploy(Role role, int expected) {
+    stack.actAs(Permissions.of(new Principal("ops", role, List.of(STACK), List.of())));
+    stack.start(stack.request(WEB));
+    Snapshot before = stack.snapshot();
+    Snapshot.Step step =
+        before.apply(
+            before.index() + 1, before.at(), List.of(new Change.Remove(StoredKinds.USERS, "ci")));
+
+    List<DeployController.StackKey> woken = new ArrayList<>();
+    new DeployController().wake(step.snapshot(), step.delta(), woken::add);
+    assertEquals(expected, woken.size());
   }
 
   @Test

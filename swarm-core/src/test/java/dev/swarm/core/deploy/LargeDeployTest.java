@@ -13,6 +13,7 @@ import com.google.protobuf.ByteString;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
 import dev.swarm.core.plan.Decision;
+import dev.swarm.core.plan.Plan;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Verdict;
@@ -26,6 +27,7 @@ import dev.swarm.v1.ServiceProgressRequest.Goal;
 import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.ServiceSpec;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -212,6 +214,19 @@ class LargeDeployTest {
   @Test
   void taskChangesDoNotWakeTheDeployOfManyReplicas() {
     assertPolled(stack.request(replicated("web", 600)));
+  }
+
+  @Test
+  void timeBetweenTheChecksOfADeployGrowsWithItsServices() {
+    stack.start(many(600, i -> spec("s" + i, DeployFixture.STUCK)));
+    stack.cluster.settle();
+    Instant now = stack.cluster.now();
+
+    Plan plan =
+        new DeployController()
+            .reconcile(stack.snapshot(), new DeployController.StackKey(DeployFixture.STACK), now);
+
+    assertEquals(now.plusMillis(200 + 600 + 30), plan.wakeAt());
   }
 
   private void assertPolled(DeployRequest.Builder request) {

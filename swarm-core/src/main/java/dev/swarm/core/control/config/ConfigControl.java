@@ -1,6 +1,5 @@
 package dev.swarm.core.control.config;
 
-import dev.swarm.core.control.ListFilters;
 import dev.swarm.core.control.PayloadControl;
 import dev.swarm.core.control.PayloadKind;
 import dev.swarm.core.control.PayloadRules;
@@ -74,21 +73,12 @@ public final class ConfigControl {
     ListConfigsRequest.Filters filters = request.getFilters();
     ListConfigsResponse.Builder response = ListConfigsResponse.newBuilder();
     CONTROL
-        .list(snapshot)
-        .filter(config ->
-            ListFilters.isListed(
-                config,
-                filters.getNamesList(),
-                filters.getNamePrefixesList(),
-                filters.getIdPrefixesList()))
-        .filter(config ->
-            ListFilters.any(
-                filters.getNamesList(),
-                filters.getNamePrefixesList(),
-                filters.getIdPrefixesList(),
-                filters.getLabelsMap(),
-                config.id(),
-                config.annotations()))
+        .list(
+            snapshot,
+            filters.getNamesList(),
+            filters.getNamePrefixesList(),
+            filters.getIdPrefixesList(),
+            filters.getLabelsMap())
         .forEach(config -> response.addConfigs(ToWire.config(config)));
     if (request.getOmitData()) {
       response.getConfigsBuilderList().forEach(config -> config.getSpecBuilder().clearData());

@@ -1,5 +1,6 @@
 package dev.swarm.core.control.network;
 
+import dev.swarm.core.store.Lookups;
 import dev.swarm.core.allocator.NetworkPlan;
 import dev.swarm.core.allocator.SubnetUsage;
 import dev.swarm.core.allocator.TaskNetworks;
@@ -18,6 +19,7 @@ import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.internal.Indexes;
 import dev.swarm.core.wire.ToWire;
 import docker.swarmkit.v1.CreateNetworkRequest;
 import docker.swarmkit.v1.CreateNetworkResponse;
@@ -33,6 +35,7 @@ import docker.swarmkit.v1.TaskSpec;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Creates, lists and removes networks. Subnets and VXLAN IDs are allocated at creation. */
 public final class NetworkControl {
@@ -109,7 +112,7 @@ public final class NetworkControl {
   public static ListNetworksResponse list(Snapshot snapshot, ListNetworksRequest request) {
     ListNetworksRequest.Filters filters = request.getFilters();
     ListNetworksResponse.Builder response = ListNetworksResponse.newBuilder();
-    snapshot.networks().stream()
+    candidates(snapshot, filters)
         .filter(network ->
             ListFilters.all(
                 filters.getNamesList(),
@@ -121,6 +124,18 @@ public final class NetworkControl {
         .sorted(Comparator.comparing(Network::id))
         .forEach(network -> response.addNetworks(ToWire.network(network)));
     return response.build();
+  }
+
+  private static Stream<Network> candidates(
+      Snapshot snapshot, ListNetworksRequest.Filters filters) {
+    if (filters.getNamesCount() > 0) {
+      return filters.getNamesList().stream()
+          .map(Indexes::foldCase)
+          .distinct()
+          .flatMap(name -> snapshot.networks().in(Indexes.NETWORKS_BY_NAME, name));
+    }
+    return ListFilters.candidates(
+        snapshot.networks(), Indexes.NETWORKS_BY_STACK, filters.getLabelsMap());
   }
 
   /** Removes a network by ID or name. Rejected while a service or task uses it. */
@@ -153,7 +168,7 @@ public final class NetworkControl {
     return References.inUse(
             KIND,
             network.name(),
-            draft,
+            Lookups.referringTo(draft, List.of(network.id(), network.name())),
             spec -> References.networks(spec).anyMatch(target -> names(target, network)))
         .or(() ->
             draft.tasks().stream()

@@ -1,5 +1,6 @@
 package dev.swarm.core.control.revision;
 
+import dev.swarm.core.store.Lookups;
 import com.google.protobuf.ByteString;
 import dev.swarm.core.control.PayloadRules;
 import dev.swarm.core.control.References;
@@ -153,7 +154,7 @@ public final class DataVersionControl {
     return References.inUse(
             type.noun(),
             name,
-            staged.snapshot(),
+            Lookups.referringTo(staged.snapshot(), ids),
             spec -> !StackMembers.stackOf(spec.getAnnotations()).equals(stack) && uses(spec, ids))
         .map(users ->
             users
@@ -224,7 +225,7 @@ public final class DataVersionControl {
     Set<String> older =
         versionIds().stream().filter(id -> !id.equals(current.id())).collect(Collectors.toSet());
     List<Service> users =
-        staged.snapshot().services().stream()
+        Lookups.referringTo(staged.snapshot(), older)
             .filter(service -> uses(service.spec(), older))
             .sorted(Comparator.comparing(Service::name))
             .toList();
@@ -247,7 +248,7 @@ public final class DataVersionControl {
       }
       reply.addServices(staged.outcomeOfUpdate(service));
     }
-    staged.snapshot().services().stream()
+    Lookups.referringTo(staged.snapshot(), older)
         .filter(
             service -> service.stable().filter(stable -> uses(stable.spec(), older)).isPresent())
         .map(Service::name)

@@ -1,5 +1,6 @@
 package dev.swarm.core.control.revision;
 
+import dev.swarm.core.store.Lookups;
 import com.google.protobuf.ByteString;
 import dev.swarm.core.control.config.ConfigControl;
 import dev.swarm.core.control.secret.SecretControl;
@@ -11,6 +12,7 @@ import dev.swarm.core.spec.TaskFiles;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.Table;
+import dev.swarm.core.store.internal.Indexes;
 import dev.swarm.v1.DataKind;
 import dev.swarm.v1.DataVersion;
 import docker.swarmkit.v1.ConfigReference;
@@ -56,8 +58,13 @@ enum PayloadType {
     return this == SECRET ? snapshot.secrets() : snapshot.configs();
   }
 
-  Stream<Payload<?>> all(Snapshot snapshot) {
-    return table(snapshot).stream().map(object -> object);
+  Stream<Payload<?>> ofStack(Snapshot snapshot, String stack) {
+    return table(snapshot).in(Indexes.PAYLOADS_BY_STACK, stack).map(object -> object);
+  }
+
+  /** Returns the versions with an original name, which may differ in case. */
+  private Stream<Payload<?>> similar(Snapshot snapshot, String name) {
+    return Lookups.versions(table(snapshot), name).map(object -> object);
   }
 
   Optional<Payload<?>> find(Snapshot snapshot, String id) {
@@ -66,14 +73,14 @@ enum PayloadType {
 
   /** Returns the version that has the original name. */
   Optional<Payload<?>> current(Snapshot snapshot, String name) {
-    return all(snapshot)
+    return similar(snapshot, name)
         .filter(object -> object.name().equals(name) && !object.dataVersion().getSuperseded())
         .findAny();
   }
 
   /** Returns all versions with an original name, lowest number first. */
   List<Payload<?>> versions(Snapshot snapshot, String name) {
-    return all(snapshot)
+    return similar(snapshot, name)
         .filter(object -> object.originalName().equals(name))
         .sorted(Comparator.comparingInt(Payload::versionNumber))
         .toList();

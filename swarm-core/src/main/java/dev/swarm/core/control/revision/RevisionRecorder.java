@@ -128,9 +128,7 @@ final class RevisionRecorder {
     Set<String> abandoned = new HashSet<>(snapshot.stackRevisions().keys());
     abandoned.remove(except);
     abandoned.removeIf(snapshot.services().groups(Indexes.SERVICES_BY_STACK)::contains);
-    snapshot.networks().stream()
-        .map(network -> network.object().getSpec().getAnnotations())
-        .forEach(annotations -> abandoned.remove(StackMembers.stackOf(annotations)));
+    abandoned.removeIf(snapshot.networks().groups(Indexes.NETWORKS_BY_STACK)::contains);
     abandoned.stream().sorted().forEach(stack -> removeAll(staged, stack));
   }
 

@@ -1,5 +1,6 @@
 package dev.swarm.core.control.revision;
 
+import dev.swarm.core.store.Lookups;
 import dev.swarm.core.model.Payload;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
@@ -15,7 +16,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Removes the superseded versions that a deploy or rotation created and that no current spec,
@@ -27,23 +28,20 @@ final class VersionPruner {
   static List<PrunedVersion> ofStack(StagedChanges staged, String stack) {
     List<PrunedVersion> pruned = new ArrayList<>();
     for (PayloadType type : PayloadType.values()) {
-      pruned.addAll(
-          prune(
-              staged, type, version -> StackMembers.stackOf(version.annotations()).equals(stack)));
+      pruned.addAll(prune(staged, type, type.ofStack(staged.snapshot(), stack)));
     }
     return pruned;
   }
 
   static List<PrunedVersion> ofName(StagedChanges staged, PayloadType type, String name) {
-    return prune(staged, type, version -> version.originalName().equals(name));
+    return prune(staged, type, type.versions(staged.snapshot(), name).stream());
   }
 
   private static List<PrunedVersion> prune(
-      StagedChanges staged, PayloadType type, Predicate<Payload<?>> inScope) {
+      StagedChanges staged, PayloadType type, Stream<Payload<?>> candidates) {
     Map<String, Payload<?>> unused = new HashMap<>();
-    type.all(staged.snapshot())
+    candidates
         .filter(each -> each.dataVersion().getSuperseded() && each.dataVersion().getPrunable())
-        .filter(inScope)
         .forEach(version -> unused.put(version.id(), version));
     // The scans get more expensive in this order, and most requests need none.
     if (!unused.isEmpty()) {
@@ -66,7 +64,7 @@ final class VersionPruner {
 
   private static void keepForServices(
       Snapshot snapshot, PayloadType type, Map<String, Payload<?>> unused) {
-    for (Service service : snapshot.services().values()) {
+    for (Service service : Lookups.referringTo(snapshot, unused.keySet()).toList()) {
       keep(type, service.spec().getTask(), unused);
       service.previous().ifPresent(previous -> keep(type, previous.getTask(), unused));
     }

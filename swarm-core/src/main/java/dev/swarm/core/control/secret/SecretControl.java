@@ -1,7 +1,6 @@
 package dev.swarm.core.control.secret;
 
 import dev.swarm.core.control.Checks;
-import dev.swarm.core.control.ListFilters;
 import dev.swarm.core.control.PayloadControl;
 import dev.swarm.core.control.PayloadKind;
 import dev.swarm.core.control.PayloadRules;
@@ -122,22 +121,13 @@ public final class SecretControl {
     ListSecretsRequest.Filters filters = request.getFilters();
     ListSecretsResponse.Builder response = ListSecretsResponse.newBuilder();
     CONTROL
-        .list(snapshot)
-        .filter(secret ->
-            ListFilters.isListed(
-                secret,
-                filters.getNamesList(),
-                filters.getNamePrefixesList(),
-                filters.getIdPrefixesList()))
+        .list(
+            snapshot,
+            filters.getNamesList(),
+            filters.getNamePrefixesList(),
+            filters.getIdPrefixesList(),
+            filters.getLabelsMap())
         .filter(secret -> !secret.object().getInternal())
-        .filter(secret ->
-            ListFilters.any(
-                filters.getNamesList(),
-                filters.getNamePrefixesList(),
-                filters.getIdPrefixesList(),
-                filters.getLabelsMap(),
-                secret.id(),
-                secret.annotations()))
         .forEach(secret -> response.addSecrets(shown(secret)));
     return response.build();
   }

@@ -1,5 +1,6 @@
 package dev.swarm.core.control.service;
 
+import dev.swarm.core.store.Lookups;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.model.Secret;
 import dev.swarm.core.model.Service;
@@ -57,9 +58,6 @@ final class RotatedSecrets {
         .secrets()
         .find(id)
         .filter(version -> version.dataVersion().getRevoked())
-        .flatMap(revoked ->
-            state.secrets().stream()
-                .filter(secret -> secret.name().equals(revoked.originalName()))
-                .findAny());
+        .flatMap(revoked -> Lookups.named(state.secrets(), revoked.originalName()));
   }
 }

@@ -11,7 +11,6 @@ import dev.swarm.core.model.TaskState;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.schedule.JobRuns;
 import dev.swarm.core.spec.ServiceMode;
-import dev.swarm.core.spec.StackLabel;
 import dev.swarm.core.store.EngineOutage;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.Table;
@@ -68,10 +67,8 @@ public final class ServiceQueries {
           .distinct()
           .flatMap(name -> snapshot.serviceNamed(name).stream());
     }
-    String stack = filters.getLabelsOrDefault(StackLabel.KEY, "");
-    return stack.isEmpty()
-        ? snapshot.services().stream()
-        : snapshot.services().in(Indexes.SERVICES_BY_STACK, stack);
+    return ListFilters.candidates(
+        snapshot.services(), Indexes.SERVICES_BY_STACK, filters.getLabelsMap());
   }
 
   private static docker.swarmkit.v1.Service toWire(

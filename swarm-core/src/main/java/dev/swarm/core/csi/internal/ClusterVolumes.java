@@ -1,5 +1,6 @@
 package dev.swarm.core.csi.internal;
 
+import dev.swarm.core.store.Lookups;
 import dev.swarm.core.Sha256;
 import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.ClusterVolume;
@@ -165,7 +166,7 @@ public final class ClusterVolumes {
 
   /** Returns the current version of a secret. */
   public static Optional<Secret> secret(Snapshot state, String name) {
-    return state.secrets().stream().filter(secret -> secret.name().equals(name)).findFirst();
+    return Lookups.named(state.secrets(), name);
   }
 
   /** Returns the first volume whose driver needs the secret. */

@@ -56,7 +56,7 @@ public final class ClusterVolumeProgress {
   }
 
   /** Returns the error of the driver's last call, if the leader still retries that call. */
-  public static Optional<String> error(Volume volume) {
+  private static Optional<String> error(Volume volume) {
     return Stream.concat(
             Stream.of(volume.getError()),
             volume.getPublishStatusList().stream().map(VolumePublishStatus::getMessage))

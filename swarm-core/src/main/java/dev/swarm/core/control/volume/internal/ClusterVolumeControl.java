@@ -21,6 +21,7 @@ import dev.swarm.core.store.OrchestrationPause;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.VolumeNames;
+import dev.swarm.core.store.internal.TableIndex;
 import dev.swarm.core.wire.ToWire;
 import dev.swarm.v1.ClusterVolumeState;
 import dev.swarm.v1.ClusterVolumeState.Attachment;
@@ -47,6 +48,9 @@ import java.util.stream.Stream;
 
 /** Handles requests to create, read, update and remove cluster volumes. */
 public final class ClusterVolumeControl {
+  private static final TableIndex<Service, Boolean> WITH_CLUSTER_MOUNTS =
+      TableIndex.where(service -> clusterMounts(service).findAny().isPresent());
+
   private ClusterVolumeControl() {}
 
   /** Stores a volume. The driver creates it afterwards. */
@@ -230,9 +234,7 @@ public final class ClusterVolumeControl {
   }
 
   private static List<Service> withClusterMounts(Snapshot state) {
-    return state.services().stream()
-        .filter(service -> clusterMounts(service).findAny().isPresent())
-        .toList();
+    return state.services().in(WITH_CLUSTER_MOUNTS, true).toList();
   }
 
   private static Stream<Mount> clusterMounts(Service service) {
