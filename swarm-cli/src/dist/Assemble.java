@@ -17,8 +17,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -499,7 +497,7 @@ final class Assemble {
         String path = request.split(" ", 3)[1].replaceAll("^/v1\\.\\d+|\\?.*", "");
         // A push without a config finds no image, so the client exports one.
         boolean lookUp = path.endsWith("/pushes") && request.contains("Content-Length: 0");
-        byte[] body = (lookUp ? "{}" : answer(path)).getBytes(StandardCharsets.UTF_8);
+        byte[] body = (lookUp ? "{}" : StubAnswers.to(path)).getBytes(StandardCharsets.UTF_8);
         String head =
             "HTTP/1.1 "
                 + (body.length == 0 ? "404 Not Found" : "200 OK")
@@ -536,76 +534,5 @@ final class Assemble {
       }
     }
     return "";
-  }
-
-  private static String answer(String path) {
-    String node =
-        "{'ID':'n1','Version':{'Index':9},'CreatedAt':'2026-01-01T00:00:00.123Z','Spec':{'Labels':{'a':'b'},"
-            + "'Role':'manager','Availability':'active'},'Description':{'Hostname':'h1','Platform':{'Architecture':'x86_64'},"
-            + "'Resources':{'NanoCPUs':2000000000},'Engine':{'EngineVersion':'28.0'}},"
-            + "'Status':{'State':'ready','Addr':'10.0.0.1'},'ManagerStatus':{'Leader':true,"
-            + "'Reachability':'reachable','Addr':'10.0.0.1:2377'}}";
-    String service =
-        "{'ID':'s1','Version':{'Index':9},'Spec':{'Name':'web','TaskTemplate':{'ContainerSpec':"
-            + "{'Image':'nginx:1@sha256:00'},'Placement':{},'ForceUpdate':0},'Mode':{'Replicated':{'Replicas':1}}},"
-            + "'Endpoint':{'Ports':[{'Protocol':'tcp','TargetPort':80,'PublishedPort':80,'PublishMode':'ingress'}]},"
-            + "'ServiceStatus':{'RunningTasks':1,'DesiredTasks':1},'UpdateStatus':{'State':'completed'}}";
-    String task =
-        "{'ID':'t1','CreatedAt':'2026-01-01T00:00:00.123456789Z','ServiceID':'s1','Slot':1,'NodeID':'n1',"
-            + "'Spec':{'ContainerSpec':{'Image':'nginx:1'}},'DesiredState':'running','Status':"
-            + "{'Timestamp':'2026-01-01T00:00:00.123456789Z','State':'running','PortStatus':{}}}";
-    Map<String, String> answers = new TreeMap<>();
-    answers.put("/info", "{'Swarm':{'NodeID':'n1','ControlAvailable':true}}");
-    answers.put("/version", "{'Version':'1','ApiVersion':'1.44'}");
-    answers.put(
-        "/swarm",
-        "{'ID':'c1','FeatureLevel':9,'Version':{'Index':1},'Spec':{},'JoinTokens':{'Worker':'w','Manager':'m'},"
-            + "'TLSInfo':{'TrustRoot':'pem'}}");
-    answers.put("/swarm/init", "'n1'");
-    answers.put("/swarm/join", "{}");
-    answers.put("/swarm/leave", "{}");
-    answers.put("/nodes", "[" + node + "]");
-    answers.put("/nodes/n1", node);
-    answers.put("/nodes/n1/update", "{}");
-    answers.put("/services", "[" + service + "]");
-    answers.put("/services/create", "{'ID':'s1'}");
-    answers.put("/services/s1", service);
-    answers.put("/services/web", service);
-    answers.put("/services/s1/update", "{}");
-    String progress = "{'Name':'web','Progress':{'State':'done'},'Replicas':[{'State':'running'}]}";
-    String deploy =
-        "{'Deployment':{'Stack':'app','State':'succeeded','Done':[{'Kind':'service','Action':'created'}]},"
-            + "'Progress':{'State':'done'},'Services':["
-            + progress
-            + "]}";
-    answers.put("/services/s1/progress", progress);
-    // One response serves both POST and GET.
-    answers.put("/stacks/app/deploy", "{'Status':" + deploy + "," + deploy.substring(1));
-    answers.put("/stacks/app/plan", "{'Services':[{'Name':'app_web','Action':'created'}]}");
-    String spec =
-        "{'Name':'shop_web','Labels':{'a':'b'},'TaskTemplate':{'ContainerSpec':{'Image':'%s'}}}";
-    answers.put(
-        "/stacks/shop/plan",
-        "{'Services':[{'Name':'shop_web','Action':'updated','Before':%s,'After':%s,'ImageVolumes':{'State':'known'}}]}"
-            .formatted(spec.formatted("a"), spec.formatted("b")));
-    answers.put(
-        "/stacks/shop/deploy",
-        answers
-            .get("/stacks/app/deploy")
-            .replace(
-                "'Progress':{'State':'done'}", "'Submitted':true,'Healthy':true,'StableIn':1"));
-    answers.put("/swarm/volumes", "{}");
-    answers.put(
-        "/swarm/images/pushes",
-        "{'ID':'p1','Layers':['sha256:0123456789ab','sha256:123456789abc'],'Missing':['sha256:0123456789ab']}");
-    answers.put("/swarm/images/pushes/p1/layer", "{}");
-    answers.put("/swarm/images/pushes/p1/finish", "{'Image':{'Reference':'pushed.swarm/web:1'}}");
-    answers.put("/tasks", "[" + task + "," + task + "]");
-    answers.put("/tasks/t1", task);
-    // Engine routes: a node that cannot list its leftovers takes a minute to leave.
-    answers.put("/containers/json", "[]");
-    answers.put("/networks", "[]");
-
-    return answers.getOrDefault(path, "").replace('\'', '"');
   }
 }

@@ -21,7 +21,30 @@ final class Training {
           List.of("service", "ps", "web"),
           List.of("service", "inspect", "web"),
           List.of("service", "inspect", "--pretty", "web"),
+          List.of("service", "runs", "web"),
           List.of("task", "ls"),
+          List.of("task", "inspect", "t1"),
+          List.of("secret", "ls"),
+          List.of("config", "inspect", "c1"),
+          List.of("network", "ls"),
+          List.of("network", "inspect", "c1"),
+          List.of("volume", "ls"),
+          List.of("volume", "inspect", "data"),
+          List.of("image", "ls"),
+          List.of("stack", "ls"),
+          List.of("stack", "ps", "app"),
+          List.of("stack", "services", "app"),
+          List.of("stack", "history", "app"),
+          List.of("compose", "-f", "-", "ps"),
+          List.of("join-token", "ls"),
+          List.of("user", "ls"),
+          List.of("alert", "ls"),
+          List.of("backup", "ls"),
+          List.of("proxy", "ls"),
+          List.of("context", "ls"),
+          List.of("info"),
+          List.of("health"),
+          List.of("stats"),
           List.of("version"),
           List.of("system", "dial-stdio"),
           List.of("--help"));
@@ -100,7 +123,6 @@ secrets: {key: {content: k}}
     System.setProperty("java.io.tmpdir", System.getProperty("user.dir"));
     require("--host", local, "compose", "up", "--build", "--wait");
     require("--host", ssh, "compose", "up", "--wait");
-    require("--host", ssh, "compose", "ps");
     require((tls + " compose up --wait").split(" "));
     require((tls + " image push web").split(" "));
   }

@@ -11,7 +11,6 @@ import docker.swarmkit.v1.VolumeInfo;
 import docker.swarmkit.v1.VolumePublishStatus;
 import docker.swarmkit.v1.VolumeSecret;
 import docker.swarmkit.v1.VolumeSpec;
-import java.util.List;
 import java.util.Map;
 
 /** JSON mappings for cluster volumes under Docker's {@code /volumes}. */
@@ -132,13 +131,6 @@ public final class ClusterVolumeJsonMappings {
 
   public static Volume read(JsonNode response) {
     return VOLUME.readResponse(Volume.class, response);
-  }
-
-  /** Parses the response to {@code GET /volumes}, and skips the engine's volumes. */
-  public static List<Volume> readList(JsonNode response) {
-    return VOLUME.readResponses(Volume.class, response.path("Volumes")).stream()
-        .filter(volume -> !volume.getId().isEmpty())
-        .toList();
   }
 
   /** Returns the body of {@code PUT /volumes/{name}}. */

@@ -339,16 +339,15 @@ public final class Stacks {
     client.secrets().list(label).forEach(each -> removeSecret(each.getId()));
     client.configs().list(label).forEach(each -> client.configs().remove(each.getId()));
     client.networks().list(label).forEach(each -> client.networks().remove(each.getId()));
+    if (services.isEmpty()) {
+      return; // an empty filter would select all tasks
+    }
     var _ =
         ConditionPoller.await(
             connection,
             timeout,
             "the tasks of stack " + stack + " to stop",
-            poll ->
-                new Tasks(poll)
-                    .list().stream()
-                        .filter(task -> services.contains(task.getServiceId()))
-                        .toList(),
+            poll -> new Tasks(poll).matching(filters -> filters.addAllServiceIds(services)),
             NodeProgress::stopped,
             SwarmException::new);
   }

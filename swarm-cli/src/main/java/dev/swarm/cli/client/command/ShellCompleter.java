@@ -6,11 +6,8 @@ import dev.swarm.cli.client.command.secret.SecretOrConfigKind;
 import dev.swarm.cli.context.EndpointSelector;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.json.ApiViews.Named;
-import dev.swarm.cli.json.ClusterVolumeJsonMappings;
-import dev.swarm.cli.json.VolumeJsonMappings;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.deploy.StackNamespace;
-import dev.swarm.v1.VolumeCopy;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -221,23 +218,20 @@ final class ShellCompleter {
   }
 
   private Stream<String> volumeNames() {
-    try {
-      return VolumeJsonMappings.readList(objectFetcher.get(RequestTarget.of("swarm", "volumes")))
-          .getCopiesList()
-          .stream()
-          .map(VolumeCopy::getName)
-          .distinct();
-    } catch (IOException e) {
-      return Stream.empty();
-    }
+    return volumes(RequestTarget.of("swarm", "volumes"))
+        .map(each -> Named.of(each).name())
+        .distinct();
   }
 
   private Stream<String> clusterVolumeNames() {
+    return volumes(RequestTarget.of("volumes").with("cluster", "1"))
+        .filter(volume -> volume.hasNonNull("ClusterVolume"))
+        .map(volume -> Named.of(volume).name());
+  }
+
+  private Stream<JsonNode> volumes(RequestTarget target) {
     try {
-      return ClusterVolumeJsonMappings.readList(
-              objectFetcher.get(RequestTarget.of("volumes").with("cluster", "1")))
-          .stream()
-          .map(volume -> volume.getSpec().getAnnotations().getName());
+      return objectFetcher.get(target).path("Volumes").valueStream();
     } catch (IOException e) {
       return Stream.empty();
     }

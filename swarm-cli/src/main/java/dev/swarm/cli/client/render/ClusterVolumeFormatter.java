@@ -1,12 +1,9 @@
 package dev.swarm.cli.client.render;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.swarm.core.progress.internal.ClusterVolumeProgress;
-import docker.swarmkit.v1.Volume;
-import docker.swarmkit.v1.VolumeSpec;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Formats the output of {@code swarm volume ls --cluster}. */
 public final class ClusterVolumeFormatter {
@@ -25,37 +22,46 @@ public final class ClusterVolumeFormatter {
   private ClusterVolumeFormatter() {}
 
   /** Formats the volumes as Docker's table, with a column for errors if a volume has one. */
-  public static String table(List<Volume> volumes, String format) {
-    boolean failing = volumes.stream().anyMatch(volume -> !error(volume).isEmpty());
+  public static String table(List<JsonNode> volumes, String format) {
+    boolean failing =
+        volumes.stream().anyMatch(volume -> !error(volume.path("ClusterVolume")).isEmpty());
     return new ListFormatter(failing ? TABLE + "\t{{.Error}}" : TABLE, HEADERS)
         .render(format, volumes.stream().map(ClusterVolumeFormatter::row).toList());
   }
 
-  private static JsonNode row(Volume volume) {
-    VolumeSpec spec = volume.getSpec();
+  private static JsonNode row(JsonNode volume) {
+    JsonNode cluster = volume.path("ClusterVolume");
     return ListFormatter.row(
         Map.of(
-            "ID", volume.getId(),
-            "Name", spec.getAnnotations().getName(),
-            "Group", spec.getGroup(),
-            "Driver", spec.getDriver().getName(),
-            "Availability", spec.getAvailability().name().toLowerCase(Locale.ROOT),
-            "Status", status(volume),
-            "Error", error(volume)));
+            "ID", cluster.path("ID").asText(),
+            "Name", volume.path("Name").asText(),
+            "Group", cluster.path("Spec").path("Group").asText(),
+            "Driver", volume.path("Driver").asText(),
+            "Availability", cluster.path("Spec").path("Availability").asText(),
+            "Status", status(cluster),
+            "Error", error(cluster)));
   }
 
-  static String status(Volume volume) {
-    if (volume.getPendingDelete()) {
+  /** Describes a volume's field {@code ClusterVolume}. */
+  static String status(JsonNode cluster) {
+    if (cluster.path("PendingDelete").asBoolean()) {
       return "pending removal";
     }
-    if (!volume.hasVolumeInfo()) {
+    if (!cluster.hasNonNull("Info")) {
       return "pending creation";
     }
-    int nodes = volume.getPublishStatusCount();
-    return nodes == 0 ? "created" : "in use (%d node%s)".formatted(nodes, nodes == 1 ? "" : "s");
+    int nodes = cluster.path("PublishStatus").size();
+    return nodes == 0 ? "created" : "in use (" + nodes + (nodes == 1 ? " node)" : " nodes)");
   }
 
-  static String error(Volume volume) {
-    return ClusterVolumeProgress.error(volume).orElse("");
+  /** Returns the error of the driver's last call, or an empty string. */
+  static String error(JsonNode cluster) {
+    return Stream.concat(
+            Stream.of(cluster.path("Error")),
+            cluster.path("PublishStatus").valueStream().map(status -> status.path("Message")))
+        .map(JsonNode::asText)
+        .filter(error -> !error.isEmpty())
+        .findFirst()
+        .orElse("");
   }
 }

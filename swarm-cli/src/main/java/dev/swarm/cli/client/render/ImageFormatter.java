@@ -3,9 +3,6 @@ package dev.swarm.cli.client.render;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.core.docker.ImageReference;
 import dev.swarm.core.text.Printable;
-import dev.swarm.v1.NodeImage;
-import dev.swarm.v1.PushedImageInfo;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
@@ -25,15 +22,15 @@ public final class ImageFormatter {
   private ImageFormatter() {}
 
   /** Formats the images as a table, or with the {@code --format} value if it is not empty. */
-  public static String table(List<NodeImage> images, String format) {
+  public static String table(JsonNode images, String format) {
     return new ListFormatter(COLUMNS + "\t{{.KeptFor}}", HEADERS)
-        .render(format, images.stream().map(ImageFormatter::row).toList());
+        .render(format, images.valueStream().map(ImageFormatter::row).toList());
   }
 
   /**
    * Like {@link #table}, for pushed images. A version that its name no longer means has a digest.
    */
-  public static String pushed(List<PushedImageInfo> images, String format) {
+  public static String pushed(JsonNode images, String format) {
     return new ListFormatter(
             "table {{.Stack}}\t{{.Image}}\t{{.Platform}}\t{{.Size}}\t{{.Copies}}\t{{.KeptFor}}",
             Map.of(
@@ -53,34 +50,35 @@ public final class ImageFormatter {
                 "COPIES",
                 "KeptFor",
                 "KEPT FOR"))
-        .render(format, images.stream().map(ImageFormatter::pushedRow).toList());
+        .render(format, images.valueStream().map(ImageFormatter::pushedRow).toList());
   }
 
-  private static JsonNode pushedRow(PushedImageInfo image) {
+  private static JsonNode pushedRow(JsonNode image) {
+    String reference = image.path("Reference").asText();
     return ListFormatter.row(
         Map.of(
             "Stack",
-            image.getStack(),
+            image.path("Stack").asText(),
             "Image",
-            image.getCurrent()
-                ? ImageReference.parse(image.getReference()).shortened().toString()
-                : shortened(image.getReference()),
+            image.path("Current").asBoolean()
+                ? ImageReference.parse(reference).shortened().toString()
+                : shortened(reference),
             "Reference",
-            image.getReference(),
+            reference,
             "Platform",
-            image.getPlatform(),
+            image.path("Platform").asText(),
             "Size",
-            HumanReadableUnitFormatter.bytes(image.getSizeBytes()),
+            HumanReadableUnitFormatter.bytes(image.path("SizeBytes").asLong()),
             "PushedAt",
-            Instant.ofEpochSecond(image.getPushedAt().getSeconds()),
+            TableValueFormatter.toSecond(image.path("PushedAt"), ""),
             "Copies",
-            image.getCopies(),
+            image.path("Copies").asInt(),
             "KeptFor",
-            image.getKeptFor()));
+            image.path("KeptFor").asText()));
   }
 
   /** Has no total size, because images share layers. */
-  public static String pruned(List<NodeImage> images, boolean dryRun) {
+  public static String pruned(JsonNode images, boolean dryRun) {
     return (images.isEmpty() ? "" : table(images, COLUMNS))
         + "%s %d %s.\n"
             .formatted(
@@ -89,25 +87,22 @@ public final class ImageFormatter {
                 images.size() == 1 ? "image" : "images");
   }
 
-  private static JsonNode row(NodeImage image) {
+  private static JsonNode row(JsonNode image) {
     return ListFormatter.row(
         Map.of(
-            "Node", Printable.of(image.getNodeName()),
-            "NodeID", image.getNodeId(),
-            "Image", Printable.of(name(image)),
-            "ID", Printable.of(shortened(image.getId()).replace("sha256:", "")),
-            "Size", HumanReadableUnitFormatter.bytes(image.getSizeBytes()),
-            "LastUsedAt",
-                image.hasLastUsedAt()
-                    ? Instant.ofEpochSecond(image.getLastUsedAt().getSeconds())
-                    : "",
-            "KeptFor", image.getKeptFor()));
+            "Node", Printable.of(image.path("NodeName").asText()),
+            "NodeID", image.path("NodeID").asText(),
+            "Image", Printable.of(name(TableValueFormatter.texts(image.path("Names")))),
+            "ID", Printable.of(shortened(image.path("ID").asText()).replace("sha256:", "")),
+            "Size", HumanReadableUnitFormatter.bytes(image.path("SizeBytes").asLong()),
+            "LastUsedAt", TableValueFormatter.toSecond(image.path("LastUsedAt"), ""),
+            "KeptFor", image.path("KeptFor").asText()));
   }
 
-  private static String name(NodeImage image) {
-    List<String> tags = image.getNamesList().stream().filter(ImageReference::isTagOnly).toList();
+  private static String name(List<String> names) {
+    List<String> tags = names.stream().filter(ImageReference::isTagOnly).toList();
     return tags.isEmpty()
-        ? image.getNamesList().stream().findFirst().map(ImageFormatter::shortened).orElse("<none>")
+        ? names.stream().findFirst().map(ImageFormatter::shortened).orElse("<none>")
         : String.join(", ", tags);
   }
 

@@ -1,14 +1,10 @@
 package dev.swarm.cli.client.render;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.google.protobuf.Timestamp;
+import dev.swarm.cli.http.Json;
 import dev.swarm.cli.json.GoDurationFormatter;
-import dev.swarm.core.spec.Durations;
 import dev.swarm.core.text.Printable;
-import dev.swarm.v1.JobRun;
-import dev.swarm.v1.ListRunsResponse;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,30 +19,31 @@ public final class JobRunFormatter {
   private JobRunFormatter() {}
 
   /** Formats one row per run, after a row for the next time or the suspension. */
-  public static String render(ListRunsResponse list, String format) {
+  public static String render(JsonNode list, String format) {
     Map<String, String> heads = new LinkedHashMap<>();
     for (String field :
         List.of("Run", "Scheduled", "Started", "State", "Duration", "Attempts", "Message")) {
       heads.put(field, field.toUpperCase(Locale.ROOT));
     }
     List<JsonNode> rows = new ArrayList<>();
-    if (list.hasNextAt() || list.getSuspended()) {
-      String state = list.getSuspended() ? "suspended" : "next";
-      rows.add(row("", time(list.getNextAt()), state, JobRun.getDefaultInstance()));
+    boolean suspended = list.path("Suspended").asBoolean();
+    if (list.hasNonNull("NextAt") || suspended) {
+      String next = TableValueFormatter.toSecond(list.path("NextAt"), "");
+      rows.add(row("", next, suspended ? "suspended" : "next", Json.object()));
     }
-    for (JobRun run : list.getRunsList()) {
+    for (JsonNode run : list.path("Runs")) {
+      int times = run.path("Times").asInt();
       rows.add(
           row(
-              Long.toString(run.getNumber()),
-              run.hasScheduledAt() ? time(run.getScheduledAt()) : "on request",
-              run.getState().name().toLowerCase(Locale.ROOT)
-                  + (run.getTimes() > 1 ? " (" + run.getTimes() + " times)" : ""),
+              run.path("Number").asText(),
+              TableValueFormatter.toSecond(run.path("ScheduledAt"), "on request"),
+              run.path("State").asText() + (times > 1 ? " (" + times + " times)" : ""),
               run));
     }
     return new ListFormatter(DEFAULT_FORMAT, heads).render(format, rows);
   }
 
-  private static JsonNode row(String number, String scheduled, String state, JobRun run) {
+  private static JsonNode row(String number, String scheduled, String state, JsonNode run) {
     return ListFormatter.row(
         Map.of(
             "Run",
@@ -54,32 +51,32 @@ public final class JobRunFormatter {
             "Scheduled",
             scheduled,
             "Started",
-            time(run.getStartedAt()),
+            TableValueFormatter.toSecond(run.path("StartedAt"), ""),
             "State",
             state,
             "Duration",
-            run.hasEndedAt() ? duration(run) : "",
+            run.hasNonNull("EndedAt") ? duration(run) : "",
             "Attempts",
-            run.getAttempts() == 0 ? "" : Integer.toString(run.getAttempts()),
+            run.path("Attempts").asText(),
             "Message",
             Printable.of(message(run))));
   }
 
-  private static String message(JobRun run) {
-    if (run.getRetriedCount() == 0) {
-      return run.getMessage();
+  private static String message(JsonNode run) {
+    String message = run.path("Message").asText();
+    List<String> retried = TableValueFormatter.texts(run.path("Retried"));
+    if (retried.isEmpty()) {
+      return message;
     }
-    String attempts = run.getAttempts() + " attempts; " + String.join("; ", run.getRetriedList());
-    return run.getMessage().isEmpty() ? attempts : run.getMessage() + "; " + attempts;
+    String attempts = run.path("Attempts").asInt() + " attempts; " + String.join("; ", retried);
+    return message.isEmpty() ? attempts : message + "; " + attempts;
   }
 
-  private static String duration(JobRun run) {
+  private static String duration(JsonNode run) {
     Duration length =
-        Duration.between(Durations.toJava(run.getStartedAt()), Durations.toJava(run.getEndedAt()));
+        Duration.between(
+            TableValueFormatter.time(run.path("StartedAt")),
+            TableValueFormatter.time(run.path("EndedAt")));
     return GoDurationFormatter.format(length.toNanos());
-  }
-
-  private static String time(Timestamp time) {
-    return time.getSeconds() == 0 ? "" : Instant.ofEpochSecond(time.getSeconds()).toString();
   }
 }

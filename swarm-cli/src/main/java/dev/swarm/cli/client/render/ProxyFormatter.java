@@ -1,11 +1,6 @@
 package dev.swarm.cli.client.render;
 
-import com.google.protobuf.Timestamp;
-import dev.swarm.v1.ClosedRoute;
-import dev.swarm.v1.DomainBackend;
-import dev.swarm.v1.DomainStatus;
-import dev.swarm.v1.ProxyStatus;
-import java.time.Instant;
+import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -13,58 +8,54 @@ import java.util.List;
 public final class ProxyFormatter {
   private ProxyFormatter() {}
 
-  public static String table(ProxyStatus status) {
+  public static String table(JsonNode status) {
     TerminalTextBuilder text =
         new TerminalTextBuilder()
             .line("DOMAIN\tSERVICE\tSTATUS\tEXPIRES\tNEXT ORDER\tERROR\tRULES");
-    for (DomainStatus domain : status.getDomainsList()) {
+    for (JsonNode domain : status.path("Domains")) {
       String state =
-          switch (domain.getState()) {
-            case SERVING -> "Serving";
-            case FAILED -> "Failed";
-            case PENDING, UNRECOGNIZED -> status.hasSettings() ? "Pending" : "Proxy disabled";
+          switch (domain.path("State").asText()) {
+            case "serving" -> "Serving";
+            case "failed" -> "Failed";
+            default -> status.hasNonNull("Settings") ? "Pending" : "Proxy disabled";
           };
-      for (DomainBackend backend : domain.getBackendsList()) {
+      for (JsonNode backend : domain.path("Backends")) {
         text.line(
             String.join(
                 "\t",
-                domain.getName() + backend.getPath(),
-                backend.getService() + ":" + backend.getPort(),
-                backend.getStopped() && domain.getState() == DomainStatus.State.SERVING
-                    ? "Stopped"
-                    : state,
-                time(domain.getExpiresAt()),
-                time(domain.getNextOrderAt()),
-                domain.getError().replace('\t', ' '),
+                domain.path("Name").asText() + backend.path("Path").asText(),
+                backend.path("Service").asText() + ":" + backend.path("Port").asInt(),
+                backend.path("Stopped").asBoolean() && state.equals("Serving") ? "Stopped" : state,
+                TableValueFormatter.toSecond(domain.path("ExpiresAt"), "-"),
+                TableValueFormatter.toSecond(domain.path("NextOrderAt"), "-"),
+                domain.path("Error").asText().replace('\t', ' '),
                 rules(backend)));
       }
     }
     TerminalTextBuilder closed = new TerminalTextBuilder();
-    for (ClosedRoute route : status.getClosedRoutesList()) {
+    for (JsonNode route : status.path("ClosedRoutes")) {
       closed.line(
           "%s answers 404, because service %s protected it. To release it, run '%s'."
-              .formatted(route.getAddress(), route.getService(), route.getRelease()));
+              .formatted(
+                  route.path("Address").asText(),
+                  route.path("Service").asText(),
+                  route.path("Release").asText()));
     }
     return ColumnAligner.align(text.toString()) + closed;
   }
 
-  private static String rules(DomainBackend backend) {
+  private static String rules(JsonNode backend) {
     List<String> rules = new ArrayList<>();
-    backend.getAllowList().forEach(subnets -> rules.add("allow " + subnets));
-    if (backend.getPassword()) {
+    backend.path("Allow").forEach(subnets -> rules.add("allow " + subnets.asText()));
+    if (backend.path("Password").asBoolean()) {
       rules.add("basic-auth");
     }
-    backend.getForwardAuthList().forEach(service -> rules.add("forward-auth " + service));
-    if (!backend.getRedirect().isEmpty()) {
-      rules.add(
-          "redirect "
-              + backend.getRedirect()
-              + (backend.getRedirectPending() ? " (waits for its certificate)" : ""));
+    backend.path("ForwardAuth").forEach(service -> rules.add("forward-auth " + service.asText()));
+    String redirect = backend.path("Redirect").asText();
+    if (!redirect.isEmpty()) {
+      boolean pending = backend.path("RedirectPending").asBoolean();
+      rules.add("redirect " + redirect + (pending ? " (waits for its certificate)" : ""));
     }
     return String.join("; ", rules);
-  }
-
-  private static String time(Timestamp time) {
-    return time.getSeconds() == 0 ? "-" : Instant.ofEpochSecond(time.getSeconds()).toString();
   }
 }

@@ -35,6 +35,18 @@ final class TableValueFormatter {
     }
   }
 
+  /** Formats an API timestamp without its fraction of a second, or returns {@code absent}. */
+  static String toSecond(JsonNode text, String absent) {
+    long second = time(text).getEpochSecond();
+    return second == 0 ? absent : Instant.ofEpochSecond(second).toString();
+  }
+
+  static List<String> texts(JsonNode array) {
+    List<String> texts = new ArrayList<>();
+    array.forEach(element -> texts.add(element.asText()));
+    return texts;
+  }
+
   /** Formats an API timestamp as Docker's inspect pages do. */
   static String timestamp(String time) {
     String plain = time.endsWith("Z") ? time.substring(0, time.length() - 1) : time;

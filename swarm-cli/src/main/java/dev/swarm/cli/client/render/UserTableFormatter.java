@@ -31,8 +31,7 @@ public final class UserTableFormatter {
     fields.put("Name", user.path("Name").asText());
     fields.put("Role", user.path("Role").asText());
     for (String list : List.of("Stacks", "Networks")) {
-      fields.put(
-          list, String.join(",", user.path(list).valueStream().map(JsonNode::asText).toList()));
+      fields.put(list, String.join(",", TableValueFormatter.texts(user.path(list))));
     }
     fields.put("Expires", JoinTokenTableFormatter.expires(user.path("ExpiresAt"), now));
     fields.put(

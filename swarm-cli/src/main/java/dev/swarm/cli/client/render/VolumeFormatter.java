@@ -1,13 +1,12 @@
 package dev.swarm.cli.client.render;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.cli.http.Json;
 import dev.swarm.core.progress.MoveProgress;
-import dev.swarm.v1.VolumeCopy;
 import dev.swarm.v1.VolumeMove;
-import docker.swarmkit.v1.Volume;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 
@@ -45,7 +44,7 @@ public final class VolumeFormatter {
    * @param sizes whether the default table has a column for the size
    */
   public static String table(
-      List<VolumeCopy> copies, List<Volume> clusterVolumes, String format, boolean sizes) {
+      List<JsonNode> copies, List<JsonNode> clusterVolumes, String format, boolean sizes) {
     String table =
         "table {{.Name}}\t{{.Node}}\t{{.Driver}}\t{{.State}}\t{{.Services}}\t"
             + (sizes ? "{{.Size}}\t" : "")
@@ -55,7 +54,7 @@ public final class VolumeFormatter {
             format,
             Stream.concat(
                     copies.stream().map(VolumeFormatter::row),
-                    clusterVolumes.stream().map(VolumeFormatter::row))
+                    clusterVolumes.stream().map(VolumeFormatter::clusterRow))
                 .toList());
   }
 
@@ -65,77 +64,104 @@ public final class VolumeFormatter {
    * @param exact false rounds down to 10%, for output that prints every change on a new line
    */
   public static String sent(VolumeMove move, boolean exact) {
-    int percent = exact ? percentSent(move) : percentSent(move) / 10 * 10;
-    return percent + "% of " + HumanReadableUnitFormatter.bytes(move.getTotalBytes());
+    return sent(exact ? percentSent(move) : percentSent(move) / 10 * 10, move.getTotalBytes());
+  }
+
+  private static String sent(int percent, long totalBytes) {
+    return percent + "% of " + HumanReadableUnitFormatter.bytes(totalBytes);
   }
 
   /** Returns at most 100, although a volume that changes during the copy sends more than once. */
   public static int percentSent(VolumeMove move) {
-    if (move.getState() != VolumeMove.State.COPYING && MoveProgress.isRunning(move)) {
-      return 100; // data that the destination already had is not sent
-    }
-    return (int) Math.min(100, 100.0 * move.getSentBytes() / Math.max(1, move.getTotalBytes()));
+    boolean copied = move.getState() != VolumeMove.State.COPYING && MoveProgress.isRunning(move);
+    return percentSent(copied, move.getSentBytes(), move.getTotalBytes());
   }
 
-  private static ObjectNode row(VolumeCopy copy) {
+  private static int percentSent(boolean copied, long sentBytes, long totalBytes) {
+    if (copied) {
+      return 100; // data that the destination already had is not sent
+    }
+    return (int) Math.min(100, 100.0 * sentBytes / Math.max(1, totalBytes));
+  }
+
+  private static ObjectNode row(JsonNode copy) {
     return ListFormatter.row(
         Map.of(
             "Name",
-            copy.getName(),
+            copy.path("Name").asText(),
             "Node",
-            copy.getNodeName(),
+            copy.path("NodeName").asText(),
             "NodeID",
-            copy.getNodeId(),
+            copy.path("NodeID").asText(),
             "Driver",
-            copy.getDriver(),
+            copy.path("Driver").asText(),
             "State",
-            TableValueFormatter.capitalize(
-                copy.getState().name().toLowerCase(Locale.ROOT).replace('_', ' ')),
+            TableValueFormatter.capitalize(copy.path("State").asText().replace('-', ' ')),
             "Services",
-            String.join(", ", copy.getServicesList()),
+            services(copy),
             "Kind",
-            copy.getKind(),
+            copy.path("Kind").asText(),
             "InUse",
-            copy.getInUse(),
+            copy.path("InUse").asBoolean(),
             "Size",
-            copy.hasSizeBytes() ? HumanReadableUnitFormatter.bytes(copy.getSizeBytes()) : "N/A",
+            copy.hasNonNull("SizeBytes")
+                ? HumanReadableUnitFormatter.bytes(copy.path("SizeBytes").asLong())
+                : "N/A",
             "Note",
             note(copy)));
   }
 
-  private static ObjectNode row(Volume volume) {
-    VolumeCopy.Builder common =
-        VolumeCopy.newBuilder()
-            .setName(volume.getSpec().getAnnotations().getName())
-            .setDriver(volume.getSpec().getDriver().getName())
-            .setKind("cluster")
-            .addAllServices(volume.getServicesList())
-            .setInUse(volume.getPublishStatusCount() > 0);
-    return row(common.build())
-        .put("State", TableValueFormatter.capitalize(ClusterVolumeFormatter.status(volume)))
-        .put("Note", ClusterVolumeFormatter.error(volume));
+  private static ObjectNode clusterRow(JsonNode volume) {
+    JsonNode cluster = volume.path("ClusterVolume");
+    ObjectNode copy =
+        Json.object()
+            .put("Name", volume.path("Name").asText())
+            .put("Driver", volume.path("Driver").asText())
+            .put("Kind", "cluster")
+            .put("InUse", !cluster.path("PublishStatus").isEmpty())
+            .put("State", ClusterVolumeFormatter.status(cluster));
+    return row(copy)
+        .put("Services", services(cluster))
+        .put("Note", ClusterVolumeFormatter.error(cluster));
   }
 
-  private static String note(VolumeCopy copy) {
+  private static String services(JsonNode volume) {
+    return String.join(", ", TableValueFormatter.texts(volume.path("Services")));
+  }
+
+  private static String note(JsonNode copy) {
     List<String> notes = new ArrayList<>();
-    if (!copy.getDataLeftOn().isEmpty()) {
-      notes.add("started without the data on " + copy.getDataLeftOn());
+    String dataLeftOn = copy.path("DataLeftOn").asText();
+    if (!dataLeftOn.isEmpty()) {
+      notes.add("started without the data on " + dataLeftOn);
     }
-    if (!copy.getConflictsWith().isEmpty()) {
-      notes.add("conflicts with the copy on " + copy.getConflictsWith());
+    String conflictsWith = copy.path("ConflictsWith").asText();
+    if (!conflictsWith.isEmpty()) {
+      notes.add("conflicts with the copy on " + conflictsWith);
     }
-    if (copy.getUniqueWrites()) {
+    if (copy.path("UniqueWrites").asBoolean()) {
       notes.add("may have writes that no other copy has");
     }
-    if (copy.hasMove() && MoveProgress.isRunning(copy.getMove())) {
-      notes.add(moving(copy.getMove()));
+    if (isRunning(copy.path("Move"))) {
+      notes.add(moving(copy.path("Move")));
     }
     return String.join("; ", notes);
   }
 
-  private static String moving(VolumeMove move) {
+  private static boolean isRunning(JsonNode move) {
+    String state = move.path("State").asText();
+    return move.isObject()
+        && !move.path("Ended").asBoolean()
+        && !state.equals("done")
+        && !state.equals("cancelled");
+  }
+
+  private static String moving(JsonNode move) {
+    long totalBytes = move.path("TotalBytes").asLong();
+    boolean copied = !move.path("State").asText().equals("copying");
+    int percent = percentSent(copied, move.path("SentBytes").asLong(), totalBytes);
     return "moving to "
-        + move.getDestinationNodeName()
-        + (move.getTotalBytes() == 0 ? "" : " (" + sent(move, true) + ")");
+        + move.path("DestinationNodeName").asText()
+        + (totalBytes == 0 ? "" : " (" + sent(percent, totalBytes) + ")");
   }
 }

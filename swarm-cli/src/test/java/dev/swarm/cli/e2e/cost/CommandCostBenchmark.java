@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * Measures the CPU time of each row of {@link CostTable}, in swarms with more and more {@linkplain
- * Population unrelated objects}, for Swarm and for Docker's swarm mode. Writes {@code costs.md} into
- * the log directory. These properties select the work:
+ * Population unrelated objects}, for Swarm and for Docker's swarm mode. Writes {@code costs.md}
+ * into the log directory. These properties select the work:
  *
  * <ul>
  *   <li>{@code cost.commands}: a regular expression, such as {@code "service .*|node ls"}
@@ -77,10 +77,12 @@ final class CommandCostBenchmark {
   void measuresEveryCommand() throws IOException {
     CostTable table = CostTable.read();
     start(table);
-    table.groups().forEach(this::measure);
-
     Path file = lab.logDirectory().resolve("costs.md");
-    Files.writeString(file, report.table(table.rows()));
+    for (Group group : table.groups()) {
+      measure(group);
+      Files.writeString(file, report.table(table.rows()));
+    }
+
     report.compareReadingClients(table.rows(), lab.journal());
     lab.journal().step("the table is in " + file);
     assertEquals(List.of(), failures);
@@ -122,7 +124,11 @@ final class CommandCostBenchmark {
   }
 
   private void measure(Group group) {
-    List<Row> rows = group.rows().stream().filter(row -> row.command().matches(COMMANDS)).filter(row -> SLOW || !row.slow()).toList();
+    List<Row> rows =
+        group.rows().stream()
+            .filter(row -> row.command().matches(COMMANDS))
+            .filter(row -> SLOW || !row.slow())
+            .toList();
     List<Meter> needed =
         meters.stream()
             .filter(meter -> rows.stream().anyMatch(row -> !callers(row, meter).isEmpty()))

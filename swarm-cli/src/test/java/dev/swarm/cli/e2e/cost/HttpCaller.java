@@ -1,5 +1,6 @@
 package dev.swarm.cli.e2e.cost;
 
+import java.util.Objects;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.github.dockerjava.transport.DockerHttpClient;
@@ -32,8 +33,10 @@ final class HttpCaller implements Closeable {
   static HttpCaller ofDashboard(URI link) {
     HttpCaller caller = new HttpCaller(URI.create("tcp://" + link.getAuthority()), "/api");
     try (DockerHttpClient.Response response =
-        caller.http.execute(caller.request("GET", link.getPath() + "?" + link.getQuery()).build())) {
-      caller.headers.put("Cookie", response.getHeader("set-cookie").split(";", 2)[0]);
+        caller.http.execute(
+            caller.request("GET", link.getPath() + "?" + link.getQuery()).build())) {
+      String cookie = Objects.requireNonNull(response.getHeader("set-cookie"));
+      caller.headers.put("Cookie", cookie.split(";", 2)[0]);
     }
     caller.headers.put("X-Swarm-Dashboard", "1");
     return caller;

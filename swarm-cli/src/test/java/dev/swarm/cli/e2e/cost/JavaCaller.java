@@ -50,7 +50,12 @@ final class JavaCaller implements Closeable {
     }
     assertEquals(
         REPLY + DONE,
-        process.inputReader().lines().filter(line -> line.startsWith(REPLY)).findFirst().orElse(""));
+        process
+            .inputReader()
+            .lines()
+            .filter(line -> line.startsWith(REPLY))
+            .findFirst()
+            .orElse(""));
   }
 
   /** Ends the program's input, and with it the program. */

@@ -3,6 +3,7 @@ package dev.swarm.cli.e2e.cost;
 import static java.util.Map.entry;
 
 import dev.swarm.compose.ComposeFile;
+import dev.swarm.core.deploy.ResolveImage;
 import dev.swarm.node.client.DeployOptions;
 import dev.swarm.node.client.ExecRequest;
 import dev.swarm.node.client.ExecSession;
@@ -11,7 +12,6 @@ import dev.swarm.node.client.LogLine;
 import dev.swarm.node.client.LogQuery;
 import dev.swarm.node.client.Specs;
 import dev.swarm.node.client.SwarmClient;
-import dev.swarm.core.deploy.ResolveImage;
 import dev.swarm.v1.ReceiverSpec;
 import dev.swarm.v1.UpdateUserRequest;
 import dev.swarm.v1.UserRole;
@@ -73,7 +73,8 @@ final class JavaCalls {
           call("service restart", (swarm, _) -> swarm.moves().restart("app_web")),
           call("service run", (swarm, _) -> swarm.jobs().run("job")),
           call("service runs", (swarm, _) -> swarm.jobs().runs("job")),
-          call("service logs", (swarm, _) -> read(swarm.services().logs("app_web", LogQuery.all()))),
+          call(
+              "service logs", (swarm, _) -> read(swarm.services().logs("app_web", LogQuery.all()))),
           call("service rm", (swarm, _) -> swarm.services().remove("new")),
           call("task ls", (swarm, _) -> swarm.tasks().list()),
           call("exec", (swarm, _) -> exec(swarm)),
@@ -94,7 +95,8 @@ final class JavaCalls {
           call("volume ls", (swarm, _) -> swarm.volumes().list()),
           call(
               "volume export",
-              (swarm, _) -> swarm.volumes().exportLiveTo("app_data", OutputStream.nullOutputStream())),
+              (swarm, _) ->
+                  swarm.volumes().exportLiveTo("app_data", OutputStream.nullOutputStream())),
           call("volume rm", (swarm, _) -> swarm.volumes().forceRemove("new")),
           call("image ls", (swarm, _) -> swarm.images().list()),
           call("image prune", (swarm, _) -> swarm.images().planPrune()),

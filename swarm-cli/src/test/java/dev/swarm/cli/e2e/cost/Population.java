@@ -1,6 +1,8 @@
 package dev.swarm.cli.e2e.cost;
 
+import dev.swarm.cli.e2e.lab.Concurrently;
 import java.util.List;
+import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -10,6 +12,7 @@ import java.util.stream.IntStream;
  */
 final class Population {
   private static final int STACK_SERVICES = 10;
+  private static final int LANES = 4;
   private static final int WARM_UP_ROUNDS = 100;
 
   private static final String SERVICE =
@@ -36,18 +39,27 @@ final class Population {
 
   static void addTo(Site site, HttpCaller api) {
     site.write("other.yml", stack());
-    for (int stack = 0; stack < site.size() / STACK_SERVICES; stack++) {
-      site.run(List.of("stack deploy -d --resolve-image=never -c {dir}/other.yml other" + stack));
-    }
-    for (int volume = 0; volume < site.size(); volume++) {
-      api.send("POST /volumes/create {\"Name\":\"other%d\"}".formatted(volume));
-    }
+    inLanes(
+        site.size() / STACK_SERVICES,
+        stack ->
+            site.run(
+                List.of("stack deploy -d --resolve-image=never -c {dir}/other.yml other" + stack)));
+    inLanes(
+        site.size(),
+        volume -> api.send("POST /volumes/create {\"Name\":\"other%d\"}".formatted(volume)));
     // Otherwise only the larger swarms would have compiled the code that all requests share.
     for (int round = 0; round < WARM_UP_ROUNDS; round++) {
       api.send("POST /configs/create {\"Name\":\"warm\",\"Data\":\"eA==\"}");
       api.send("GET /nodes");
       api.send("DELETE /configs/warm");
     }
+  }
+
+  /** Overlaps the actions' waits for the disk. */
+  private static void inLanes(int count, IntConsumer action) {
+    Concurrently.forEach(
+        IntStream.range(0, LANES).boxed().toList(),
+        lane -> IntStream.iterate(lane, i -> i < count, i -> i + LANES).forEach(action));
   }
 
   private static String stack() {

@@ -1,16 +1,15 @@
 package dev.swarm.cli.e2e.cost;
 
-import dev.swarm.cli.e2e.cost.CostTable.Row;
-import dev.swarm.cli.e2e.lab.TestEnvironment;
-import java.util.Locale;
 import dev.swarm.cli.client.command.CommandDispatcher;
 import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.e2e.cost.CostTable.Row;
 import dev.swarm.cli.e2e.lab.BackupStore;
 import dev.swarm.cli.e2e.lab.CommandResult;
 import dev.swarm.cli.e2e.lab.ExternalCommands;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.Poller;
 import dev.swarm.cli.e2e.lab.SwarmDriver;
+import dev.swarm.cli.e2e.lab.TestEnvironment;
 import dev.swarm.cli.terminal.Sleeper;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -24,6 +23,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
@@ -94,10 +94,13 @@ record Site(Product product, int size, Host manager, Host worker, String reposit
     for (String step : steps) {
       if (step.startsWith("retry ")) {
         String retried = step.substring("retry ".length());
-        Poller.await(step, SwarmDriver.LIMIT, () -> {
- attempt(expand(retried)).ok();
- return true;
- });
+        Poller.await(
+            step,
+            SwarmDriver.LIMIT,
+            () -> {
+              attempt(expand(retried)).ok();
+              return true;
+            });
       } else {
         attempt(expand(step)).ok();
       }

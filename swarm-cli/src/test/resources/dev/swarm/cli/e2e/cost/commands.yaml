@@ -311,7 +311,7 @@ groups:
         before: ["alert add new http://127.0.0.1:8080/"]
     teardown: [alert rm beat hook]
 
-  - setup: ["user create --role=deployer --stack=app --output={dir}/ci.pem ci"]
+  - setup: [user enable, "user create --role=deployer --stack=app --output={dir}/ci.pem ci"]
     rows:
       - command: context import
         arguments: new {dir}/ci.pem

@@ -7,14 +7,8 @@ import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.render.ImageFormatter;
 import dev.swarm.cli.http.RequestTarget;
-import dev.swarm.cli.json.ImageJsonMappings;
-import dev.swarm.cli.json.PushedImageJsonMappings;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.feature.internal.ClusterFeature;
-import dev.swarm.v1.ImageReport;
-import dev.swarm.v1.NodeImage;
-import dev.swarm.v1.PushedImageInfo;
-import dev.swarm.v1.PushedImageList;
 import java.io.IOException;
 import java.util.List;
 
@@ -67,7 +61,7 @@ public final class ImageCommands {
     }
     JsonNode answer =
         context.api().get(onNode(context, flags, RequestTarget.of("swarm", "images")));
-    context.print(ImageFormatter.table(images(answer), flags.text("format")));
+    context.print(ImageFormatter.table(answer.path("Images"), flags.text("format")));
     context.warn(answer);
     return 0;
   }
@@ -77,7 +71,7 @@ public final class ImageCommands {
     boolean dryRun = flags.on("dry-run");
     RequestTarget target = onNode(context, flags, RequestTarget.of("swarm", "images", "prune"));
     JsonNode answer = context.api().post(dryRun ? target.with("dryRun", "1") : target, null);
-    context.print(ImageFormatter.pruned(images(answer), dryRun));
+    context.print(ImageFormatter.pruned(answer.path("Images"), dryRun));
     context.warn(answer);
     return 0;
   }
@@ -89,7 +83,7 @@ public final class ImageCommands {
     context.require(ClusterFeature.PUSHED_IMAGES, "list pushed images");
     context.print(
         ImageFormatter.pushed(
-            pushed(context.api().get(RequestTarget.of("swarm", "images", "pushed"))),
+            context.api().get(RequestTarget.of("swarm", "images", "pushed")).path("Images"),
             flags.text("format")));
     return 0;
   }
@@ -102,12 +96,11 @@ public final class ImageCommands {
     return context.forEach(
         operands,
         name ->
-            pushed(context.api().post(target.with("name", name), null))
-                .forEach(image -> context.line(image.getReference())));
-  }
-
-  private static List<PushedImageInfo> pushed(JsonNode answer) {
-    return PushedImageJsonMappings.LIST.readResponse(PushedImageList.class, answer).getImagesList();
+            context
+                .api()
+                .post(target.with("name", name), null)
+                .path("Images")
+                .forEach(image -> context.line(image.path("Reference").asText())));
   }
 
   private static RequestTarget onNode(
@@ -115,9 +108,5 @@ public final class ImageCommands {
     return flags.has("node")
         ? target.with("node", context.nodeReference(flags.text("node")))
         : target;
-  }
-
-  private static List<NodeImage> images(JsonNode answer) {
-    return ImageJsonMappings.REPORT.readResponse(ImageReport.class, answer).getImagesList();
   }
 }

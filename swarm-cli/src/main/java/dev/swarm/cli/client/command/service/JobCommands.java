@@ -1,5 +1,6 @@
 package dev.swarm.cli.client.command.service;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
@@ -71,9 +72,8 @@ public final class JobCommands {
 
   private static int list(CommandContext context, ParsedFlags flags, List<String> operands)
       throws IOException {
-    context
-        .out()
-        .print(JobRunFormatter.render(read(context, operands.getFirst()), flags.text("format")));
+    JsonNode runs = context.api().get(target(operands.getFirst()));
+    context.print(JobRunFormatter.render(runs, flags.text("format")));
     return 0;
   }
 

@@ -102,9 +102,7 @@ public final class ProxyCommands {
           JsonNode status = context.api().get(RequestTarget.of("swarm", "proxy"));
           context.print(
               switch (flags.text("format")) {
-                case "" ->
-                    ProxyFormatter.table(
-                        ProxyJsonMappings.STATUS.readResponse(ProxyStatus.class, status));
+                case "" -> ProxyFormatter.table(status);
                 case "json" -> Json.text(status) + "\n";
                 case String template -> InspectOutputFormatter.render(List.of(status), template);
               });

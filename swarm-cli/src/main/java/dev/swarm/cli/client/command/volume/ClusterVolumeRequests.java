@@ -1,5 +1,6 @@
 package dev.swarm.cli.client.command.volume;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.DaemonPoller;
 import dev.swarm.cli.client.command.framework.ProgressDisplay;
@@ -24,18 +25,33 @@ public final class ClusterVolumeRequests {
   }
 
   public static List<Volume> list(CommandContext context) throws IOException {
-    return context.has(ClusterFeature.CLUSTER_VOLUMES)
-        ? ClusterVolumeJsonMappings.readList(
-            context.api().get(RequestTarget.of("volumes").with("cluster", "1")))
-        : List.of();
+    return listJson(context).stream().map(ClusterVolumeJsonMappings::read).toList();
+  }
+
+  /** Like {@link #list}, without protobuf, which is slow to start. */
+  static List<JsonNode> listJson(CommandContext context) throws IOException {
+    if (!context.has(ClusterFeature.CLUSTER_VOLUMES)) {
+      return List.of();
+    }
+    return context
+        .api()
+        .get(RequestTarget.of("volumes").with("cluster", "1"))
+        .path("Volumes")
+        .valueStream()
+        .filter(volume -> volume.hasNonNull("ClusterVolume"))
+        .toList();
   }
 
   static Optional<Volume> find(CommandContext context, String nameOrId) throws IOException {
+    return findJson(context, nameOrId).map(ClusterVolumeJsonMappings::read);
+  }
+
+  static Optional<JsonNode> findJson(CommandContext context, String nameOrId) throws IOException {
     if (!context.has(ClusterFeature.CLUSTER_VOLUMES)) {
       return Optional.empty();
     }
     try {
-      return Optional.of(ClusterVolumeJsonMappings.read(context.api().get(target(nameOrId))));
+      return Optional.of(context.api().get(target(nameOrId)));
     } catch (DaemonErrorException e) {
       if (e.notFound()) {
         return Optional.empty();

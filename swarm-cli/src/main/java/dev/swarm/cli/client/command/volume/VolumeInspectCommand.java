@@ -5,11 +5,7 @@ import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.render.InspectOutputFormatter;
-import dev.swarm.cli.json.ClusterVolumeJsonMappings;
-import dev.swarm.cli.json.VolumeJsonMappings;
 import dev.swarm.cli.terminal.Flag;
-import dev.swarm.v1.VolumeCopy;
-import docker.swarmkit.v1.Volume;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,11 +37,11 @@ public final class VolumeInspectCommand {
     List<JsonNode> found = new ArrayList<>();
     List<String> missing = new ArrayList<>();
     for (String name : names) {
-      Optional<Volume> clusterVolume =
-          flags.has("node") ? Optional.empty() : ClusterVolumeRequests.find(context, name);
-      clusterVolume.map(ClusterVolumeJsonMappings.VOLUME::write).ifPresent(found::add);
-      List<VolumeCopy> copies = VolumeRequests.list(context, flags, name);
-      copies.forEach(copy -> found.add(VolumeJsonMappings.COPY.write(copy)));
+      Optional<JsonNode> clusterVolume =
+          flags.has("node") ? Optional.empty() : ClusterVolumeRequests.findJson(context, name);
+      clusterVolume.ifPresent(found::add);
+      List<JsonNode> copies = VolumeRequests.list(context, flags, name);
+      found.addAll(copies);
       if (copies.isEmpty() && clusterVolume.isEmpty()) {
         missing.add(name);
       }

@@ -1,5 +1,6 @@
 package dev.swarm.cli.client.command.volume;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
@@ -7,8 +8,6 @@ import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.render.ClusterVolumeFormatter;
 import dev.swarm.cli.client.render.VolumeFormatter;
 import dev.swarm.cli.terminal.Flag;
-import dev.swarm.v1.VolumeCopy;
-import docker.swarmkit.v1.Volume;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
@@ -41,15 +40,14 @@ public final class VolumeLsCommand {
     if (flags.on("cluster") && (flags.has("node") || flags.on("size"))) {
       throw UsageError.conflict("--cluster cannot be combined with --node or --size");
     }
-    List<VolumeCopy> copies =
+    List<JsonNode> copies =
         flags.on("cluster") ? List.of() : VolumeRequests.list(context, flags, "");
-    List<Volume> clusterVolumes =
-        flags.has("node") ? List.of() : ClusterVolumeRequests.list(context);
+    List<JsonNode> clusterVolumes =
+        flags.has("node") ? List.of() : ClusterVolumeRequests.listJson(context);
     String format = flags.text("format");
     if (flags.on("quiet") && (format.isEmpty() || format.equals("table"))) {
-      Stream.concat(
-              copies.stream().map(VolumeCopy::getName),
-              clusterVolumes.stream().map(volume -> volume.getSpec().getAnnotations().getName()))
+      Stream.concat(copies.stream(), clusterVolumes.stream())
+          .map(volume -> volume.path("Name").asText())
           .distinct()
           .forEach(name -> VolumeRequests.print(context, name));
     } else if (flags.on("cluster")) {

@@ -1,14 +1,12 @@
 package dev.swarm.cli.client.command.volume;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
-import dev.swarm.cli.json.VolumeJsonMappings;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.text.Printable;
-import dev.swarm.v1.ListVolumesResponse;
-import dev.swarm.v1.VolumeCopy;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -40,7 +38,7 @@ final class VolumeRequests {
    *
    * @param name empty for all volumes
    */
-  static List<VolumeCopy> list(CommandContext context, ParsedFlags flags, String name)
+  static List<JsonNode> list(CommandContext context, ParsedFlags flags, String name)
       throws IOException {
     RequestTarget target =
         onNode(context, RequestTarget.of("swarm", "volumes"), flags.text("node"));
@@ -48,9 +46,9 @@ final class VolumeRequests {
     target = flags.on("size") ? target.with("sizes", "1") : target;
     // Measuring can take longer than the usual response timeout.
     try (InputStream body = context.api().stream(target)) {
-      ListVolumesResponse response = VolumeJsonMappings.readList(Json.read(body));
-      response.getWarningsList().forEach(context::warn);
-      return response.getCopiesList();
+      JsonNode response = Json.read(body);
+      context.warn(response);
+      return response.path("Volumes").valueStream().toList();
     }
   }
 
