@@ -44,7 +44,7 @@ final class TrainingCalls {
     try {
       client.get(RequestTarget.of("volumes"));
     } catch (DaemonErrorException e) {
-      // The training engine has no volumes. The request only needs to exercise the proxy code.
+      // The request only needs to exercise the proxy code.
     }
   }
 

@@ -1,6 +1,5 @@
 package dev.swarm.core.control;
 
-import dev.swarm.core.store.Lookups;
 import com.google.protobuf.ByteString;
 import dev.swarm.core.csi.internal.ClusterVolumes;
 import dev.swarm.core.model.Meta;
@@ -10,6 +9,7 @@ import dev.swarm.core.model.WireMarker;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.store.Lookups;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.Table;
 import dev.swarm.core.store.internal.Indexes;

@@ -1,6 +1,5 @@
 package dev.swarm.core.deploy;
 
-import dev.swarm.core.store.Lookups;
 import com.google.protobuf.Message;
 import dev.swarm.core.access.Role;
 import dev.swarm.core.codec.EntryCodec;
@@ -30,6 +29,7 @@ import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.port.ReplicatedLog;
 import dev.swarm.core.progress.ServiceConvergence;
 import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Lookups;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.wire.ToWire;
 import dev.swarm.v1.ApplyDataRequest;

@@ -1,6 +1,5 @@
 package dev.swarm.core.proxy;
 
-import dev.swarm.core.store.Lookups;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.model.Secret;
 import dev.swarm.core.pki.CredentialException;
@@ -8,6 +7,7 @@ import dev.swarm.core.pki.SiteCertificate;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Lookups;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.DomainRecord;
 import java.time.Duration;

@@ -1,6 +1,5 @@
 package dev.swarm.core.proxy;
 
-import dev.swarm.core.store.Lookups;
 import dev.swarm.core.control.service.RouteOptionAdmission;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.TaskTemplate;
@@ -11,6 +10,7 @@ import dev.swarm.core.route.internal.SiteRoutes;
 import dev.swarm.core.spec.RouteOptionException;
 import dev.swarm.core.spec.StackLabel;
 import dev.swarm.core.spec.TaskFiles;
+import dev.swarm.core.store.Lookups;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.SecretReference;
 import docker.swarmkit.v1.ServiceSpec;

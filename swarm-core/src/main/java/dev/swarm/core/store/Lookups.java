@@ -30,7 +30,8 @@ public final class Lookups {
 
   /** Returns all versions of the secret or config with this name, which may differ in case. */
   public static <T extends Payload<?>> Stream<T> versions(Table<String, T> table, String name) {
-    return table.in(Indexes.PAYLOADS_BY_ORIGINAL_NAME, Indexes.foldCase(VersionNames.original(name)));
+    return table.in(
+        Indexes.PAYLOADS_BY_ORIGINAL_NAME, Indexes.foldCase(VersionNames.original(name)));
   }
 
   /** Returns the secret or config with exactly this name. */
@@ -45,7 +46,8 @@ public final class Lookups {
    */
   public static Stream<Service> referringTo(Snapshot state, Collection<String> references) {
     return references.stream()
-        .flatMap(reference -> state.services().in(Indexes.SERVICES_BY_REFERENCE, Indexes.foldCase(reference)))
+        .flatMap(reference ->
+            state.services().in(Indexes.SERVICES_BY_REFERENCE, Indexes.foldCase(reference)))
         .map(Service::id)
         .distinct()
         .flatMap(id -> state.services().find(id).stream());

@@ -1,6 +1,5 @@
 package dev.swarm.core.control;
 
-import dev.swarm.core.store.Lookups;
 import static dev.swarm.core.stage.ServiceSpecFixtures.network;
 import static dev.swarm.core.stage.ServiceSpecFixtures.replicated;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -15,6 +14,7 @@ import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.spec.StackLabel;
 import dev.swarm.core.stage.ClusterFixture;
+import dev.swarm.core.store.Lookups;
 import dev.swarm.core.store.ReadCounter;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.Annotations;

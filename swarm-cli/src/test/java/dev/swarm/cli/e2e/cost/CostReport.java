@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 /** Collects the measurements, and formats them as a table. Thread-safe. */
 final class CostReport {
   private static final double READ_CLIENT_RATIO = 1.5;
+  private static final double NOISE_MILLIS = 1;
 
   private record Cell(String command, Caller caller, Product product, int size) {}
 
@@ -56,7 +57,7 @@ final class CostReport {
       return Optional.empty();
     }
     List<Cost> docker = series(command, caller, Product.DOCKER);
-    double growth = swarm.getLast().daemons() / swarm.getFirst().daemons();
+    double growth = swarm.getLast().daemons() / Math.max(NOISE_MILLIS, swarm.getFirst().daemons());
     String text =
         String.join(
             " | ",

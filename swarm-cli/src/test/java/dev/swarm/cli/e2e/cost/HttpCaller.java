@@ -1,6 +1,5 @@
 package dev.swarm.cli.e2e.cost;
 
-import java.util.Objects;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.github.dockerjava.transport.DockerHttpClient;
@@ -12,6 +11,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 
 /** Sends requests of the form {@code METHOD TARGET [JSON]} to a daemon or to a dashboard. */
 final class HttpCaller implements Closeable {

@@ -1,6 +1,5 @@
 package dev.swarm.core.control.network;
 
-import dev.swarm.core.store.Lookups;
 import dev.swarm.core.allocator.NetworkPlan;
 import dev.swarm.core.allocator.SubnetUsage;
 import dev.swarm.core.allocator.TaskNetworks;
@@ -18,6 +17,7 @@ import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Lookups;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.internal.Indexes;
 import dev.swarm.core.wire.ToWire;

@@ -1,6 +1,5 @@
 package dev.swarm.core.control.revision;
 
-import dev.swarm.core.store.Lookups;
 import com.google.protobuf.ByteString;
 import dev.swarm.core.control.PayloadRules;
 import dev.swarm.core.control.References;
@@ -18,6 +17,7 @@ import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.port.IdSource;
 import dev.swarm.core.schedule.JobRuns;
 import dev.swarm.core.spec.LabelScope;
+import dev.swarm.core.store.Lookups;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.ApplyDataRequest;
 import dev.swarm.v1.ApplyDataResponse;

@@ -1,6 +1,5 @@
 package dev.swarm.core.control.revision;
 
-import dev.swarm.core.store.Lookups;
 import com.google.protobuf.ByteString;
 import dev.swarm.core.control.config.ConfigControl;
 import dev.swarm.core.control.secret.SecretControl;
@@ -10,6 +9,7 @@ import dev.swarm.core.model.Secret;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.spec.TaskFiles;
 import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Lookups;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.Table;
 import dev.swarm.core.store.internal.Indexes;

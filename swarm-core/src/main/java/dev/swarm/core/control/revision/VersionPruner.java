@@ -1,10 +1,10 @@
 package dev.swarm.core.control.revision;
 
-import dev.swarm.core.store.Lookups;
 import dev.swarm.core.model.Payload;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskTemplate;
+import dev.swarm.core.store.Lookups;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.PrunedVersion;
 import docker.swarmkit.v1.TaskSpec;

@@ -1,11 +1,11 @@
 package dev.swarm.core.control.service;
 
-import dev.swarm.core.store.Lookups;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.model.Secret;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.spec.TaskFiles;
+import dev.swarm.core.store.Lookups;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.SecretReference;
 import docker.swarmkit.v1.ServiceSpec;

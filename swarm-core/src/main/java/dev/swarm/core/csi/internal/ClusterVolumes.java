@@ -1,6 +1,5 @@
 package dev.swarm.core.csi.internal;
 
-import dev.swarm.core.store.Lookups;
 import dev.swarm.core.Sha256;
 import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.ClusterVolume;
@@ -13,6 +12,7 @@ import dev.swarm.core.model.TaskId;
 import dev.swarm.core.spec.internal.PluginName;
 import dev.swarm.core.spec.internal.TaskData;
 import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Lookups;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.VolumeNames;
