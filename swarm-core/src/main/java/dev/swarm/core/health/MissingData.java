@@ -63,7 +63,8 @@ public record MissingData(
             && state
                 .nodes()
                 .find(node)
-                .filter(found -> found.description().getEngine().getSharedMountsMap().containsValue(true))
+                .filter(found ->
+                    found.description().getEngine().getSharedMountsMap().containsValue(true))
                 .isPresent());
   }
 }

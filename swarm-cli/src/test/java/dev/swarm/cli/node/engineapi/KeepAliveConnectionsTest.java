@@ -373,7 +373,8 @@ class KeepAliveConnectionsTest {
 
   @Test
   void connectionBecomesARawTunnelIfTheEngineSendsBytesAfterItsResponse() throws Exception {
-    try (SocketChannel client = apiServerFixture.send("POST /containers/x/attach HTTP/1.1\nHost: x")) {
+    try (SocketChannel client =
+        apiServerFixture.send("POST /containers/x/attach HTTP/1.1\nHost: x")) {
       try (FakeEngine.Call call = apiServerFixture.engine.next()) {
         call.write(REPLY + "more");
         assertEquals(REPLY + "more", FakeEngine.read(client, REPLY.length() + 4));

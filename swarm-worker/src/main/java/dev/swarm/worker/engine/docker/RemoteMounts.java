@@ -92,6 +92,8 @@ final class RemoteMounts {
     return Storage.of(Storage.describe("any", driver.getName(), driver.getOptionsMap()))
             == Storage.SHARED
         || Storage.isShared(node, mount.getSource())
-        || HostData.boundPath(mount).filter(path -> HostData.isOnSharedMount(node, path)).isPresent();
+        || HostData.boundPath(mount)
+            .filter(path -> HostData.isOnSharedMount(node, path))
+            .isPresent();
   }
 }

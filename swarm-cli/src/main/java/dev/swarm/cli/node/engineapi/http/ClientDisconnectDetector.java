@@ -39,7 +39,8 @@ public final class ClientDisconnectDetector {
   public synchronized void stop() {
     stopped = true;
     var _ = next.cancel();
-    if (readAhead.hasRemaining() && connection.getConnection() instanceof Connection.UpgradeTo http) {
+    if (readAhead.hasRemaining()
+        && connection.getConnection() instanceof Connection.UpgradeTo http) {
       http.onUpgradeTo(readAhead);
     }
   }

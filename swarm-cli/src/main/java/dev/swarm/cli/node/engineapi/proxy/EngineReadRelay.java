@@ -69,7 +69,8 @@ final class EngineReadRelay implements Connection.Listener {
     RetainableByteBuffer pooled =
         request.getComponents().getByteBufferPool().acquire(EngineTunnel.BUFFER_BYTES, true);
     Scheduler scheduler = request.getComponents().getScheduler();
-    ClientDisconnectDetector watch = new ClientDisconnectDetector(request, () -> endInput(scheduler));
+    ClientDisconnectDetector watch =
+        new ClientDisconnectDetector(request, () -> endInput(scheduler));
     answered = false;
     watch.start();
     try {
