@@ -69,9 +69,13 @@ public final class PlacementChanges {
     delta.services().forEach(changed -> ifListed(changed.latest().id()));
     delta.tasks().forEach(this::onTask);
     PlacementRuleChanges.changedNodes(now, delta).forEach(this::addNode);
+    if (AddressReleaseDetector.anyIn(delta)) {
+      // An address helps on every node, but not a task that fits nowhere for another reason.
+      now.nodes().keys().forEach(this::addNode);
+      volumesMayMove = true;
+    }
     boolean all =
-        AddressReleaseDetector.anyIn(delta)
-            || RouteChanges.anyIn(delta)
+        RouteChanges.anyIn(delta)
             || EncryptionSupport.isExtendedBy(delta)
             || DataPathRule.isChangedBy(delta)
             || PlacementRuleChanges.affectsAllNodes(now, delta);
