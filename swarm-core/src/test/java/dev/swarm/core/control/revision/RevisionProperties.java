@@ -108,7 +108,7 @@ class RevisionProperties {
       assertTrue(api.snapshot.secrets().contains(ownVersion), "a user's own version is kept");
       contents().values().forEach(each -> assertFalse(rotatedValues.contains(each.secret())));
       for (PayloadType type : PayloadType.values()) {
-        assertEquals(1, type.all(api.snapshot).filter(each -> !each.name().contains("@")).count());
+        assertEquals(1, all(type, api.snapshot).filter(each -> !each.name().contains("@")).count());
         used(type).forEach(id -> assertTrue(type.find(api.snapshot, id).isPresent(), id));
       }
     }
@@ -149,7 +149,7 @@ class RevisionProperties {
         return;
       }
       List<String> stored =
-          SECRET.all(api.snapshot).map(each -> each.data().toStringUtf8()).toList();
+          all(SECRET, api.snapshot).map(each -> each.data().toStringUtf8()).toList();
       commit(StackFixture.rotation(SECRET, "db", value, false));
       rotatedValues.addAll(stored);
     }
@@ -198,7 +198,7 @@ class RevisionProperties {
     private void assertNothingIsLeftToPrune() {
       for (PayloadType type : PayloadType.values()) {
         Set<String> used = used(type);
-        type.all(api.snapshot)
+        all(type, api.snapshot)
             .filter(each -> each.name().contains("@") && !each.id().equals(ownVersion))
             .forEach(each -> assertTrue(used.contains(each.id()), each.name()));
       }
@@ -255,5 +255,10 @@ class RevisionProperties {
                       stack.mounted(SECRET, name))));
       return contents;
     }
+  }
+
+  private static Stream<Payload<?>> all(PayloadType type, Snapshot snapshot) {
+    return (type == SECRET ? snapshot.secrets() : snapshot.configs())
+        .stream().map(object -> object);
   }
 }
