@@ -273,6 +273,21 @@ class AnonymousVolumeTest extends DataSafetyScenario {
   }
 
   @Test
+  void projectVolumeThatInheritsTheDataOfARunningTaskIsNoLoss() {
+    write(task("cache"), FIRST);
+    ServiceSpec project =
+        lastMount(
+            mounting("anon"),
+            mount ->
+                mount
+                    .setTarget(TARGET)
+                    .getVolumeOptionsBuilder()
+                    .putLabels(ProjectLabels.ANONYMOUS, ProjectLabels.INHERITED));
+
+    assertFalse(cluster.submit(project).contains("no longer mounts"));
+  }
+
+  @Test
   void namedVolumeAtTheTargetWarnsAndItsRollbackReturnsTheData() {
     NodeId home = write(task("cache"), FIRST);
 

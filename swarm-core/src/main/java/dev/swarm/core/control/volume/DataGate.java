@@ -2,10 +2,12 @@ package dev.swarm.core.control.volume;
 
 import dev.swarm.core.model.ClusterVolume;
 import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskState;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;
@@ -294,8 +296,25 @@ public final class DataGate {
         && instead.stream().anyMatch(ProjectLabels::isAnonymous)) {
       return false;
     }
+    if (dropped.stream().anyMatch(KeptMounts::isKept)
+        && instead.stream().anyMatch(ProjectLabels::inherits)
+        && runsOn(old, home.node())
+        && after
+            .nodes()
+            .find(home.node())
+            .filter(node -> node.isReady() && node.isActive())
+            .isPresent()) {
+      return false; // the node gives the running task's directory to the project's volume
+    }
     return wrote(old, home)
         || (ProjectLabels.isProject(old.spec().getAnnotations()) && !instead.isEmpty());
+  }
+
+  private boolean runsOn(Service service, NodeId node) {
+    return before.tasksOf(service.id()).slots().stream()
+        .flatMap(slot -> slot.tasks().stream())
+        .flatMap(id -> before.tasks().find(id).stream())
+        .anyMatch(task -> task.node().equals(node) && task.state() == TaskState.RUNNING);
   }
 
   private boolean wrote(Service service, Home home) {
