@@ -90,6 +90,9 @@ final class Assemble {
           // C2 and its profiling use more CPU than they save in a burst of a few minutes. They also
           // slow the first API calls and add 10 MB to an idle daemon.
           "-XX:TieredStopAtLevel=1",
+          // Compiles code that runs once per request after about 60 requests instead of 250. That
+          // costs 7 MB, and lowers the latency of writes and the CPU time of a burst.
+          "-XX:CompileThresholdScaling=0.25",
           // Otherwise loaded classes and compiled code trigger collections.
           "-XX:MetaspaceSize=128m",
           "-XX:ReservedCodeCacheSize=240m",
