@@ -2,6 +2,7 @@ package dev.swarm.worker.volume;
 
 import com.google.protobuf.ByteString;
 import dev.swarm.core.port.Reason;
+import dev.swarm.core.spec.AnonymousVolumePolicy;
 import dev.swarm.core.spec.VolumeBackupLabel;
 import dev.swarm.core.spec.internal.TaskData;
 import dev.swarm.core.volume.VolumeMarks;
@@ -56,9 +57,9 @@ final class NodeVolumes {
   ListVolumesResponse list(ListVolumesRequest request) throws IOException {
     Set<String> used = store.uses().stream().map(Use::volume).collect(Collectors.toSet());
     ListVolumesResponse.Builder response = ListVolumesResponse.newBuilder();
-    for (Volume volume : store.list()) {
+    for (Volume volume : listed(request.getName())) {
       String name = volume.name();
-      if (!isStaging(volume) && (request.getName().isEmpty() || request.getName().equals(name))) {
+      if (!isStaging(volume)) {
         VolumeCopy.Builder copy = response.addCopiesBuilder().setName(name);
         copy.setDriver(volume.driver()).setInUse(used.contains(name));
         if (request.getSizes() && volume.directory().isPresent()) {
@@ -75,6 +76,17 @@ final class NodeVolumes {
       MachineId.read().ifPresent(machine -> response.putMachines("", machine));
     }
     return response.build();
+  }
+
+  /** Returns the volume with the name, or all if the name is empty. */
+  private List<Volume> listed(String name) {
+    if (name.isEmpty()) {
+      return store.list();
+    }
+    // Only the list omits the anonymous volumes that no task has kept.
+    return AnonymousVolumePolicy.isGeneratedName(name)
+        ? store.list().stream().filter(volume -> volume.name().equals(name)).toList()
+        : store.find(name).stream().toList();
   }
 
   /** Removes a volume, if it exists. */
