@@ -6,6 +6,7 @@ import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Deploy;
 import dev.swarm.core.model.DeployPart;
 import dev.swarm.core.model.Meta;
+import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
@@ -22,6 +23,7 @@ import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.Table;
+import dev.swarm.core.store.TableIndex;
 import dev.swarm.core.store.internal.Indexes;
 import dev.swarm.core.user.UserControl;
 import dev.swarm.v1.Deployment;
@@ -37,6 +39,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The controller that finishes each stack's deploy, and removes what deploys leave behind. */
 public final class DeployController implements Controller<StackKey> {
@@ -51,6 +54,9 @@ public final class DeployController implements Controller<StackKey> {
   private static final Duration POLL_MIN = Duration.ofMillis(200);
   private static final Duration POLL_PER_SERVICE = Duration.ofMillis(1);
   private static final Duration POLL_PER_REPLICA = Duration.ofNanos(50_000);
+
+  private static final TableIndex<Service, Boolean> GLOBAL_SERVICES =
+      TableIndex.where(service -> service.mode().isGlobal());
 
   /** The work queue key for the deploy of one stack. */
   public record StackKey(String stack) implements Key {
@@ -106,17 +112,38 @@ public final class DeployController implements Controller<StackKey> {
         wakeIfWatched(now, service, wake);
       }
     }
-    boolean concernsAll =
-        delta.nodes().stream().anyMatch(Delta::concernsTasks) || RouteChanges.anyIn(delta);
+    delta.nodes().stream()
+        .filter(Delta::concernsTasks)
+        .flatMap(node -> servicesThatSee(now, node.latest().id()))
+        .map(DeployController::stackOf)
+        .distinct()
+        .sorted()
+        .filter(stack -> isActive(deploys.get(stack)))
+        .map(StackKey::new)
+        .forEach(wake);
+    boolean concernsAll = RouteChanges.anyIn(delta);
     if (concernsAll || !delta.of(StoredKinds.USERS).isEmpty()) {
       deploys.stream()
-          .filter(deploy -> DeployReport.isActive(deploy.deployment()))
+          .filter(DeployController::isActive)
           .filter(deploy -> concernsAll || dependsOnUsers(deploy.deployment(), delta))
           .map(Deploy::id)
           .sorted()
           .map(StackKey::new)
           .forEach(wake);
     }
+  }
+
+  /** Returns the services whose progress depends on the node. */
+  private static Stream<Service> servicesThatSee(Snapshot now, NodeId node) {
+    Stream<Service> withTasks =
+        now.tasksOn(node).tasks().stream()
+            .flatMap(id -> now.tasks().find(id).stream())
+            .flatMap(task -> now.services().find(task.serviceId()).stream());
+    return Stream.concat(withTasks, now.services().in(GLOBAL_SERVICES, true));
+  }
+
+  private static boolean isActive(@Nullable Deploy deploy) {
+    return deploy != null && DeployReport.isActive(deploy.deployment());
   }
 
   /** A deployer's permissions depend on the other users' stacks too, unlike an administrator's. */

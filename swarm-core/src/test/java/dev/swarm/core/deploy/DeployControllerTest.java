@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
@@ -33,6 +34,7 @@ import dev.swarm.v1.StackRevision;
 import docker.swarmkit.v1.ServiceSpec;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -362,5 +364,25 @@ class DeployControllerTest {
     removeServices();
     stack.cluster.settle();
     assertEquals(Optional.empty(), StoredDeploys.find(stack.snapshot(), STACK));
+  }
+
+  @Test
+  void changeOfANodeWakesOnlyTheDeploysWithATaskOnIt() {
+    stack.start(stack.request(image(WEB, STUCK)));
+    stack.run(Duration.ofSeconds(1));
+    NodeId used = stack.cluster.tasks().getFirst().node();
+    NodeId unused = stack.cluster.node("unused");
+
+    assertEquals(List.of(), wokenByRemovalOf(unused));
+    assertEquals(Set.of(KEY), Set.copyOf(wokenByRemovalOf(used)));
+  }
+
+  private List<DeployController.StackKey> wokenByRemovalOf(NodeId node) {
+    Snapshot before = stack.snapshot();
+    Snapshot.Step step =
+        before.apply(before.index() + 1, before.at(), List.of(new Change.RemoveNode(node)));
+    List<DeployController.StackKey> woken = new ArrayList<>();
+    new DeployController().wake(step.snapshot(), step.delta(), woken::add);
+    return woken;
   }
 }
