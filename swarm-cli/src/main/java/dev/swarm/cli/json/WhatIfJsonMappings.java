@@ -92,6 +92,7 @@ public final class WhatIfJsonMappings {
           .always("Errors", "errors", ERROR)
           .field("Losses", "losses", LOSS)
           .field("Warnings", "warnings")
+          .field("UnlistedPendingServices", "unlisted_pending_services")
           .build();
 
   private WhatIfJsonMappings() {}

@@ -130,7 +130,7 @@ final class VisibleFields {
           TaskMove: service_id task_id name from_node to_node status;
 
           Prediction: fits incomplete incomplete_reason errors changes pending volumes_left quorum
-            losses warnings;
+            losses warnings unlisted_pending_services;
           RejectedObject: kind name message; NodeLoss: node prediction;
           TaskChange: service task task_id kind from_node to_node;
           PendingTask: service task task_id node reason already_pending global;

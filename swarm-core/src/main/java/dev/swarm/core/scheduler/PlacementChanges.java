@@ -34,6 +34,9 @@ public final class PlacementChanges {
   /** The nodes that changed or gained capacity. */
   private final Map<NodeId, NodeTasks> changedNodes = new HashMap<>();
 
+  private boolean nodeChanged;
+  private boolean volumesChanged;
+
   private PlacementChanges(Snapshot now, Table<ServiceId, ?> services, Consumer<ServiceId> wake) {
     this.now = now;
     this.services = services;
@@ -54,12 +57,11 @@ public final class PlacementChanges {
   }
 
   private void on(Delta delta) {
-    boolean volumesMayMove =
-        VolumeEvents.mayPlace(now, delta) || ClusterVolumeController.mayPlace(delta);
+    volumesChanged = VolumeEvents.mayPlace(now, delta) || ClusterVolumeController.mayPlace(delta);
     for (Changed<Node> changed : delta.nodes()) {
       if (Delta.concernsTasks(changed)) {
         addNode(changed.latest().id());
-        volumesMayMove = true;
+        nodeChanged = true;
       }
       wakeIfReturned(changed);
     }
@@ -72,19 +74,20 @@ public final class PlacementChanges {
     if (AddressReleaseDetector.anyIn(delta)) {
       // An address helps on every node, but not a task that fits nowhere for another reason.
       now.nodes().keys().forEach(this::addNode);
-      volumesMayMove = true;
+      nodeChanged = true;
     }
     boolean all =
         RouteChanges.anyIn(delta)
             || EncryptionSupport.isExtendedBy(delta)
             || DataPathRule.isChangedBy(delta)
             || PlacementRuleChanges.affectsAllNodes(now, delta);
-    if (!all && !volumesMayMove && changedNodes.isEmpty()) {
+    if (!all && !volumesChanged && changedNodes.isEmpty()) {
       return;
     }
+    changedNodes.values().removeIf(tasks -> tasks.node() == null || !tasks.node().isReady());
     List<ServiceId> affected = new ArrayList<>();
     for (ServiceId id : services.keys()) {
-      if (all || mayFit(id, volumesMayMove)) {
+      if (all || mayFit(id)) {
         affected.add(id);
       }
     }
@@ -130,19 +133,15 @@ public final class PlacementChanges {
     return before != null && before.isRunnable() && !after.isRunnable();
   }
 
-  /**
-   * Whether a task of the service may now fit on a node.
-   *
-   * @param volumesMayMove whether a node or a volume changed; a task that waits for the node with
-   *     its local volume may then be placeable
-   */
-  private boolean mayFit(ServiceId id, boolean volumesMayMove) {
+  /** Whether a task of the service may now fit on a node. */
+  private boolean mayFit(ServiceId id) {
     Service service = now.services().get(id);
     return service != null
         && (hasOutdatedTasks(id)
             || service.stable().isPresent()
-            || (volumesMayMove && service.template().spec().getContainer().getMountsCount() > 0)
-            || Filters.couldTake(now, changedNodes.values(), service));
+            || (volumesChanged && service.template().spec().getContainer().getMountsCount() > 0)
+            || (nodeChanged && VolumeEvents.mayBeTiedToNode(now, service))
+            || (!changedNodes.isEmpty() && Filters.couldTake(now, changedNodes.values(), service)));
   }
 
   /** Whether the service has tasks of an older spec, whose requirements may differ. */

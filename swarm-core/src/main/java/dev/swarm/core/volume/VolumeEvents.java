@@ -9,7 +9,9 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskPhrase;
 import dev.swarm.core.model.TaskTemplate;
+import dev.swarm.core.spec.ExternalMounts;
 import dev.swarm.core.spec.HostPathMount;
 import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.spec.Storage;
@@ -23,6 +25,7 @@ import dev.swarm.core.store.VolumeUsers;
 import dev.swarm.core.store.internal.Indexes;
 import dev.swarm.core.store.internal.TableIndex;
 import dev.swarm.v1.HostPathUse;
+import docker.swarmkit.v1.Mount;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -36,6 +39,8 @@ public final class VolumeEvents {
   private static final TableIndex<HostPath, String> PATHS_BY_NODE =
       TableIndex.byEach(
           path -> path.state().getUsesList().stream().map(HostPathUse::getNodeId).toList());
+
+  private static final String NO_SUITABLE_NODE = TaskPhrase.NO_SUITABLE_NODE.text("");
 
   private VolumeEvents() {}
 
@@ -126,6 +131,32 @@ public final class VolumeEvents {
             .anyMatch(writer -> writer.before().isPresent())
         || delta.services().stream().anyMatch(service -> changesSharer(now, service))
         || delta.tasks().stream().anyMatch(task -> leadsOthers(now, task) || endsWriter(task));
+  }
+
+  /**
+   * Whether data can tie the service's pending tasks to a node. If not, a node's change concerns
+   * them only if that node can take them.
+   */
+  public static boolean mayBeTiedToNode(Snapshot now, Service service) {
+    TaskTemplate template = service.template();
+    int mounts = template.spec().getContainer().getMountsCount();
+    if (mounts == 0) {
+      return false;
+    }
+    List<Mount> local = VolumeNames.local(template);
+    return local.size() < mounts
+        || local.stream().anyMatch(mount -> !isUnusedByOthers(now, mount.getSource()))
+        || !ExternalMounts.of(template.service(), template.spec()).isEmpty()
+        || !now.tasksOf(service.id()).unscheduled().stream()
+            .flatMap(id -> now.tasks().find(id).stream())
+            .allMatch(task -> task.status().err().startsWith(NO_SUITABLE_NODE));
+  }
+
+  /** Whether no node has the volume, and only one service mounts it. */
+  private static boolean isUnusedByOthers(Snapshot now, String name) {
+    return !name.contains("{{")
+        && Volumes.named(now, name).isEmpty()
+        && Volumes.users(now, name).size() == 1;
   }
 
   private static boolean endsWriter(Changed<Task> changed) {

@@ -16,6 +16,7 @@ import dev.swarm.core.store.OrchestrationPause;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.Table;
 import dev.swarm.core.volume.PathHomes;
+import dev.swarm.core.volume.VolumeEvents;
 import dev.swarm.v1.DrainNodeRequest;
 import dev.swarm.v1.PendingTask;
 import dev.swarm.v1.PredictedQuorum;
@@ -32,6 +33,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -47,6 +49,9 @@ public final class WhatIf {
 
   /** Limits the size of a response. */
   private static final int ENTRIES_MAX = 100_000;
+
+  /** How many services a prediction lists whose tasks are pending for an unrelated reason. */
+  static final int UNRELATED_SERVICES_MAX = 10;
 
   private static final String TOO_LARGE = "the result has too many tasks to list";
   private static final String NO_QUORUM = "without a quorum, the managers cannot schedule tasks";
@@ -174,7 +179,10 @@ public final class WhatIf {
     Set<String> deployed = scenario.deployment().serviceNames();
     Set<ServiceId> removed = Set.copyOf(scenario.deployment().removed());
     Set<String> moved = new HashSet<>();
-    for (SlotOutcome slot : outcomes(simulation, scenario, allPending)) {
+    Set<ServiceId> unlisted =
+        unlistedPending(simulation, scenario, allPending ? UNRELATED_SERVICES_MAX : 0);
+    prediction.setUnlistedPendingServices(allPending ? unlisted.size() : 0);
+    for (SlotOutcome slot : outcomes(simulation, scenario, unlisted)) {
       if (entries(prediction) >= ENTRIES_MAX) {
         prediction.setIncompleteReason(TOO_LARGE);
         break;
@@ -297,21 +305,33 @@ public final class WhatIf {
         .build();
   }
 
-  /**
-   * Returns the slots that changed, wait for a node, or are on a Down or drained node. Without
-   * {@code allPending}, the result can omit slots that wait anyway.
-   */
-  private List<SlotOutcome> outcomes(Simulation simulation, Scenario scenario, boolean allPending) {
+  /** Returns the services whose tasks wait anyway, beyond those that the prediction lists. */
+  private Set<ServiceId> unlistedPending(Simulation simulation, Scenario scenario, int listed) {
+    if (settled.isEmpty()) {
+      return Set.of();
+    }
+    Snapshot end = simulation.snapshot();
+    Set<ServiceId> concerned = new HashSet<>();
+    Stream.concat(simulation.changedSlots().stream(), touchedAnyway.stream())
+        .forEach(slot -> concerned.add(slot.service()));
+    services(simulation, scenario.deployment().serviceNames())
+        .forEach(service -> concerned.add(service.id()));
+    return end.waiting().stream()
+        .filter(id -> !concerned.contains(id))
+        .flatMap(id -> end.services().find(id).stream())
+        .filter(service -> !scenario.vacatesAny() || !VolumeEvents.mayBeTiedToNode(end, service))
+        .sorted(Comparator.comparing(Service::name))
+        .skip(listed)
+        .map(Service::id)
+        .collect(Collectors.toSet());
+  }
+
+  /** Returns the slots that changed, wait for a node, or are on a Down or drained node. */
+  private List<SlotOutcome> outcomes(
+      Simulation simulation, Scenario scenario, Set<ServiceId> unlisted) {
     Snapshot end = simulation.snapshot();
     Set<SlotKey> slots = new HashSet<>(simulation.changedSlots());
-    // Any pending task may have its data on a vacated node.
-    Stream<ServiceId> waiting =
-        allPending || scenario.vacatesAny()
-            ? end.waiting().stream()
-            : Stream.concat(
-                    services(simulation, scenario.deployment().serviceNames()).map(Service::id),
-                    touchedAnyway.stream().map(SlotKey::service))
-                .distinct();
+    Stream<ServiceId> waiting = end.waiting().stream().filter(id -> !unlisted.contains(id));
     Stream.of(
             waiting.map(service -> end.tasksOf(service).unscheduled()),
             end.onDownNodes().stream(),

@@ -21,6 +21,7 @@ import dev.swarm.core.plan.Key;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.scheduler.Scheduler;
 import dev.swarm.core.scheduler.WaitingController;
+import dev.swarm.core.spec.MultipleWriters;
 import dev.swarm.core.spec.StackLabel;
 import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.core.store.Change;
@@ -85,6 +86,23 @@ class RequestCostTest {
     }
 
     assertEquals(List.of(), woken);
+  }
+
+  @Test
+  void lostNodeWakesOnlyThePendingServicesThatHaveData() {
+    ClusterFixture cluster = cluster(0, 3);
+    NodeId node = cluster.snapshot().nodes().keys().iterator().next();
+    var reader = cluster.service(constraint(label(volume(replicated("r", 1), "data"), MultipleWriters.LABEL, "true"), "node.id==none"));
+    cluster.settle();
+    Snapshot before = cluster.snapshot();
+    cluster.state(node, Node.State.DOWN);
+    Change loss = new Change.PutNode(cluster.snapshot().nodes().find(node).orElseThrow());
+    Snapshot.Step step = before.apply(before.index() + 1, before.at(), List.of(loss));
+
+    List<Key> woken = new ArrayList<>();
+    new WaitingController().wake(step.snapshot(), step.delta(), woken::add);
+
+    assertEquals(List.of(new WaitingController.WaitingKey(reader)), woken);
   }
 
   @Test
@@ -202,7 +220,7 @@ class RequestCostTest {
             Map.of(),
             cluster.now(),
             () -> rounds.incrementAndGet() < 0);
-    assertEquals(pending, prediction.getPendingCount());
+    assertEquals(pending, prediction.getPendingCount() + prediction.getUnlistedPendingServices());
     return rounds.get();
   }
 }

@@ -152,6 +152,23 @@ class WhatIfTest {
   }
 
   @Test
+  void unrelatedPendingServicesAreCountedBeyondTheLimit() throws RejectedException {
+    for (int i = 0; i < WhatIf.UNRELATED_SERVICES_MAX + 3; i++) {
+      cluster.running(constraint(volume(replicated("s" + i, 1), "v" + i), "node.labels.gpu==yes"));
+    }
+    cluster.running(volume(replicated("zdb", 1), "data"));
+    cluster.node("b");
+
+    Prediction prediction = predict(request().addLose("a"));
+
+    assertEquals(3, prediction.getUnlistedPendingServices());
+    assertEquals(WhatIf.UNRELATED_SERVICES_MAX + 1, prediction.getPendingCount());
+    assertEquals("zdb.1", prediction.getPendingList().getLast().getTask());
+    assertEquals("zdb", prediction.getVolumesLeft(0).getService());
+    assertFalse(prediction.getFits());
+  }
+
+  @Test
   void workInProgressUsesCapacityButIsNotListed() throws RejectedException {
     cluster.running(cpus(replicated("web", 1), 1));
     cluster.service(cpus(replicated("new", 3), 1));

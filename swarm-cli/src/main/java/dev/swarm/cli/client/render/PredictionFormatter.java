@@ -35,6 +35,10 @@ public final class PredictionFormatter {
     changes(list(prediction, "Changes"));
     pending("WOULD NOT RUN", pending(prediction, false));
     pending("ALREADY NOT RUNNING", pending(prediction, true));
+    int unlisted = prediction.path("UnlistedPendingServices").asInt();
+    out.lineIf(
+        unlisted > 0,
+        "and the tasks of %s; 'swarm health' lists all".formatted(count(unlisted, "more service")));
     table(
         "VOLUME LEFT BEHIND\tNODE\tTASK",
         list(prediction, "VolumesLeft"),
