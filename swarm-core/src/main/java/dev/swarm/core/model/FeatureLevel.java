@@ -11,6 +11,9 @@ public final class FeatureLevel {
   /** The lowest level; also assumed for binaries and clusters that report none. */
   public static final int FIRST = 4;
 
+  /** The lowest level at which a leader runs its controllers, and that a daemon must support. */
+  public static final int MINIMUM = 11;
+
   // Earlier releases offered these constants. New code uses ClusterFeature.
   public static final int INVITATIONS = 5;
   public static final int SAFE_FAILOVER = 6;

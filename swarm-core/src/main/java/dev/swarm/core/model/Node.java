@@ -146,6 +146,15 @@ public record Node(
         .anyMatch(plugin -> plugin.getType().equals(RUNTIME_PLUGIN));
   }
 
+  /**
+   * Whether the node's daemon supports the minimum feature level. An older daemon gets only the
+   * work that a Docker Engine node can do.
+   */
+  @PublicApi.Excluded
+  public boolean runsSupportedDaemon() {
+    return description().getFeatureLevel() >= FeatureLevel.MINIMUM;
+  }
+
   /** A drain of a node that is already Down is the operator's word that the node is off. */
   @PublicApi.Excluded
   public boolean isDrainedWhileDown() {
