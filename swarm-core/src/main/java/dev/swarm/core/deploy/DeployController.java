@@ -23,7 +23,7 @@ import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.Table;
-import dev.swarm.core.store.TableIndex;
+import dev.swarm.core.store.internal.TableIndex;
 import dev.swarm.core.store.internal.Indexes;
 import dev.swarm.core.user.UserControl;
 import dev.swarm.v1.Deployment;
