@@ -35,6 +35,7 @@ public final class PlacementChanges {
   private final Map<NodeId, NodeTasks> changedNodes = new HashMap<>();
 
   private boolean nodeChanged;
+  private boolean addressReleased;
   private boolean volumesChanged;
 
   private PlacementChanges(Snapshot now, Table<ServiceId, ?> services, Consumer<ServiceId> wake) {
@@ -74,7 +75,7 @@ public final class PlacementChanges {
     if (AddressReleaseDetector.anyIn(delta)) {
       // An address helps on every node, but not a task that fits nowhere for another reason.
       now.nodes().keys().forEach(this::addNode);
-      nodeChanged = true;
+      addressReleased = true;
     }
     boolean all =
         RouteChanges.anyIn(delta)
@@ -84,7 +85,6 @@ public final class PlacementChanges {
     if (!all && !volumesChanged && changedNodes.isEmpty()) {
       return;
     }
-    changedNodes.values().removeIf(tasks -> tasks.node() == null || !tasks.node().isReady());
     List<ServiceId> affected = new ArrayList<>();
     for (ServiceId id : services.keys()) {
       if (all || mayFit(id)) {
@@ -141,7 +141,19 @@ public final class PlacementChanges {
             || service.stable().isPresent()
             || (volumesChanged && service.template().spec().getContainer().getMountsCount() > 0)
             || (nodeChanged && VolumeEvents.mayBeTiedToNode(now, service))
-            || (!changedNodes.isEmpty() && Filters.couldTake(now, changedNodes.values(), service)));
+            || (addressReleased && !VolumeEvents.lacksOnlyASuitableNode(now, service))
+            || couldTake(service));
+  }
+
+  /** Checks the constraints first, because setting up all filters costs several times as much. */
+  private boolean couldTake(Service service) {
+    for (NodeTasks tasks : changedNodes.values()) {
+      Node node = tasks.node();
+      if (node != null && node.isReady() && Filters.select(node, service.template().policy())) {
+        return Filters.couldTake(now, changedNodes.values(), service);
+      }
+    }
+    return false;
   }
 
   /** Whether the service has tasks of an older spec, whose requirements may differ. */

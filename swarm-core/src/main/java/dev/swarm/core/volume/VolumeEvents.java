@@ -9,6 +9,7 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskPhrase;
 import dev.swarm.core.model.TaskTemplate;
 import dev.swarm.core.spec.ExternalMounts;
@@ -147,9 +148,18 @@ public final class VolumeEvents {
     return local.size() < mounts
         || local.stream().anyMatch(mount -> !isUnusedByOthers(now, mount.getSource()))
         || !ExternalMounts.of(template.service(), template.spec()).isEmpty()
-        || !now.tasksOf(service.id()).unscheduled().stream()
-            .flatMap(id -> now.tasks().find(id).stream())
-            .allMatch(task -> task.status().err().startsWith(NO_SUITABLE_NODE));
+        || !lacksOnlyASuitableNode(now, service);
+  }
+
+  /** Whether the scheduler found neither a wait for data nor a lack of addresses. */
+  public static boolean lacksOnlyASuitableNode(Snapshot now, Service service) {
+    for (TaskId id : now.tasksOf(service.id()).unscheduled().keys()) {
+      Task task = now.tasks().get(id);
+      if (task != null && !task.status().err().startsWith(NO_SUITABLE_NODE)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Whether no node has the volume, and only one service mounts it. */
