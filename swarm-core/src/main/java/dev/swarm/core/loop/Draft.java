@@ -1,6 +1,7 @@
 package dev.swarm.core.loop;
 
 import dev.swarm.core.codec.EntryCodec;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.plan.Command;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Verdict;
@@ -60,8 +61,7 @@ public final class Draft {
   }
 
   /**
-   * Whether the entry raises the feature level. It has the old format, so later changes must wait
-   * for the next entry.
+   * Whether the entry raises the feature level. Later changes must wait for the next entry.
    */
   public boolean raisesLevel() {
     return snapshot.featureLevel() != base.featureLevel();
@@ -137,7 +137,13 @@ public final class Draft {
     return count;
   }
 
+  /**
+   * Encodes the entry. A raise to the minimum level has that level's format: a manager that is too
+   * old must stop before the raise, because it would apply it without the conversions.
+   */
   public byte[] encode() {
-    return EntryCodec.encode(base.featureLevel(), index(), now, new EntryCodec.Encoded(changes));
+    int format =
+        Math.max(base.featureLevel(), Math.min(snapshot.featureLevel(), FeatureLevel.MINIMUM));
+    return EntryCodec.encode(format, index(), now, new EntryCodec.Encoded(changes));
   }
 }

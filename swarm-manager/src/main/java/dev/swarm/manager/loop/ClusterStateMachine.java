@@ -4,6 +4,7 @@ import dev.swarm.core.codec.EntryCodec;
 import dev.swarm.core.codec.ImageReader;
 import dev.swarm.core.codec.ImageWriter;
 import dev.swarm.core.codec.TimeRewind;
+import dev.swarm.core.control.cluster.FeatureLevels;
 import dev.swarm.core.port.ReplicatedLog.Leadership;
 import dev.swarm.core.port.StateMachine;
 import dev.swarm.core.store.Delta;
@@ -36,6 +37,7 @@ final class ClusterStateMachine implements StateMachine {
   private volatile Snapshot snapshot = Snapshot.EMPTY;
   private volatile @Nullable Proposal proposal;
   private boolean current; // on the Raft log's thread
+  private boolean elected; // on the Raft log's thread
   private boolean led; // on the Raft log's thread
 
   /**
@@ -121,9 +123,17 @@ final class ClusterStateMachine implements StateMachine {
       } catch (RuntimeException | Error failure) {
         faults.contain(
             "cannot report a committed Raft entry to listener " + listener.getClass(), failure);
-        restored(listener, next);
+                restored(listener, next);
       }
     }
+    if (led != mayLead()) {
+      led = !led;
+      listeners.forEach(listener -> reportLeaderChange(listener, () -> listener.leading(led)));
+    }
+  }
+
+  private boolean mayLead() {
+    return elected && !FeatureLevels.isBelowMinimum(snapshot);
   }
 
   private void restored(CommitListener listener, Snapshot next) {
@@ -190,17 +200,30 @@ final class ClusterStateMachine implements StateMachine {
     if (leadership.self()) {
       current();
     }
-    boolean changed = leadership.self() || led;
-    led = leadership.self();
+    boolean wasElected = elected;
+    boolean wasLeading = led;
+    elected = leadership.self();
+    led = mayLead();
     for (CommitListener listener : listeners) {
-      try {
-        listener.leadership(leadership);
-        if (changed) {
-          listener.leading(leadership.self());
-        }
-      } catch (RuntimeException | Error failure) {
-        faults.contain("cannot report a leader change to listener " + listener.getClass(), failure);
-      }
+      reportLeaderChange(
+          listener,
+          () -> {
+            listener.leadership(leadership);
+            if (elected || wasElected) {
+              listener.elected(elected);
+            }
+            if (led || wasLeading) {
+              listener.leading(led);
+            }
+          });
+    }
+  }
+
+  private void reportLeaderChange(CommitListener listener, Runnable report) {
+    try {
+      report.run();
+    } catch (RuntimeException | Error failure) {
+      faults.contain("cannot report a leader change to listener " + listener.getClass(), failure);
     }
   }
 }

@@ -30,6 +30,15 @@ public interface CommitListener {
   /** Called when the known leader changes and, on a follower, when the set of voters changes. */
   default void leadership(Leadership now) {}
 
-  /** Called after {@link #leadership} when this manager gains or loses leadership. */
+  /**
+   * Called after {@link #leadership} when this manager gains or loses the Raft leadership, at any
+   * feature level. Only the work that brings a swarm to the minimum level may start here.
+   */
+  default void elected(boolean leads) {}
+
+  /**
+   * Called when this manager starts or stops acting as the leader. An elected manager starts once
+   * the swarm has the minimum feature level.
+   */
   default void leading(boolean leads) {}
 }

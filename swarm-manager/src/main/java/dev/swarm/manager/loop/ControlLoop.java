@@ -1,6 +1,7 @@
 package dev.swarm.manager.loop;
 
 import dev.swarm.core.codec.TimeRewind;
+import dev.swarm.core.control.cluster.FeatureLevels;
 import dev.swarm.core.control.cluster.UnlockKeys;
 import dev.swarm.core.control.volume.VolumeWaits;
 import dev.swarm.core.loop.Backlog;
@@ -33,6 +34,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -45,6 +47,8 @@ import org.slf4j.LoggerFactory;
  * requests, task status reports and orchestration decisions into one Raft entry (group commit), and
  * replies after the commit. Replying from the Raft log's thread would save thread handoffs, but at
  * most a tenth of a write's latency.
+ *
+ * <p>Below the minimum feature level, the loop writes only the entry that raises the level.
  *
  * <p>One entry is in flight at a time; later work goes into the next. Only the event loop accesses
  * the fields, unless noted.
@@ -64,8 +68,12 @@ public final class ControlLoop implements Requests {
   /** An idle leader must also notice that its clock was corrected. */
   private static final Duration IDLE_MAX = Duration.ofMinutes(1);
 
+  /** Enough to reach the minimum feature level or to yield, unless something prevents both. */
+  private static final Duration STALLED_AFTER = Duration.ofSeconds(2);
+
   private final ReplicatedLog log;
   private final EventLoop events;
+  private final Clock clock;
   private final EntryTimestampClock time;
   private final IdSource ids;
   private final Faults faults = new Faults();
@@ -77,6 +85,7 @@ public final class ControlLoop implements Requests {
   private final KeyQueue keys;
   private final Rules rules;
   private volatile List<Key> quarantined = List.of(); // read by any thread
+  private volatile OptionalLong electedNanos = OptionalLong.empty(); // set by the Raft log
   private boolean leading;
   private ClusterStateMachine.@Nullable Proposal inFlight;
   private boolean rewinding;
@@ -88,6 +97,7 @@ public final class ControlLoop implements Requests {
   public ControlLoop(ReplicatedLog log, EventLoop events, Clock clock, IdSource ids, Rules rules) {
     this.log = log;
     this.events = events;
+    this.clock = clock;
     time = new EntryTimestampClock(clock);
     this.ids = ids;
     this.rules = rules;
@@ -106,7 +116,8 @@ public final class ControlLoop implements Requests {
           }
 
           @Override
-          public void leading(boolean leads) {
+          public void elected(boolean leads) {
+            electedNanos = leads ? OptionalLong.of(clock.nanoTime()) : OptionalLong.empty();
             events.execute(() -> onLeadershipChange(leads));
           }
         });
@@ -157,6 +168,16 @@ public final class ControlLoop implements Requests {
   /** See {@link ReplicatedLog#isIsolated}. Thread-safe. */
   public boolean isIsolated() {
     return log.isIsolated();
+  }
+
+  /**
+   * Whether this manager has been the Raft leader for a while, and the swarm is still below the
+   * minimum feature level. Callers should then get reads and the reason, not wait. Thread-safe.
+   */
+  public boolean isStalled() {
+    return FeatureLevels.isBelowMinimum(snapshot())
+        && electedNanos.stream()
+            .anyMatch(since -> clock.nanoTime() - since >= STALLED_AFTER.toNanos());
   }
 
   public boolean isLeader(NodeId node) {
@@ -314,6 +335,10 @@ public final class ControlLoop implements Requests {
     if (inFlight != null || rewinding) {
       return;
     }
+    if (FeatureLevels.isBelowMinimum(snapshot())) {
+      turnBelowMinimum();
+      return;
+    }
     Instant now = time.now(snapshot().at()).truncatedTo(ChronoUnit.MILLIS);
     if (now.isBefore(previousTurn)) {
       keys.wakeAll(snapshot()); // the timers were set by the wrong clock
@@ -348,6 +373,21 @@ public final class ControlLoop implements Requests {
               + " and rechecking all services, tasks and nodes",
           failure);
       reconcileAll();
+    }
+  }
+
+  /** Rejects everything except a raise of the feature level. */
+  private void turnBelowMinimum() {
+    Snapshot state = snapshot();
+    statusReportQueue.refuse(new RejectedException(FeatureLevels.belowMinimum(state)));
+    // With the last entry's time, the next entry still finds how long the managers were stopped.
+    var iteration = new ControlLoopIteration(new Draft(rules, state, state.at(), ids), faults);
+    requests.decide(iteration, REQUESTS_UNTIL_BYTES);
+    if (iteration.draft().isEmpty()) {
+      replyWithoutCommit(iteration);
+    } else {
+      keys.wakeAll(iteration.draft().snapshot());
+      propose(iteration);
     }
   }
 

@@ -1,6 +1,8 @@
 package dev.swarm.manager.loop;
 
 import dev.swarm.core.codec.EntryCodec;
+import dev.swarm.core.control.cluster.FeatureLevels;
+import dev.swarm.core.loop.Draft;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
@@ -89,7 +91,9 @@ final class RequestQueue {
   private <R> void decide(
       PendingRequest<R> pendingRequest, ControlLoopIteration controlLoopIteration) {
     try {
-      Verdict<R> verdict = controlLoopIteration.draft().decide(pendingRequest.decision);
+      Draft draft = controlLoopIteration.draft();
+      Verdict<R> verdict =
+          draft.decide(FeatureLevels.guard(draft.snapshot(), pendingRequest.decision));
       switch (verdict) {
         case Verdict.Rejected<R> rejected ->
             controlLoopIteration.refuse(

@@ -73,11 +73,18 @@ public final class MembershipFeature {
 
   /** Asks another manager for the newest Raft log data format version that it can read. */
   private CompletionStage<Integer> featureLevelOf(Peer peer) {
-    return ask(
-        peer,
-        LEVEL_TIMEOUT,
-        manager ->
-            manager.tellFeatureLevel(TellFeatureLevelRequest.getDefaultInstance()).getKnown());
+    return ask(peer, LEVEL_TIMEOUT, MembershipFeature::featureLevel);
+  }
+
+  private static int featureLevel(ManagerCheckupBlockingStub manager) {
+    try {
+      return manager.tellFeatureLevel(TellFeatureLevelRequest.getDefaultInstance()).getKnown();
+    } catch (StatusRuntimeException e) {
+      if (e.getStatus().getCode() != Status.Code.UNIMPLEMENTED) {
+        throw e;
+      }
+      return FeatureLevel.FIRST;
+    }
   }
 
   private CompletionStage<GetContinuityResponse> continuityOf(Peer peer) {

@@ -38,6 +38,9 @@ import org.slf4j.LoggerFactory;
  * leaves the group, so that no voter lacks manager permissions. See {@code
  * docs/design/membership.md} for the invariants.
  *
+ * <p>It also runs below the minimum feature level, because the removal of a demoted voter can give
+ * the upgraded managers their majority.
+ *
  * <p>A manager that gave up or died while joining is removed from the swarm.
  *
  * <p>Joins and demotions are serialized; otherwise a demoted node could stay a voter and count
@@ -95,7 +98,7 @@ public final class RoleKeeper implements CommitListener {
   }
 
   @Override
-  public void leading(boolean leads) {
+  public void elected(boolean leads) {
     leading = leads;
     if (leads) {
       events.execute(() -> {
@@ -165,7 +168,7 @@ public final class RoleKeeper implements CommitListener {
 
   @Override
   public void restored(Snapshot snapshot) {
-    leading(leading);
+    elected(leading);
   }
 
   /** Starts, or starts again, the time that a node has to finish its join. */

@@ -60,10 +60,10 @@ class ClockCorrectionTest {
   private final ControlLoop control =
       new ControlLoop(replicated, time, clock, () -> "id", Controllers.ALL);
 
-  private void runWithTheWrongClock(int level) {
+  private void runWithTheWrongClock() {
     log.start(control.stateMachine());
     time.passMillis(50);
-    var object = docker.swarmkit.v1.Cluster.newBuilder().setFeatureLevel(level).build();
+    var object = docker.swarmkit.v1.Cluster.newBuilder().setFeatureLevel(FeatureLevel.known()).build();
     Change create = new Change.PutCluster(new Cluster("c", Meta.NONE, object));
     var _ = control.submit((snapshot, context) -> Verdict.accept(List.of(create), _ -> true));
     time.pass(Duration.ofMinutes(1));
@@ -83,7 +83,7 @@ class ClockCorrectionTest {
 
   @Test
   void idleLeaderReturnsToItsClockAndKeepsRotatingKeys() {
-    runWithTheWrongClock(FeatureLevel.known());
+    runWithTheWrongClock();
     long keys = cluster().object().getEncryptionKeyLamportClock();
 
     time.pass(Duration.ofMinutes(10));
@@ -99,7 +99,7 @@ class ClockCorrectionTest {
 
   @Test
   void clockThatIsBrieflyBehindChangesNothing() {
-    runWithTheWrongClock(FeatureLevel.known());
+    runWithTheWrongClock();
     Cluster before = cluster();
 
     time.pass(Duration.ofMinutes(4));
@@ -109,18 +109,10 @@ class ClockCorrectionTest {
     assertEquals(before, cluster());
   }
 
-  @Test
-  void olderManagersNeverSeeTimeGoBack() {
-    runWithTheWrongClock(6);
-
-    time.pass(Duration.ofHours(1));
-
-    assertTrue(isAhead());
-  }
 
   @Test
   void clockFromBeforeTheSwarmsCreationIsNotFollowed() {
-    runWithTheWrongClock(FeatureLevel.known());
+    runWithTheWrongClock();
     Cluster before = cluster();
     ahead = ERROR.negated();
 

@@ -43,7 +43,7 @@ class RoleChangeTest {
   }
 
   private void lead() {
-    keeper.leading(true);
+    keeper.elected(true);
     time.run();
   }
 
@@ -155,7 +155,7 @@ class RoleChangeTest {
     manager("m");
     setDesiredRole("self", WORKER);
     CompletableFuture<Void> handedOver = log.open("transfer to anyone");
-    keeper.leading(false);
+    keeper.elected(false);
     handedOver.complete(null);
     time.pass(Duration.ofMinutes(1));
     assertEquals(MANAGER, cluster.role("self"));
@@ -219,7 +219,7 @@ class RoleChangeTest {
     cluster.put("w", WORKER, MANAGER);
     setDesiredRole("m", WORKER);
     setDesiredRole("self", WORKER);
-    keeper.leading(false);
+    keeper.elected(false);
     time.pass(Duration.ofMinutes(1));
     assertEquals(0, cluster.submitted);
     assertEquals(List.of(), asked());
@@ -241,7 +241,7 @@ class RoleChangeTest {
     lead();
     manager("m");
     setDesiredRole("m", WORKER);
-    keeper.leading(false);
+    keeper.elected(false);
     log.open("remove m").completeExceptionally(new IOException("not the leader"));
     time.pass(Duration.ofMinutes(1));
     assertEquals(List.of("remove m"), asked());
@@ -258,7 +258,7 @@ class RoleChangeTest {
     cluster.put("w", WORKER, MANAGER);
     time.run();
     assertEquals(1, cluster.submitted);
-    keeper.leading(false);
+    keeper.elected(false);
     time.pass(Duration.ofMinutes(1));
     assertEquals(1, cluster.submitted);
   }
@@ -336,7 +336,7 @@ class RoleChangeTest {
       switch (random.nextInt(6)) {
         case 0 -> cluster.setDesiredRole(id, random.nextBoolean() ? MANAGER : WORKER);
         case 1 -> cluster.broken = random.nextBoolean();
-        case 2 -> keeper.leading(random.nextBoolean());
+        case 2 -> keeper.elected(random.nextBoolean());
         case 3 -> answer(random.nextBoolean());
         case 4 -> time.pass(RETRY);
         default -> time.run();

@@ -3,11 +3,13 @@ package dev.swarm.core.control.cluster;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.model.NodeId;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
+import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.UpdateClusterRequest;
 import java.util.Collection;
 import java.util.List;
@@ -17,17 +19,60 @@ import java.util.Optional;
  * Chooses the data format version ({@link FeatureLevel}) that managers write: the highest that all
  * of them support, unless the operator caps it. It is never lowered, because written data cannot be
  * converted back.
+ *
+ * <p>A swarm below {@link FeatureLevel#MINIMUM} first rises to exactly that level. That needs only
+ * a majority of the voters, and overrides a cap.
  */
 public final class FeatureLevels {
   private FeatureLevels() {}
 
+  public static boolean isBelowMinimum(Snapshot snapshot) {
+    return snapshot.featureLevel() < FeatureLevel.MINIMUM;
+  }
+
+  /** Returns the error for a change to a swarm that is below the minimum level. */
+  public static Rejection belowMinimum(Snapshot snapshot) {
+    return new Rejection(
+        Rejection.Kind.UNAVAILABLE,
+        ("cannot change the swarm: it has feature level %d, and the leader's Swarm version needs"
+                + " level %d, which too few managers support; upgrade all managers at once, or"
+                + " reinstall the leader's previous version and upgrade release by release")
+            .formatted(snapshot.featureLevel(), FeatureLevel.MINIMUM));
+  }
+
   /**
-   * Returns the newest Raft data format version that all managers support and the operator allows,
-   * but at least the current one.
+   * Returns the decision that a leader may run in place of {@code decision}. Below the minimum
+   * level, older managers would drop what they do not know, so only a raise is allowed.
+   */
+  public static <R> Decision<R> guard(Snapshot snapshot, Decision<R> decision) {
+    return isBelowMinimum(snapshot) && !(decision instanceof Raise)
+        ? (_, _) -> Verdict.reject(belowMinimum(snapshot))
+        : decision;
+  }
+
+  /**
+   * Whether a leader below the minimum level may hand its leadership to this voter. A demoted
+   * manager would hand it back.
+   */
+  public static boolean mayYieldTo(Snapshot snapshot, NodeId voter, int known) {
+    return known < FeatureLevel.MINIMUM
+        && snapshot
+            .nodes()
+            .find(voter)
+            .filter(node -> node.spec().getDesiredRole() == NodeRole.MANAGER)
+            .isPresent();
+  }
+
+  /**
+   * Returns the level to which the swarm can rise in one step, or else its current level.
    *
-   * @param known the newest version that each voting manager supports
+   * @param known the newest level that each voting manager supports; 0 if it has not answered
    */
   public static int highest(Snapshot snapshot, Collection<Integer> known) {
+    if (isBelowMinimum(snapshot)) {
+      long supporters = known.stream().filter(level -> level >= FeatureLevel.MINIMUM).count();
+      return supporters > known.size() / 2 ? FeatureLevel.MINIMUM : snapshot.featureLevel();
+    }
     int all = known.stream().mapToInt(Integer::intValue).min().orElse(0);
     return Math.max(snapshot.featureLevel(), Math.min(all, limit(snapshot)));
   }
@@ -47,22 +92,30 @@ public final class FeatureLevels {
   }
 
   /**
-   * Raises the cluster's data format version as far as possible, and replies with the result.
+   * Raises the cluster's data format version to {@link #highest}, and replies with the result.
    *
    * @param known the version that each voting manager supports
    */
   public static Decision<Integer> raise(Collection<Integer> known) {
-    List<Integer> all = List.copyOf(known);
-    return (draft, context) -> {
-      int level = highest(draft, all);
+    return new Raise(List.copyOf(known));
+  }
+
+  private record Raise(List<Integer> known) implements Decision<Integer> {
+    @Override
+    public Verdict<Integer> decide(Snapshot draft, Context context) {
+      int level = highest(draft, known);
       if (draft.cluster().isEmpty() || level == draft.featureLevel()) {
         return Verdict.accept(List.of(), Snapshot::featureLevel);
       }
       Cluster cluster = draft.cluster().get();
-      Cluster raised =
-          cluster.withObject(cluster.object().toBuilder().setFeatureLevel(level).build());
-      return Verdict.accept(List.of(new Change.PutCluster(raised)), Snapshot::featureLevel);
-    };
+      var raised = cluster.object().toBuilder().setFeatureLevel(level);
+      if (limit(draft) < level) {
+        raised.setFeatureLevelMax(level);
+      }
+      return Verdict.accept(
+          List.of(new Change.PutCluster(cluster.withObject(raised.build()))),
+          Snapshot::featureLevel);
+    }
   }
 
   /** Rejects a new manager whose data format version, {@code known}, is below the cluster's. */
@@ -79,11 +132,21 @@ public final class FeatureLevels {
 
   /**
    * Rejects a cluster update that limits the Raft data format to an older version than the one in
-   * use.
+   * use, or than the minimum.
    */
   static Optional<Rejection> refusalOfLimit(Cluster cluster, UpdateClusterRequest request) {
     int max = request.getFeatureLevelMax();
-    return !request.hasFeatureLevelMax() || max == 0 || max >= cluster.featureLevel()
+    if (max == 0) {
+      return Optional.empty();
+    }
+    if (max < FeatureLevel.MINIMUM) {
+      return Optional.of(
+          Refuse.precondition(
+              ("cannot pin feature level %d: this Swarm version needs at least level %d, and the"
+                      + " level cannot be lowered; pin level %d or higher")
+                  .formatted(max, FeatureLevel.MINIMUM, cluster.featureLevel())));
+    }
+    return max >= cluster.featureLevel()
         ? Optional.empty()
         : Optional.of(
             Refuse.precondition(

@@ -82,6 +82,12 @@ class ClusterControlTest {
     assertEquals(0, accept(held(0)).getFeatureLevelMax());
   }
 
+  @Test
+  void pinBelowTheMinimumLevelIsRejected() {
+    String message = reject(held(FeatureLevel.MINIMUM - 1)).message();
+    assertTrue(message.startsWith("cannot pin feature level 10: "), message);
+  }
+
   private UpdateClusterRequest held(int level) {
     return request(spec -> {}).toBuilder().setFeatureLevelMax(level).build();
   }

@@ -18,6 +18,8 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
@@ -60,9 +62,9 @@ class FeatureLevelsProperties {
 
   @Property
   void raftLogFormatOnlyRisesToHighestAllowedVersionThatAllManagersSupport(
-      @ForAll @IntRange(min = 4, max = 9) int level,
-      @ForAll @IntRange(max = 9) int max,
-      @ForAll @Size(min = 1, max = 7) List<@IntRange(max = 9) Integer> known) {
+      @ForAll @IntRange(min = 11, max = 15) int level,
+      @ForAll @IntRange(max = 15) int max,
+      @ForAll @Size(min = 1, max = 7) List<@IntRange(min = 9, max = 15) Integer> known) {
     int after = raised(cluster(level, max), known).featureLevel();
     assertTrue(after >= level);
     if (after > level) {
@@ -71,6 +73,24 @@ class FeatureLevelsProperties {
       assertTrue(known.contains(after) || after == max);
     }
     assertEquals(after, raised(raised(cluster(level, max), known), known).featureLevel());
+  }
+
+  @Property
+  void olderSwarmRisesToExactlyTheMinimumOnceAMajoritySupportsIt(
+      @ForAll @IntRange(min = 4, max = 10) int level,
+      @ForAll @IntRange(max = 13) int max,
+      @ForAll @IntRange(max = 4) int supporters,
+      @ForAll @Size(max = 4) List<@IntRange(max = 10) Integer> others) {
+    List<Integer> known = new ArrayList<>(others);
+    known.addAll(Collections.nCopies(supporters, FeatureLevel.known()));
+
+    var after = raised(cluster(level, max), known).cluster().orElseThrow().object();
+
+    boolean majority = supporters > others.size();
+    assertEquals(majority ? FeatureLevel.MINIMUM : level, after.getFeatureLevel());
+    assertEquals(
+        majority && max > 0 ? Math.max(max, FeatureLevel.MINIMUM) : max,
+        after.getFeatureLevelMax());
   }
 
   @Property
