@@ -3,7 +3,6 @@ package dev.swarm.core.codec;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
@@ -153,34 +152,33 @@ public final class EntryCodec {
         entry.getChangesList().stream().map(EntryCodec::decode).toList());
   }
 
-  /** Returns the lowest data format version that can encode the change. */
+  /** Returns the lowest feature level at which a leader may write the change. */
   private static int levelOf(Change change) {
     return switch (change) {
-      case Change.PutCluster cluster -> FeatureLevel.FIRST;
-      case Change.PutNode node -> FeatureLevel.FIRST;
-      case Change.RemoveNode node -> FeatureLevel.FIRST;
-      case Change.PutService service -> FeatureLevel.FIRST;
-      case Change.RemoveService service -> FeatureLevel.FIRST;
-      case Change.CreateTask task -> FeatureLevel.FIRST;
-      case Change.AdvanceTask task -> FeatureLevel.FIRST;
-      case Change.AssignTask task -> FeatureLevel.FIRST;
-      case Change.AttachTask task -> FeatureLevel.FIRST;
-      case Change.RemoveTask task -> FeatureLevel.FIRST;
-      case Change.PutMove move -> ClusterFeature.TASK_MOVES.level();
       case Change.Put<?> put -> put.kind().featureLevel();
       case Change.Remove remove -> remove.kind().featureLevel();
-      case Change.Shorthand shorthand -> levelOf(shorthand.expand());
-      case Change.PutStackRevision revision -> ClusterFeature.REVISIONS.level();
-      case Change.RemoveStackRevision revision -> ClusterFeature.REVISIONS.level();
-      case Change.SetDataVersion set ->
-          set.version().getApplicationVersion() == 0
-              ? ClusterFeature.REVISIONS.level()
-              : ClusterFeature.DECLARED_VALUES.level();
+      case Change.PutCluster _,
+          Change.PutNode _,
+          Change.RemoveNode _,
+          Change.PutService _,
+          Change.RemoveService _,
+          Change.CreateTask _,
+          Change.AdvanceTask _,
+          Change.AssignTask _,
+          Change.AttachTask _,
+          Change.RemoveTask _,
+          Change.PutMove _,
+          Change.Shorthand _,
+          Change.PutStackRevision _,
+          Change.RemoveStackRevision _,
+          Change.SetDataVersion _ ->
+          FeatureLevel.MINIMUM;
     };
   }
 
   private static dev.swarm.log.v1.Change encode(int level, Change change) {
-    if (levelOf(change) > level) {
+    // Below the minimum, the only entry is the raise, which has the minimum's format.
+    if (levelOf(change) > Math.max(level, FeatureLevel.MINIMUM)) {
       throw new IllegalArgumentException(
           "cannot write a Raft log change that requires feature level "
               + levelOf(change)

@@ -1,7 +1,7 @@
 package dev.swarm.core.codec;
 
 import com.google.protobuf.Message;
-import dev.swarm.core.feature.internal.ClusterFeature;
+import dev.swarm.core.store.Schema;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.log.v1.UserRecord;
 import java.io.ByteArrayInputStream;
@@ -24,7 +24,7 @@ import java.util.TreeSet;
  * the last hour their age. Earlier events move only as far as the order requires, so old objects
  * keep their dates and no timer fires early.
  *
- * <p>Replay depends on these rules, so a change to them needs a new feature level.
+ * <p>Replay depends on these rules, so a change to them needs a new level in {@link Schema}.
  */
 public final class TimeRewind {
   /**
@@ -43,17 +43,16 @@ public final class TimeRewind {
 
   /** A clock that shows a time before the swarm's creation is itself wrong. */
   public static boolean isAllowed(Snapshot state, Instant to) {
-    return state.has(ClusterFeature.TIME_REWIND)
-        && state.cluster().filter(cluster -> cluster.meta().createdAt().isBefore(to)).isPresent();
+    return state.cluster().filter(cluster -> cluster.meta().createdAt().isBefore(to)).isPresent();
   }
 
   /** Returns the Raft entry that takes {@code state} back to {@code to}. */
   public static byte[] entry(Snapshot state, Instant to) {
-    return EntryCodec.encode(ClusterFeature.TIME_REWIND.level(), state.index() + 1, to, List.of());
+    return EntryCodec.encode(Schema.TIME_REWIND.level(), state.index() + 1, to, List.of());
   }
 
   public static boolean isRewind(Snapshot state, EntryCodec.Decoded entry) {
-    return state.has(ClusterFeature.TIME_REWIND)
+    return Schema.TIME_REWIND.isIn(state.featureLevel())
         && entry.changes().isEmpty()
         && entry.at().isBefore(state.at());
   }
@@ -78,7 +77,7 @@ public final class TimeRewind {
   private static Message moved(Message record, Map<Long, Long> moves, int level, Instant to) {
     Message moved = StoredTimes.map(record, time -> moves.getOrDefault(time, time));
     // A credential from before the jump got its expiry from a correct clock.
-    return level >= ClusterFeature.REWIND_KEEPS_CREDENTIALS.level()
+    return Schema.REWIND_KEEPS_CREDENTIALS.isIn(level)
             && record instanceof UserRecord user
             && user.getCreatedEpochMillis() <= to.toEpochMilli()
         ? ((UserRecord) moved).toBuilder().setUntilEpochMillis(user.getUntilEpochMillis()).build()

@@ -37,17 +37,13 @@ public record Cluster(String id, Meta meta, docker.swarmkit.v1.Cluster object) {
   /** Returns the swarm's default for {@code --reschedule-after}, if the operator has set one. */
   @PublicApi.Excluded
   public Optional<RescheduleDelay> rescheduleDelay() {
-    return featureLevel() < ClusterFeature.VOLUMES.level()
-        ? Optional.empty()
-        : RescheduleDelay.configured(object.getSpec().getAnnotations());
+    return  RescheduleDelay.configured(object.getSpec().getAnnotations());
   }
 
   /** Returns when unused images are removed automatically. */
   @PublicApi.Excluded
   public ImagePrunePolicy imagePrunePolicy() {
-    return featureLevel() < ClusterFeature.IMAGE_PRUNING.level()
-        ? ImagePrunePolicy.OFF
-        : ImagePrunePolicy.of(object.getSpec().getAnnotations());
+    return  ImagePrunePolicy.of(object.getSpec().getAnnotations());
   }
 
   /** Returns the swarm's {@code --data-path-encryption}; empty if it was never set. */

@@ -1,6 +1,5 @@
 package dev.swarm.core.store;
 
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
@@ -41,7 +40,7 @@ public final class FencingTokens {
 
   /** A swarm that is about to be created or restored gets its tokens from its first entry. */
   public static boolean canRaise(Snapshot state) {
-    return state.cluster().isPresent() && state.has(ClusterFeature.TOKEN_OFFSET);
+    return state.cluster().isPresent() && Schema.TOKEN_OFFSET.isIn(state.featureLevel());
   }
 
   /**
@@ -102,7 +101,7 @@ public final class FencingTokens {
    * backup's. If those are ahead of the clock, a later restore still gets higher ones.
    */
   public static Cluster afterRestore(Cluster restored, long index, Snapshot backup, Instant now) {
-    if (backup.featureLevel() < ClusterFeature.TOKEN_OFFSET.level()) {
+    if (!Schema.TOKEN_OFFSET.isIn(backup.featureLevel())) {
       return restored;
     }
     Instant origin = backup.at().isAfter(now.plus(FAR_AHEAD)) ? Instant.EPOCH : backup.at();

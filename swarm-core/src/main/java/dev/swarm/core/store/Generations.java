@@ -2,7 +2,6 @@ package dev.swarm.core.store;
 
 import static dev.swarm.core.store.OrchestrationPause.GENERATION_BITS;
 
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Cluster;
 import java.time.Duration;
 import java.time.Instant;
@@ -109,17 +108,11 @@ public final class Generations {
 
   /** Returns the numbers for restoring {@code backup} at the time {@code now}. */
   public static Start after(Snapshot backup, Instant now) {
-    int pin = backup.cluster().map(cluster -> cluster.object().getFeatureLevelMax()).orElse(0);
-    if (pin != 0
-        && Math.max(pin, backup.featureLevel()) < ClusterFeature.STORED_GENERATION.level()
-        && stored(backup) == 0) {
-      return counted(backup, now);
-    }
     long last = absolute(backup, backup.index());
     long least = (Math.max(last, 1L << GENERATION_BITS) >>> VERSION_BITS) + 1;
     long clock = Duration.between(ORIGIN, now).toSeconds();
     long second = Math.max(least, clock);
-    if (least > clock + 1 && backup.featureLevel() >= ClusterFeature.RESTORE_INDEX.level()) {
+    if (least > clock + 1 && Schema.RESTORE_INDEX.isIn(backup.featureLevel())) {
       // The swarm's numbers are ahead of the clock, so all restores of a backup get the same index.
       long lowest = Math.max(of(backup), 1L << (GENERATION_BITS - VERSION_BITS)) + 1;
       long index = second << VERSION_BITS;
@@ -139,14 +132,6 @@ public final class Generations {
     return Duration.between(now, taken ? next.plus(RESOLUTION) : next);
   }
 
-  /** An older manager can join a pinned swarm, and reads the generation only from the index. */
-  private static Start counted(Snapshot backup, Instant now) {
-    long ageMillis = now.toEpochMilli() - backup.cluster().orElseThrow().meta().createdAtMillis();
-    return new Start(
-        0,
-        ((of(backup) + 1L) << GENERATION_BITS)
-            + Math.clamp(ageMillis, 0, 1L << (GENERATION_BITS - 1)));
-  }
 
   private static int stored(Snapshot snapshot) {
     return snapshot.cluster().map(cluster -> cluster.object().getGeneration()).orElse(0);

@@ -1,6 +1,5 @@
 package dev.swarm.core.store;
 
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.HostPath;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Node;
@@ -25,7 +24,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Records where the services of projects write their host paths, while a Raft entry is applied. */
+/**
+ * Records where the services of projects write their host paths, while a Raft entry is applied.
+ * Frozen: see {@link SchemaRules}.
+ */
 final class HostPathRecorder {
   /** Beyond this many uses, a path forgets removed services whose node another use names. */
   private static final int USES_MAX = 100;
@@ -211,7 +213,7 @@ final class HostPathRecorder {
   }
 
   private void addFormerNode(HostPathState.Builder state, String node) {
-    if (ClusterFeature.DATA_SAFETY.isIn(store.featureLevel())) {
+    if (store.has(Schema.DATA_SAFETY)) {
       List<String> former =
           Stream.concat(state.getFormerNodeIdsList().stream(), Stream.of(node))
               .distinct()
@@ -264,7 +266,7 @@ final class HostPathRecorder {
   }
 
   private List<HostPathMount> written(ServiceSpec spec, TaskSpec task) {
-    return store.featureLevel() < ClusterFeature.HOST_PATHS.level()
+    return !store.has(Schema.HOST_PATHS)
         ? List.of()
         : HostPathMount.of(spec, task).stream().filter(HostPathMount::writes).toList();
   }

@@ -1,6 +1,5 @@
 package dev.swarm.core.store;
 
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.BackupObject;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.Config;
@@ -19,7 +18,6 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
-import dev.swarm.core.model.TaskInstance;
 import dev.swarm.core.model.VolumeWriter;
 import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.store.Delta.Changed;
@@ -27,11 +25,9 @@ import dev.swarm.v1.DataKind;
 import docker.swarmkit.v1.NodeRole;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -55,8 +51,7 @@ final class SnapshotEditor {
   private final TaskIndex tasks;
   private final TaskEditor edit;
   private final Instant massDownBefore;
-  private final VolumeRecorder recorder = new VolumeRecorder(this);
-  private final HostPathRecorder hostPaths = new HostPathRecorder(this);
+  private final SchemaRules schema;
   private VolumeIndex volumes;
   private Rotation rotation;
   private TakenNames secretNames;
@@ -92,6 +87,7 @@ final class SnapshotEditor {
     addresses = new AddressIndex(base.addresses(), id -> table(StoredKinds.NETWORKS).contains(id));
     tasks = new TaskIndex(base, at, services, down, addresses);
     edit = new TaskEditor(at, this::touch, services, nodes, tasks);
+    schema = new SchemaRules(this, tasks, services, volumeNodes);
   }
 
   Snapshot.Step apply(List<Change> changes) {
@@ -278,7 +274,15 @@ final class SnapshotEditor {
     return nodes.build();
   }
 
-  int featureLevel() {
+  Optional<Cluster> cluster() {
+    return cluster;
+  }
+
+  boolean has(Schema meaning) {
+    return meaning.isIn(featureLevel());
+  }
+
+  private int featureLevel() {
     return cluster.map(Cluster::featureLevel).orElseGet(FeatureLevel::known);
   }
 
@@ -295,8 +299,8 @@ final class SnapshotEditor {
     String id = kind.id.apply(put.object());
     Meta meta = touch(table(kind).find(id).map(kind.meta).orElse(Meta.NONE));
     changedObjects.add(store(kind, id, kind.withMeta.apply(put.object(), meta)));
-    if (put.object() instanceof BackupObject object && object.data().hasHeldPath()) {
-      hostPaths.follow(object.data().getHeldPath());
+    if (put.object() instanceof BackupObject object) {
+      schema.backupObjectStored(object);
     } else if (put.object() instanceof KeptVolumes kept) {
       mountKeptVolumes(kept);
     }
@@ -369,65 +373,17 @@ final class SnapshotEditor {
 
   private void createTask(Change.CreateTask create) {
     Task task = edit.create(create, table(StoredKinds.KEPT_VOLUMES).get(create.service().value()));
-    if (task == null
-        || !TaskInstances.areReadBy(task.template().spec())
-        || featureLevel() < ClusterFeature.TASK_INSTANCES.level()) {
-      return;
+    if (task != null) {
+      schema.taskCreated(task);
     }
-    Optional<TaskInstance> previous =
-        tasks.tasksOf(task.serviceId()).slot(task.slot()).tasks().reversed().stream()
-            .map(tasks::get)
-            .filter(Objects::nonNull)
-            .filter(old -> old.template().jobIteration().equals(task.template().jobIteration()))
-            .flatMap(old -> table(StoredKinds.TASK_INSTANCES).find(old.id().value()).stream())
-            .findFirst();
-    Service service = Objects.requireNonNull(services.get(task.serviceId()));
-    putObject(
-        new Change.Put<>(
-            StoredKinds.TASK_INSTANCES,
-            TaskInstances.of(
-                task,
-                FencingTokens.at(cluster, task.meta().version()),
-                service,
-                previous,
-                featureLevel())));
   }
 
   private void advance(Change.AdvanceTask advance) {
     Task before = tasks.get(advance.id());
     edit.advance(advance);
     Task after = tasks.get(advance.id());
-    if (before == null || after == null) {
-      return;
-    }
-    if (featureLevel() >= ClusterFeature.VOLUMES.level()) {
-      recorder.advanced(before, after);
-      hostPaths.advanced(before, after);
-      if (VolumeNodes.hasUsedHostPath(after)
-          && !VolumeNodes.hasRun(before)
-          && before.isRunnable()
-          && featureLevel() >= ClusterFeature.VOLUME_MARKS.level()
-          && services.contains(after.serviceId())) {
-        volumeNodes.put(after.serviceId(), after.slot(), after.node());
-      }
-    } else if (VolumeNodes.hasUsedVolume(after)) {
-      recordVolumeNode(before, after);
-    }
-  }
-
-  /**
-   * Records which node holds a replica's local volume, as feature level 6 does. Only a task that
-   * starts running overwrites an existing record.
-   */
-  private void recordVolumeNode(Task before, Task after) {
-    if (featureLevel() < ClusterFeature.SAFE_FAILOVER.level()
-        || !before.isRunnable()
-        || !services.contains(after.serviceId())) {
-      return;
-    }
-    boolean started = after.attempt().hasRun() && !before.attempt().hasRun();
-    if (started || !volumeNodes.contains(after.serviceId(), after.slot())) {
-      volumeNodes.put(after.serviceId(), after.slot(), after.node());
+    if (before != null && after != null) {
+      schema.taskAdvanced(before, after);
     }
   }
 
@@ -444,37 +400,12 @@ final class SnapshotEditor {
     changedClusters.add(new Changed<>(cluster, Optional.of(made)));
     int before = featureLevel();
     cluster = Optional.of(made);
-    if (before < ClusterFeature.VOLUMES.level()
-        && featureLevel() >= ClusterFeature.VOLUMES.level()) {
-      convertVolumeNodes();
-    } else if (before < ClusterFeature.VOLUME_MARKS.level()) {
-      new VolumeTakeover(this).convert();
-    }
-    if (before < ClusterFeature.HOST_PATHS.level()
-        && featureLevel() >= ClusterFeature.HOST_PATHS.level()) {
-      // A task that started below level 8 has no record.
-      tasks.tasks().stream()
-          .filter(task ->
-              task.isRunnable()
-                  && VolumeNodes.hasUsedHostPath(task)
-                  && services.contains(task.serviceId()))
-          .filter(task -> !volumeNodes.contains(task.serviceId(), task.slot()))
-          .sorted(Comparator.comparing(Task::id))
-          .forEach(task -> volumeNodes.put(task.serviceId(), task.slot(), task.node()));
-      hostPaths.convert();
-    }
+    schema.clusterChanged(before);
   }
 
   Snapshot recordVolumes() {
-    convertVolumeNodes();
+    schema.convertToVolumeRecords();
     return build(/* recount= */ false);
-  }
-
-  private void convertVolumeNodes() {
-    Table<ServiceId, Table<Slot, NodeId>> locations = volumeNodes.build();
-    recorder.convert(tasks.tasks(), services.build(), locations);
-    locations.keys().forEach(volumeNodes::removeAll);
-    new VolumeTakeover(this).convert();
   }
 
   private void putNode(Node put) {
@@ -531,7 +462,7 @@ final class SnapshotEditor {
       addresses.node(old, null);
       gossipOnly.remove(id);
       withoutGossip.remove(id);
-      recorder.nodeRemoved(id);
+      schema.nodeRemoved(id);
       changedNodes.add(changed(old, null));
     }
   }
@@ -562,7 +493,7 @@ final class SnapshotEditor {
     }
     indexPlacementRules(made);
     tasks.serviceChanged(made.id(), old, made);
-    hostPaths.serviceChanged(old, made);
+    schema.serviceChanged(old, made);
     changedServices.add(changed(old, made));
   }
 
@@ -584,9 +515,7 @@ final class SnapshotEditor {
       removeObject(StoredKinds.KEPT_VOLUMES, id.value());
       globals.remove(id);
       placementRules.remove(id);
-      volumeNodes.removeAll(id);
-      recorder.serviceRemoved();
-      hostPaths.serviceRemoved(old);
+      schema.serviceRemoved(old);
       addresses.service(old, null);
       tasks.serviceChanged(id, old, null);
       changedServices.add(changed(old, null));

@@ -34,7 +34,7 @@ public final class StoredKind<T> {
     this.codec = codec;
   }
 
-  /** Returns the lowest feature level at which a Raft entry may change objects of this kind. */
+  /** Returns the lowest feature level at which a leader may change objects of this kind. */
   @PublicApi.Excluded
   public int featureLevel() {
     return featureLevel;

@@ -78,7 +78,7 @@ public final class StoredKinds {
   public static final StoredKind<Network> NETWORKS =
       define(
           Network.class,
-          FeatureLevel.FIRST,
+          FeatureLevel.MINIMUM,
           Network::id,
           Network::meta,
           Network::withMeta,
@@ -98,7 +98,7 @@ public final class StoredKinds {
   public static final StoredKind<Secret> SECRETS =
       define(
           Secret.class,
-          FeatureLevel.FIRST,
+          FeatureLevel.MINIMUM,
           Secret::id,
           Secret::meta,
           Secret::withMeta,
@@ -115,7 +115,7 @@ public final class StoredKinds {
   public static final StoredKind<Config> CONFIGS =
       define(
           Config.class,
-          FeatureLevel.FIRST,
+          FeatureLevel.MINIMUM,
           Config::id,
           Config::meta,
           Config::withMeta,
@@ -132,7 +132,7 @@ public final class StoredKinds {
   public static final StoredKind<Invitation> INVITATIONS =
       define(
           Invitation.class,
-          ClusterFeature.INVITATIONS.level(),
+          FeatureLevel.MINIMUM,
           Invitation::id,
           Invitation::meta,
           Invitation::withMeta,
@@ -154,7 +154,7 @@ public final class StoredKinds {
   public static final StoredKind<NodeVolume> VOLUMES =
       define(
           NodeVolume.class,
-          ClusterFeature.VOLUMES.level(),
+          FeatureLevel.MINIMUM,
           NodeVolume::id,
           NodeVolume::meta,
           NodeVolume::withMeta,
@@ -171,7 +171,7 @@ public final class StoredKinds {
   public static final StoredKind<VolumeWriter> VOLUME_WRITERS =
       define(
           VolumeWriter.class,
-          ClusterFeature.VOLUMES.level(),
+          FeatureLevel.MINIMUM,
           VolumeWriter::id,
           VolumeWriter::meta,
           VolumeWriter::withMeta,
@@ -193,7 +193,7 @@ public final class StoredKinds {
   public static final StoredKind<VolumeOperation> VOLUME_OPERATIONS =
       define(
           VolumeOperation.class,
-          ClusterFeature.VOLUMES.level(),
+          FeatureLevel.MINIMUM,
           VolumeOperation::id,
           VolumeOperation::meta,
           VolumeOperation::withMeta,
@@ -215,7 +215,7 @@ public final class StoredKinds {
   public static final StoredKind<Deploy> DEPLOYS =
       define(
           Deploy.class,
-          ClusterFeature.DEPLOYS.level(),
+          FeatureLevel.MINIMUM,
           Deploy::id,
           Deploy::meta,
           Deploy::withMeta,
@@ -232,7 +232,7 @@ public final class StoredKinds {
   public static final StoredKind<DeployPart> DEPLOY_PARTS =
       define(
           DeployPart.class,
-          ClusterFeature.DEPLOYS.level(),
+          FeatureLevel.MINIMUM,
           DeployPart::id,
           DeployPart::meta,
           DeployPart::withMeta,
@@ -254,7 +254,7 @@ public final class StoredKinds {
   public static final StoredKind<RolloutHistory> ROLLOUTS =
       define(
           RolloutHistory.class,
-          ClusterFeature.ROLLOUTS.level(),
+          FeatureLevel.MINIMUM,
           RolloutHistory::id,
           RolloutHistory::meta,
           RolloutHistory::withMeta,
@@ -276,7 +276,7 @@ public final class StoredKinds {
   public static final StoredKind<User> USERS =
       define(
           User.class,
-          ClusterFeature.USERS.level(),
+          FeatureLevel.MINIMUM,
           User::id,
           User::meta,
           User::withMeta,
@@ -293,7 +293,7 @@ public final class StoredKinds {
   public static final StoredKind<UserAccess> USER_ACCESS =
       define(
           UserAccess.class,
-          ClusterFeature.USERS.level(),
+          FeatureLevel.MINIMUM,
           UserAccess::id,
           UserAccess::meta,
           UserAccess::withMeta,
@@ -315,7 +315,7 @@ public final class StoredKinds {
   public static final StoredKind<TaskInstance> TASK_INSTANCES =
       define(
           TaskInstance.class,
-          ClusterFeature.TASK_INSTANCES.level(),
+          FeatureLevel.MINIMUM,
           TaskInstance::id,
           TaskInstance::meta,
           TaskInstance::withMeta,
@@ -337,7 +337,7 @@ public final class StoredKinds {
   public static final StoredKind<PushedImage> PUSHED_IMAGES =
       define(
           PushedImage.class,
-          ClusterFeature.PUSHED_IMAGES.level(),
+          FeatureLevel.MINIMUM,
           PushedImage::id,
           PushedImage::meta,
           PushedImage::withMeta,
@@ -358,7 +358,7 @@ public final class StoredKinds {
   public static final StoredKind<RequestReceipt> REQUEST_RECEIPTS =
       define(
           RequestReceipt.class,
-          ClusterFeature.REQUEST_RECEIPTS.level(),
+          FeatureLevel.MINIMUM,
           RequestReceipt::id,
           RequestReceipt::meta,
           RequestReceipt::withMeta,
@@ -380,7 +380,7 @@ public final class StoredKinds {
   public static final StoredKind<AlertReceiver> ALERT_RECEIVERS =
       define(
           AlertReceiver.class,
-          ClusterFeature.ALERTS.level(),
+          FeatureLevel.MINIMUM,
           AlertReceiver::id,
           AlertReceiver::meta,
           AlertReceiver::withMeta,
@@ -402,7 +402,7 @@ public final class StoredKinds {
   public static final StoredKind<BackupObject> BACKUPS =
       define(
           BackupObject.class,
-          ClusterFeature.BACKUPS.level(),
+          FeatureLevel.MINIMUM,
           BackupObject::id,
           BackupObject::meta,
           BackupObject::withMeta,
@@ -419,7 +419,7 @@ public final class StoredKinds {
   public static final StoredKind<ServiceDeclaration> DECLARATIONS =
       define(
           ServiceDeclaration.class,
-          ClusterFeature.DECLARATIONS.level(),
+          FeatureLevel.MINIMUM,
           ServiceDeclaration::id,
           ServiceDeclaration::meta,
           ServiceDeclaration::withMeta,
@@ -441,7 +441,7 @@ public final class StoredKinds {
   public static final StoredKind<Project> PROJECTS =
       define(
           Project.class,
-          ClusterFeature.PROJECT_STATE.level(),
+          FeatureLevel.MINIMUM,
           Project::id,
           Project::meta,
           Project::withMeta,
@@ -461,7 +461,7 @@ public final class StoredKinds {
   public static final StoredKind<ProxyObject> PROXY =
       define(
           ProxyObject.class,
-          ClusterFeature.PROXY.level(),
+          FeatureLevel.MINIMUM,
           ProxyObject::id,
           ProxyObject::meta,
           ProxyObject::withMeta,
@@ -478,7 +478,7 @@ public final class StoredKinds {
   public static final StoredKind<HostPath> HOST_PATHS =
       define(
           HostPath.class,
-          ClusterFeature.HOST_PATHS.level(),
+          FeatureLevel.MINIMUM,
           HostPath::id,
           HostPath::meta,
           HostPath::withMeta,
@@ -498,7 +498,7 @@ public final class StoredKinds {
   public static final StoredKind<DeclaredService> DECLARED_SERVICES =
       define(
           DeclaredService.class,
-          ClusterFeature.VERSIONED_DECLARATIONS.level(),
+          FeatureLevel.MINIMUM,
           DeclaredService::id,
           DeclaredService::meta,
           DeclaredService::withMeta,
@@ -520,7 +520,7 @@ public final class StoredKinds {
   public static final StoredKind<ClusterVolume> CLUSTER_VOLUMES =
       define(
           ClusterVolume.class,
-          ClusterFeature.CLUSTER_VOLUMES.level(),
+          FeatureLevel.MINIMUM,
           ClusterVolume::name,
           ClusterVolume::meta,
           ClusterVolume::withMeta,

@@ -1,12 +1,10 @@
 package dev.swarm.core.store;
 
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskInstance;
-import dev.swarm.core.spec.EmbeddedService;
 import dev.swarm.core.template.TaskContext;
 import dev.swarm.v1.JobRun;
 import docker.swarmkit.v1.InstanceInfo;
@@ -30,14 +28,11 @@ final class TaskInstances {
    * @param previous the slot's latest task in the same run
    */
   static TaskInstance of(
-      Task task, long token, Service service, Optional<TaskInstance> previous, int featureLevel) {
+      Task task, long token, Service service, Optional<TaskInstance> previous, int shards) {
     InstanceInfo.Builder info =
         previous.map(last -> last.info().toBuilder()).orElseGet(() -> newRun(task, service));
     info.setAttempt(info.getAttempt() + 1)
-        .setShards(
-            featureLevel < ClusterFeature.DECLARATIONS.level()
-                ? 0
-                : EmbeddedService.shards(service.spec()))
+        .setShards(shards)
         .setFencingToken(token);
     return new TaskInstance(task.id().value(), Meta.NONE, info.build());
   }

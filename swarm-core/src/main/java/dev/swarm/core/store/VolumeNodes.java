@@ -1,6 +1,5 @@
 package dev.swarm.core.store;
 
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
@@ -12,9 +11,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Finds the node that last held a replica's local volume, below {@code ClusterFeature.VOLUMES}.
+ * Finds the node that last held a replica's local volume, below {@link Schema#VOLUME_RECORDS}.
  * Uses the node recorded in the cluster state, or the replica's task history if none is recorded.
- * From {@code ClusterFeature.VOLUME_MARKS}, that record has the node of its host paths.
+ * From {@link Schema#VOLUME_MARKS}, that record has the node of its host paths.
  */
 public final class VolumeNodes {
   /** The start of the error of a pending task that waits for the node with its volume. */
@@ -36,7 +35,7 @@ public final class VolumeNodes {
    * holds the replica's local volume.
    */
   public static Optional<Task> onlyEvidence(Snapshot snapshot, ServiceId service, Slot slot) {
-    return snapshot.has(ClusterFeature.VOLUMES) || recorded(snapshot, service, slot).isPresent()
+    return Schema.VOLUME_RECORDS.isIn(snapshot.featureLevel()) || recorded(snapshot, service, slot).isPresent()
         ? Optional.empty()
         : lastUser(snapshot.tasksIn(service, slot));
   }

@@ -1,6 +1,5 @@
 package dev.swarm.core.store;
 
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
@@ -23,7 +22,8 @@ import java.util.Optional;
 
 /**
  * Records which node has the data of each replica, while a Raft entry is applied. A record is
- * therefore atomic with the status report that causes it, and adds nothing to the log.
+ * therefore atomic with the status report that causes it, and adds nothing to the log. Frozen:
+ * see {@link SchemaRules}.
  */
 final class VolumeRecorder {
   /** Beyond this many services, a copy forgets those that were removed, oldest first. */
@@ -44,7 +44,7 @@ final class VolumeRecorder {
   /** Records a task's start. A task that fails to start on another node takes no record along. */
   void advanced(Task before, Task after) {
     boolean runs = before.isRunnable() && VolumeNodes.hasRun(after) && !VolumeNodes.hasRun(before);
-    boolean marks = store.featureLevel() >= ClusterFeature.VOLUME_MARKS.level();
+    boolean marks = store.has(Schema.VOLUME_MARKS);
     boolean starts =
         (VolumeNodes.hasStarted(after) || (marks && mayHaveRun(before, after)))
             && !VolumeNodes.hasStarted(before);
@@ -203,7 +203,7 @@ final class VolumeRecorder {
   /** From feature level 12, a service that is created again also waits. */
   private boolean isAwaited(NodeVolume copy) {
     return isUsed(copy)
-        || (copy.isLatest() && ClusterFeature.DATA_SAFETY.isIn(store.featureLevel()));
+        || (copy.isLatest() && store.has(Schema.DATA_SAFETY));
   }
 
   void serviceRemoved() {

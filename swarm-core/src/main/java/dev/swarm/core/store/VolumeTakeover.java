@@ -1,6 +1,5 @@
 package dev.swarm.core.store;
 
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.NodeVolume.Departure;
@@ -21,7 +20,7 @@ import java.util.function.Predicate;
 
 /**
  * Records what a new current copy means for its volume's other users, while a Raft entry is
- * applied. From {@code ClusterFeature.VOLUME_MARKS}.
+ * applied. From {@link Schema#VOLUME_MARKS}. Frozen: see {@link SchemaRules}.
  */
 record VolumeTakeover(SnapshotEditor store) {
   /**
@@ -104,9 +103,6 @@ record VolumeTakeover(SnapshotEditor store) {
    * At lower levels, a constraint was consent, unless only the node's name or address had changed.
    */
   void convert() {
-    if (store.featureLevel() < ClusterFeature.VOLUME_MARKS.level()) {
-      return;
-    }
     for (NodeVolume copy :
         copies().stream()
             .filter(NodeVolume::isLatest)

@@ -1,6 +1,5 @@
 package dev.swarm.core.wire;
 
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.spec.ContainerOption;
 import dev.swarm.core.spec.SecurityOption;
@@ -12,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Expresses the container options that need no opt-in with SwarmKit's own fields, for Docker Engine
- * nodes and older daemons, which ignore the labels.
+ * nodes and unsupported daemons, which may ignore the labels.
  */
 public final class ContainerOptionFallback {
   private static final String SHM = "/dev/shm";
@@ -25,7 +24,7 @@ public final class ContainerOptionFallback {
   /** Returns the task to send to {@code node}. */
   public static Task forNode(Task task, @Nullable Node node) {
     if (node == null
-        || node.description().getFeatureLevel() >= ClusterFeature.CONTAINER_OPTIONS.level()
+        || node.runsSupportedDaemon()
         || !task.getSpec().hasContainer()) {
       return task;
     }

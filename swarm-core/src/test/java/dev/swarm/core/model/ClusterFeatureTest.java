@@ -3,7 +3,6 @@ package dev.swarm.core.model;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.swarm.core.feature.internal.ClusterFeature;
-import java.lang.reflect.Field;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -17,13 +16,4 @@ class ClusterFeatureTest {
     assertEquals(levels.getLast(), FeatureLevel.known());
   }
 
-  @Test
-  void releasedConstantsHaveTheLevelsOfTheirFeatures() throws IllegalAccessException {
-    for (Field constant : FeatureLevel.class.getFields()) {
-      String name = constant.getName();
-      if (!name.equals("FIRST")) {
-        assertEquals(constant.getInt(null), ClusterFeature.valueOf(name).level(), name);
-      }
-    }
-  }
 }

@@ -20,6 +20,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -105,11 +106,20 @@ class StoredKindsTest {
 
   @ParameterizedTest
   @MethodSource("kinds")
-  void changesRoundTripFromTheKindsFeatureLevelAndAreRejectedBelowIt(StoredKind<?> kind) {
+  void changesRoundTripFromTheKindsFeatureLevel(StoredKind<?> kind) {
     List<Change> changes = changesOf(kind);
     byte[] entry = EntryCodec.encode(kind.featureLevel(), 1, Instant.EPOCH, changes);
     assertEquals(changes, EntryCodec.decode(entry).changes());
-    for (Change change : changes) {
+    }
+
+  static Stream<StoredKind<?>> newerKinds() {
+    return StoredKinds.all().stream().filter(kind -> kind.featureLevel() > FeatureLevel.MINIMUM);
+  }
+
+  @ParameterizedTest
+  @MethodSource("newerKinds")
+  void changesAreRejectedBelowTheKindsFeatureLevel(StoredKind<?> kind) {
+    for (Change change : changesOf(kind)) {
       assertThrows(
           IllegalArgumentException.class,
           () -> EntryCodec.encode(kind.featureLevel() - 1, List.of(change)));

@@ -1,8 +1,6 @@
 package dev.swarm.core.control.cluster;
 
 import dev.swarm.core.control.Checks;
-import dev.swarm.core.control.Refuse;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.spec.DataPathEncryption;
@@ -143,20 +141,16 @@ final class ClusterSpecValidator {
   private static Optional<Rejection> imagePruning(Cluster old, ClusterSpec spec, Setting setting) {
     return changed(old, spec.getAnnotations(), setting.label())
         .flatMap(value ->
-            require(old, ClusterFeature.IMAGE_PRUNING)
-                .or(() ->
                     Checks.refuseIf(
                         !setting.accepts(value),
                         "--%s (the label %s) must be %s"
-                            .formatted(setting.flag(), setting.label(), setting.expected()))));
+                            .formatted(setting.flag(), setting.label(), setting.expected())));
   }
 
   private static Optional<Rejection> rescheduleDelay(Cluster old, Annotations labels) {
     return changed(old, labels, RescheduleDelay.LABEL)
         .flatMap(_ ->
-            require(old, ClusterFeature.DEFAULT_RESCHEDULE_DELAY)
-                .or(() ->
-                    Checks.refuseIf(!RescheduleDelay.isValid(labels), RescheduleDelay.REFUSAL)));
+                    Checks.refuseIf(!RescheduleDelay.isValid(labels), RescheduleDelay.REFUSAL));
   }
 
   /** Returns a label's value, if the update sets or changes it. */
@@ -165,9 +159,4 @@ final class ClusterSpecValidator {
     return Optional.ofNullable(labels.getLabelsMap().get(label)).filter(now -> !now.equals(before));
   }
 
-  private static Optional<Rejection> require(Cluster cluster, ClusterFeature feature) {
-    return feature.isIn(cluster.featureLevel())
-        ? Checks.OK
-        : Optional.of(Refuse.precondition(feature.refusal()));
-  }
 }

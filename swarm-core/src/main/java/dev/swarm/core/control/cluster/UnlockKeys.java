@@ -1,7 +1,6 @@
 package dev.swarm.core.control.cluster;
 
 import com.google.protobuf.ByteString;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.Cluster;
 import docker.swarmkit.v1.EncryptionKey;
@@ -29,7 +28,7 @@ public final class UnlockKeys {
    * key does: with the old data key, an earlier copy of a key file would reveal that unlock key.
    */
   public static boolean needsNewDataKey(Snapshot before, Snapshot after) {
-    if (before.cluster().isEmpty() || before.featureLevel() < ClusterFeature.KEY_ROTATION.level()) {
+    if (before.cluster().isEmpty() ) {
       return false;
     }
     Optional<ByteString> key = after.cluster().map(it -> it.object()).flatMap(UnlockKeys::of);

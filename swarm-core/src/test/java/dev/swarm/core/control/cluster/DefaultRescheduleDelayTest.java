@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.model.Cluster;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.spec.RescheduleDelay;
@@ -13,13 +14,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class DefaultRescheduleDelayTest {
   @ParameterizedTest
-  @CsvSource({"7,never,''", "7,10m,''", "7,soon,must be never", "6,never,requires feature level 7"})
-  void valueMustBeValidAndNeedsTheFeatureLevel(int level, String value, String error) {
+  @CsvSource({"never,''", "10m,''", "soon,must be never"})
+  void valueMustBeValid( String value, String error) {
     Cluster old =
         new Cluster(
             "id",
             Meta.NONE,
-            docker.swarmkit.v1.Cluster.newBuilder().setFeatureLevel(level).build());
+            docker.swarmkit.v1.Cluster.newBuilder().setFeatureLevel(FeatureLevel.known()).build());
     ClusterSpec.Builder spec = ClusterSpec.newBuilder();
     spec.getAnnotationsBuilder().putLabels(RescheduleDelay.LABEL, value);
     String message =

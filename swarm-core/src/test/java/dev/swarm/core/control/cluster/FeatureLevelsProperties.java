@@ -117,10 +117,4 @@ class FeatureLevelsProperties {
     assertTrue(stopped.toString().contains("feature level " + newer), stopped.toString());
   }
 
-  @Example
-  void raftEntryCannotBeEncodedInAFormatTooOldForItsContent() {
-    assertThrows(
-        IllegalArgumentException.class,
-        () -> EntryCodec.encode(FIRST - 1, List.of(new Change.RemoveSecret("s"))));
-  }
 }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.model.Cluster;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.spec.ImagePrunePolicy;
@@ -14,19 +15,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ImagePruneSettingsTest {
   @ParameterizedTest
   @CsvSource({
-    "7, THRESHOLD, 85, ''",
-    "7, THRESHOLD, 100, from 1 to 99",
-    "7, AFTER, 59s, from 1m",
-    "6, AFTER, 168h, requires feature level 7",
-    "6, AFTER, off, ''"
+    "THRESHOLD, 85, ''",
+    "THRESHOLD, 100, from 1 to 99",
+    "AFTER, 59s, from 1m",
+    "AFTER, off, ''"
   })
-  void valueMustBeValidAndNeedsTheFeatureLevel(
-      int level, ImagePrunePolicy.Setting setting, String value, String error) {
+  void valueMustBeValid( ImagePrunePolicy.Setting setting, String value, String error) {
     Cluster old =
         new Cluster(
             "id",
             Meta.NONE,
-            docker.swarmkit.v1.Cluster.newBuilder().setFeatureLevel(level).build());
+            docker.swarmkit.v1.Cluster.newBuilder().setFeatureLevel(FeatureLevel.known()).build());
     ClusterSpec.Builder spec = ClusterSpec.newBuilder();
     setting.apply(value, spec.getAnnotationsBuilder());
 

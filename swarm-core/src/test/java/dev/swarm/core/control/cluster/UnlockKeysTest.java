@@ -3,9 +3,10 @@ package dev.swarm.core.control.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import dev.swarm.core.feature.internal.ClusterFeature;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
@@ -50,26 +51,22 @@ class UnlockKeysTest {
   }
 
   @Test
-  void newUnlockKeyNeedsANewDataKeyOnlyIfAllManagersCanReceiveIt() {
-    for (int level :
-        new int[] {ClusterFeature.KEY_ROTATION.level() - 1, ClusterFeature.KEY_ROTATION.level()}) {
-      Snapshot open = state(cluster(false), level);
-      Snapshot locked = state(withKey(cluster(true)), level);
-      Snapshot rotated = state(UnlockKeys.settle(cluster(true), true, this::make), level);
-      boolean supported = level == ClusterFeature.KEY_ROTATION.level();
+  void newUnlockKeyNeedsANewDataKey() {
+    Snapshot open = state(cluster(false));
+    Snapshot locked = state(withKey(cluster(true)));
+    Snapshot rotated = state(UnlockKeys.settle(cluster(true), true, this::make));
 
-      assertEquals(supported, UnlockKeys.needsNewDataKey(open, locked));
-      assertEquals(supported, UnlockKeys.needsNewDataKey(locked, rotated));
-      assertFalse(UnlockKeys.needsNewDataKey(locked, locked));
-      assertFalse(UnlockKeys.needsNewDataKey(locked, open));
-      assertFalse(UnlockKeys.needsNewDataKey(Snapshot.EMPTY, locked));
-    }
+    assertTrue(UnlockKeys.needsNewDataKey(open, locked));
+    assertTrue(UnlockKeys.needsNewDataKey(locked, rotated));
+    assertFalse(UnlockKeys.needsNewDataKey(locked, locked));
+    assertFalse(UnlockKeys.needsNewDataKey(locked, open));
+    assertFalse(UnlockKeys.needsNewDataKey(Snapshot.EMPTY, locked));
   }
 
-  private static Snapshot state(Cluster cluster, int level) {
+  private static Snapshot state(Cluster cluster) {
     var stored =
         new dev.swarm.core.model.Cluster(
-            "c", Meta.NONE, cluster.toBuilder().setFeatureLevel(level).build());
+            "c", Meta.NONE, cluster.toBuilder().setFeatureLevel(FeatureLevel.known()).build());
     return Snapshot.EMPTY
         .apply(1, Instant.EPOCH, List.of(new Change.PutCluster(stored)))
         .snapshot();
