@@ -1,6 +1,7 @@
 package dev.swarm.core.upgrade;
 
 import dev.swarm.core.feature.internal.ClusterFeature;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.ProxyObject;
 import dev.swarm.core.spec.UpgradePin;
 import dev.swarm.core.upgrade.UpgradeFacts.Operations;
@@ -22,8 +23,11 @@ import java.util.stream.Collectors;
  * @param skipped the IDs of the nodes that the user has excluded
  */
 public record UpgradePlan(UpgradeFacts facts, Set<String> skipped) {
-  /** The earlier releases share one version number. */
-  private static final String OLDEST_SUPPORTED = "0.2.0";
+  /** The oldest daemon that an upgrade replaces. The earlier releases share one version number. */
+  private static final String OLDEST_REPLACEABLE = "0.2.0";
+
+  /** The first version with {@link FeatureLevel#MINIMUM}. */
+  private static final String FIRST_WITH_MINIMUM_LEVEL = "0.4.0";
 
   /** The first version with {@link ClusterFeature#DATA_SAFETY}. */
   private static final String FIRST_WITH_DATA_SAFETY = "0.5.0";
@@ -68,16 +72,41 @@ public record UpgradePlan(UpgradeFacts facts, Set<String> skipped) {
 
   /** Returns why the version cannot be installed in this swarm. */
   public Optional<String> refusal(String version) {
+    if (facts.swarm().getFeatureLevel() < FeatureLevel.MINIMUM) {
+      return Optional.of(refusalOfLevel());
+    }
     if (order().isEmpty()) {
       return Optional.of("no Swarm daemon is left to upgrade: " + String.join("; ", exclusions()));
     }
     return order().stream()
-        .filter(node -> Versions.isOlder(node.version(), OLDEST_SUPPORTED))
+        .filter(node -> Versions.isOlder(node.version(), OLDEST_REPLACEABLE))
         .findFirst()
         .map(node ->
             "node %s runs a version before %s: upgrade it by hand (see 'swarm node upgrade-order')"
-                .formatted(node.name(), OLDEST_SUPPORTED))
+                .formatted(node.name(), OLDEST_REPLACEABLE))
         .or(() -> refusalOfDowngrade(version));
+  }
+
+  private String refusalOfLevel() {
+    String cause =
+        "the swarm has feature level %d, but this client upgrades only swarms of level %d or higher"
+            .formatted(FeatureLevel.said(facts.swarm().getFeatureLevel()), FeatureLevel.MINIMUM);
+    boolean onlyPinned =
+        facts.swarm().getFeatureLevelMax() != 0
+            && facts.managers().stream()
+                .noneMatch(node -> Versions.isOlder(node.version(), FIRST_WITH_MINIMUM_LEVEL));
+    if (onlyPinned) {
+      return "%s: unpin the level with '%s', and repeat this command"
+          .formatted(
+              cause,
+              usersLimit() == 0 ? "swarm upgrade --finish" : "swarm update --feature-level newest");
+    }
+    return """
+        %s. Either:
+          - upgrade release by release until all managers run %s, each time with that release's client; or
+          - upgrade all managers at once: stop their daemons, install the new version on each, and start them.
+            That cannot be undone. Then repeat this command for the workers."""
+        .formatted(cause, FIRST_WITH_MINIMUM_LEVEL);
   }
 
   private Optional<String> refusalOfDowngrade(String version) {
@@ -142,15 +171,9 @@ public record UpgradePlan(UpgradeFacts facts, Set<String> skipped) {
     }
     boolean sameVersion =
         facts.managers().stream().allMatch(node -> node.version().equals(version));
-    boolean drains = facts.swarm().getFeatureLevel() >= ClusterFeature.PROXY_DRAINS.level();
     return Optional.of(
-        "The leader then %s the HTTPS proxy's tasks, and starts the new ones first. %s"
-            .formatted(
-                sameVersion ? "may replace" : "replaces",
-                drains
-                    ? "The old tasks finish their connections, for up to an hour."
-                    : "Open connections, such as WebSockets, end within 30 s. That happens again"
-                        + " after 'swarm upgrade --finish'."));
+        "The leader then %s the HTTPS proxy's tasks, and starts the new ones first. The old tasks finish their connections, for up to an hour."
+            .formatted(sameVersion ? "may replace" : "replaces"));
   }
 
   /** Whether the upgrade's end brings the waits of {@link DataWaitForecast}. */
@@ -207,7 +230,7 @@ public record UpgradePlan(UpgradeFacts facts, Set<String> skipped) {
                     .map(UpgradeNode::version)
                     .min(Versions.ORDER))
             .or(() -> facts.managers().stream().map(UpgradeNode::version).max(Versions.ORDER))
-            .orElse(OLDEST_SUPPORTED);
+            .orElse(FIRST_WITH_MINIMUM_LEVEL);
     return new UpgradePin(from, level, usersLimit());
   }
 

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.ProxyObject;
 import dev.swarm.core.spec.UpgradePin;
 import dev.swarm.core.upgrade.UpgradeFacts.Operations;
@@ -28,7 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class UpgradePlanTest {
   private static final Operations IDLE = new Operations(false, false, List.of());
 
-  private final Cluster.Builder swarm = Cluster.newBuilder().setFeatureLevel(9);
+  private final Cluster.Builder swarm = Cluster.newBuilder().setFeatureLevel(11);
   private final Map<String, Node.Builder> nodes = new HashMap<>();
   private final Set<String> serving = new HashSet<>();
   private Map<String, Set<String>> problems = Map.of();
@@ -39,7 +38,7 @@ class UpgradePlanTest {
         name,
         id -> {
           Node.Builder node = Node.newBuilder().setId(id);
-          node.getDescriptionBuilder().setProgram("0.2.0").setFeatureLevel(9);
+          node.getDescriptionBuilder().setProgram("0.4.0").setFeatureLevel(11);
           node.getStatusBuilder().setState(READY);
           return node;
         });
@@ -100,7 +99,7 @@ class UpgradePlanTest {
         List.of("worker", "m2", "m3", "m1"), plan.order().stream().map(UpgradeNode::name).toList());
     assertEquals("m3", plan.next(Set.of("m1", "m3", "down")).orElseThrow().name());
     assertEquals(4, plan.exclusions().size());
-    assertEquals(Optional.empty(), plan.refusal("0.3.0").or(() -> plan.obstacle(IDLE)));
+    assertEquals(Optional.empty(), plan.refusal("0.5.0").or(() -> plan.obstacle(IDLE)));
   }
 
   @ParameterizedTest
@@ -141,52 +140,84 @@ class UpgradePlanTest {
     pin();
     install("m1", "0.10.0");
     assertTrue(plan().isPinned());
-    assertEquals(Optional.empty(), plan().refusal("0.2.0"));
-    assertReason("install 0.2.0 or later", plan().refusal("0.1.0"));
+    assertEquals(Optional.empty(), plan().refusal("0.4.0"));
+    assertReason("install 0.4.0 or later", plan().refusal("0.3.0"));
 
-    swarm.setFeatureLevelMax(0).setFeatureLevel(10);
+    swarm.setFeatureLevelMax(0).setFeatureLevel(12);
     assertFalse(plan().isPinned());
-    assertReason("install 0.10.0 or later", plan().refusal("0.2.0"));
+    assertReason("install 0.10.0 or later", plan().refusal("0.4.0"));
   }
 
   @Test
   void oldNodesThatDoNotReadTheRaftLogPermitNoDowngrade() {
     managers(3);
     node("worker");
-    install("m1", "0.3.0");
-    install("m2", "0.3.0");
+    install("m1", "0.5.0");
+    install("m2", "0.5.0");
     serving.remove("m3");
-    assertReason("unable to read", plan().refusal("0.2.0"));
+    assertReason("unable to read", plan().refusal("0.4.0"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, ''", "8, 0.1.0", "10, 0.3.0"})
+  void swarmBelowTheMinimumLevelIsRefusedWithBothWaysForward(int level, String version) {
+    managers(3);
+    swarm.setFeatureLevel(level);
+    install("m1", version);
+
+    assertReason("release by release", plan().refusal("0.5.0"));
+    assertReason("all managers at once", plan("m1").refusal("0.5.0"));
+  }
+
+  @Test
+  void swarmThatOnlyAPinKeepsBelowTheMinimumLevelMustBeUnpinned() {
+    managers(1);
+    swarm.setFeatureLevel(10);
+    pin();
+    assertReason("'swarm upgrade --finish'", plan().refusal("0.5.0"));
+    assertEquals(Optional.empty(), plan().refusalToFinish());
+
+    swarm.clearSpec();
+    assertReason("--feature-level newest", plan().refusal("0.5.0"));
+  }
+
+  @Test
+  void olderWorkersFollowManagersThatSkippedARelease() {
+    managers(1);
+    install("m1", "0.5.0");
+    install("worker", "0.3.0");
+
+    assertEquals(Optional.empty(), plan().refusal("0.5.0"));
   }
 
   @Test
   void earlyReleasesAndEmptyPlansAreRefused() {
     managers(1);
-    assertReason("no Swarm daemon", plan("m1").refusal("0.3.0"));
+    assertReason("no Swarm daemon", plan("m1").refusal("0.5.0"));
     install("worker", "0.1.0");
-    assertReason("by hand", plan().refusal("0.3.0"));
+    assertReason("by hand", plan().refusal("0.5.0"));
   }
 
   @ParameterizedTest
-  @CsvSource({"0", "9", "10"})
+  @CsvSource({"0", "11", "12"})
   void usersOwnLimitSurvivesRepeatedUpgrades(int limit) {
     managers(1);
     swarm.setFeatureLevelMax(limit);
     pin();
     pin();
     assertEquals(limit, plan().usersLimit());
-    swarm.setFeatureLevelMax(11);
-    assertEquals(11, plan().usersLimit());
+    swarm.setFeatureLevelMax(13);
+    assertEquals(13, plan().usersLimit());
   }
 
   @Test
   void finishingNeedsOneVersionAndReadyNodes() {
     managers(1);
     node("worker");
-    install("m1", "0.3.0");
-    assertReason("worker runs version 0.2.0", plan().refusalToFinish());
+    install("m1", "0.5.0");
+    assertReason("worker runs version 0.4.0", plan().refusalToFinish());
     assertEquals(Optional.empty(), plan("worker").refusalToFinish());
-    install("worker", "0.3.0");
+    install("worker", "0.5.0");
     assertEquals(Optional.empty(), plan().refusalToFinish());
     serving.clear();
     assertReason("m1 is not Ready", plan().refusalToFinish());
@@ -195,12 +226,12 @@ class UpgradePlanTest {
   @Test
   void skippedManagerOfTheOldVersionIsNamed() {
     managers(2);
-    install("m1", "0.3.0");
+    install("m1", "0.5.0");
     assertEquals(List.of("m2"), plan("m2").olderManagers());
   }
 
   private Optional<String> regression(UpgradePlan before) {
-    return UpgradeHealth.regression(before.facts(), plan().facts(), "m1", "0.3.0");
+    return UpgradeHealth.regression(before.facts(), plan().facts(), "m1", "0.5.0");
   }
 
   @Test
@@ -208,8 +239,8 @@ class UpgradePlanTest {
     managers(1);
     problems = Map.of("m1", Set.of("EngineDown"));
     UpgradePlan before = plan();
-    assertReason("reports version 0.2.0", regression(before));
-    install("m1", "0.3.0");
+    assertReason("reports version 0.4.0", regression(before));
+    install("m1", "0.5.0");
     problems = Map.of("m1", Set.of("EngineDown", "KnownOnlyToTheNewVersion"));
     assertEquals(Optional.empty(), regression(before));
     problems = Map.of("m1", Set.of("NodeNetworkFailed"));
@@ -231,7 +262,7 @@ class UpgradePlanTest {
   void onlyUnexpectedlyLostTasksAreARegression(
       int desired, int running, boolean crashing, boolean fenced, boolean worse) {
     managers(1);
-    install("m1", "0.3.0");
+    install("m1", "0.5.0");
     services = List.of(new Replicas("web", 3, 2, crashing, fenced));
     UpgradePlan before = plan();
     services = List.of(new Replicas("web", desired, running, crashing, fenced));
@@ -243,14 +274,12 @@ class UpgradePlanTest {
   void thePlanNamesTheReplacementOfTheProxyAndWhatHappensToItsConnections() {
     managers(1);
     node("worker");
-    assertEquals(Optional.empty(), plan().proxyReplacement("0.4.0"));
+    assertEquals(Optional.empty(), plan().proxyReplacement("0.5.0"));
 
     services = List.of(new Replicas(ProxyObject.SERVICE, 2, 2, false, false));
-    assertReason("then replaces the HTTPS proxy's tasks", plan().proxyReplacement("0.4.0"));
-    assertReason("again after 'swarm upgrade --finish'", plan().proxyReplacement("0.4.0"));
-    assertReason("may replace", plan().proxyReplacement("0.2.0"));
-    assertEquals(Optional.empty(), plan("m1").proxyReplacement("0.4.0"));
-    swarm.setFeatureLevel(FeatureLevel.PROJECT_STATE);
-    assertReason("finish their connections", plan().proxyReplacement("0.4.0"));
+    assertReason("then replaces the HTTPS proxy's tasks", plan().proxyReplacement("0.5.0"));
+    assertReason("finish their connections", plan().proxyReplacement("0.5.0"));
+    assertReason("may replace", plan().proxyReplacement("0.4.0"));
+    assertEquals(Optional.empty(), plan("m1").proxyReplacement("0.5.0"));
   }
 }

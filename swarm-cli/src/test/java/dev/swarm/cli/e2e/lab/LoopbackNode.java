@@ -34,7 +34,7 @@ public final class LoopbackNode implements AutoCloseable {
   private final int port;
   private final int metricsPort = FreePorts.port();
   private final ScenarioLog scenarioLog;
-  private final Path daemonProgram;
+  private Path daemonProgram;
   private final Duration startLimit;
   private Process process;
 
@@ -60,6 +60,13 @@ public final class LoopbackNode implements AutoCloseable {
       int port,
       Map<String, String> environment) {
     this(name, directory, scenarioLog, port, environment, DaemonProcess.program(), START_LIMIT);
+  }
+
+  /** Starts the daemon of another installation. Commands still use this build's client. */
+  public static LoopbackNode ofRelease(
+      String name, Path directory, ScenarioLog scenarioLog, Path launcher) {
+    return new LoopbackNode(
+        name, directory, scenarioLog, FreePorts.port(), Map.of(), launcher, START_LIMIT);
   }
 
   /** Starts the daemon with a launcher that uses QEMU. Commands still use the native client. */
@@ -105,9 +112,20 @@ public final class LoopbackNode implements AutoCloseable {
    * @param environment the variables that select the version
    */
   public void restartAsVersion(Map<String, String> environment) {
+    stop();
+    process = start(environment);
+  }
+
+  /** Stops the daemon gracefully. Its tasks keep running. */
+  public void stop() {
     process.destroy();
     await();
-    process = start(environment);
+  }
+
+  /** Starts this build's daemon on the data of the stopped one. */
+  public void startThisBuild() {
+    daemonProgram = DaemonProcess.program();
+    process = start(Map.of());
   }
 
   public Endpoint endpoint() {

@@ -2,6 +2,7 @@ package dev.swarm.cli.e2e.lab;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.swarm.worker.api.SwarmVersion;
 import java.io.IOException;
@@ -19,7 +20,9 @@ import java.util.stream.Stream;
  * the directory in the property {@code swarm.e2e.previous}.
  */
 public final class PreviousVersion {
-  public static final String NUMBER = "0.3.0";
+  public static final String NUMBER = "0.4.0";
+
+  private static final String RELEASES = System.getProperty("swarm.e2e.previous", "");
 
   private PreviousVersion() {}
 
@@ -33,9 +36,8 @@ public final class PreviousVersion {
 
   /** Returns the older version's file, which it may have to write in {@code scratch}. */
   public static Path file(String suffix, Path scratch) throws IOException {
-    String release = System.getProperty("swarm.e2e.previous", "");
-    if (!release.isEmpty()) {
-      return Path.of(release, name(NUMBER, suffix));
+    if (!RELEASES.isEmpty()) {
+      return Path.of(RELEASES, name(NUMBER, suffix));
     }
     Path tree = Files.createTempDirectory(scratch, "tree");
     Path file = scratch.resolve(name(NUMBER, suffix));
@@ -54,6 +56,15 @@ public final class PreviousVersion {
       run("cd \"$0\"; tar -c -I 'gzip -1' -f \"$1\" *", tree, file);
     }
     return file;
+  }
+
+  /** Unpacks a real release into the directory {@code home}. Skips the test if there is none. */
+  public static void unpackRelease(String version, Path home) {
+    Path archive = Path.of(RELEASES, name(version, ".tar.gz"));
+    assumeTrue(
+        Files.exists(archive),
+        "needs -Dswarm.e2e.previous=DIRECTORY with the release's " + archive.getFileName());
+    run("mkdir -p \"$1\"; tar -xzf \"$0\" --strip-components=1 -C \"$1\"", archive, home);
   }
 
   private static String name(String version, String suffix) {
