@@ -67,7 +67,7 @@ public final class UpgradeOrderFormatter {
     int others = 0;
     for (JsonNode node : nodes) {
       NodeVersion nodeVersion = NodeVersion.of(node);
-      if (nodeVersion.level > 0 || nodeVersion.role != Role.WORKER || runsFirstRelease(node)) {
+      if (nodeVersion.level > 0 || nodeVersion.role != Role.WORKER ) {
         nativeNodes.add(nodeVersion);
       } else {
         others++;
@@ -77,14 +77,6 @@ public final class UpgradeOrderFormatter {
     return new UpgradeOrderFormatter(nativeNodes).page(others);
   }
 
-  /** That release reports no feature level, but has plugin entries that Docker Engine lacks. */
-  private static boolean runsFirstRelease(JsonNode node) {
-    return node.at("/Description/Engine/Plugins")
-        .valueStream()
-        .anyMatch(plugin ->
-            plugin.path("Type").asText().equals("Runtime")
-                || plugin.path("Name").asText().equals("overlay-within-node"));
-  }
 
   private String page(int others) {
     TerminalTextBuilder terminalTextBuilder = new TerminalTextBuilder();

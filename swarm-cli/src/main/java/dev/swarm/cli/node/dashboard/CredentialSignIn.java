@@ -57,7 +57,7 @@ final class CredentialSignIn {
     }
     Map<String, String> headers = UserCertificateHeader.of(certificate);
     try (ApiClient api = new ApiClient(daemon)) {
-      // An older daemon, which would ignore the header, lacks this route.
+      // Docker Engine, which would ignore the header, lacks this route.
       JsonNode user = api.get(RequestTarget.of("swarm", "whoami"), browser.addTo(headers));
       SignInAudit.DASHBOARD.succeeded(user.path("Name").asText(), browser.address());
       return headers;

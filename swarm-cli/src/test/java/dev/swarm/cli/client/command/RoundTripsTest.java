@@ -29,7 +29,7 @@ final class RoundTripsTest {
     String deploy = "{'Deployment':{'Stack':'app'},'Progress':{'State':'done'}}";
     return FakeDaemon.ok(
         switch (request.replaceFirst("\\?.*", "")) {
-          case "GET /swarm" -> "{'FeatureLevel':10}";
+          case "GET /swarm" -> "{'FeatureLevel':11}";
           case "GET /nodes" -> "[]";
           case "GET /services" -> "[" + service("a") + "," + service("b") + "]";
           case "GET /tasks" -> "[" + task("a") + "," + task("b") + "]";

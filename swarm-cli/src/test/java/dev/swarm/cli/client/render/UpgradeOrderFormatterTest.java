@@ -1,7 +1,6 @@
 package dev.swarm.cli.client.render;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -104,14 +103,4 @@ class UpgradeOrderFormatterTest {
     return page.replaceAll(" {2,}", "  ");
   }
 
-  @Test
-  void workerOfTheFirstReleaseIsListed() {
-    ObjectNode old = node("old", "", 0, "ready");
-    old.withArray("/Description/Engine/Plugins")
-        .addObject()
-        .put("Type", "Network")
-        .put("Name", "overlay-within-node");
-    String text = text(manager(node("m1", "0.9.0", 4, "ready"), "reachable", true), old);
-    assertTrue(text.contains("Upgrade old next"), text);
-  }
 }

@@ -30,7 +30,7 @@ class SettingsRemedyTest extends NodeRemedyScenario {
             .setFeatureLevelMax(level)
             .getSpecBuilder()
             .getAnnotationsBuilder()
-            .putLabels(UpgradePin.LABEL, new UpgradePin("0.3.0", level, 0).labelValue()));
+            .putLabels(UpgradePin.LABEL, new UpgradePin("0.4.0", level, 0).labelValue()));
 
     repair(Remedy::run);
 

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.json.ClusterVolumeJsonMappings;
-import dev.swarm.core.feature.internal.ClusterFeature;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.node.client.ClusterVolumes;
 import dev.swarm.node.client.Specs;
 import dev.swarm.node.client.SwarmClient;
@@ -95,9 +95,6 @@ class ClusterVolumeRoutesTest {
     assertTrue(exchange("GET /volumes", 200).contains("cannot list cluster volumes"));
     assertEquals(503, api.client.get("/volumes/data?cluster=1").status());
     assertTrue(exchange("DELETE /volumes/data?force=1", 404).startsWith("HTTP/1.1 503"));
-
-    api.leader.listsVolumes = Status.UNIMPLEMENTED;
-    assertTrue(exchange("GET /volumes", 200).contains("200 Engine"));
   }
 
   @Test
@@ -126,7 +123,7 @@ class ClusterVolumeRoutesTest {
 
     api.leader.cluster =
         api.leader.cluster.toBuilder()
-            .setFeatureLevel(ClusterFeature.CLUSTER_VOLUMES.level())
+            .setFeatureLevel(FeatureLevel.MINIMUM)
             .build();
     assertTrue(volumes.create(logs, limit).hasVolumeInfo());
     var refused = Specs.clusterVolume("big", "disks").option("refuse", "quota exceeded");

@@ -231,12 +231,12 @@ class ReadOnlySocketServerTest {
   }
 
   @Test
-  void olderManagersGiveAClearError() throws IOException {
-    try (FakeLeader older = new FakeLeader("older-" + socket.socket())) {
-      managers = older.channel();
+  void dockersManagersGiveAClearError() throws IOException {
+    try (FakeLeader docker = new FakeLeader("docker-" + socket.socket())) {
+      managers = docker.channel();
       for (String path : List.of("/services", "/events")) {
         String message = socket.get(path).message();
-        assertTrue(message.endsWith("feature level 7; upgrade all managers"), message);
+        assertTrue(message.endsWith("run Docker Engine's swarm mode"), message);
       }
     }
   }

@@ -5,9 +5,9 @@ import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.KeyReader;
+import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.json.BackupJsonMappings;
 import dev.swarm.cli.terminal.Flag;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.spec.DefaultImage;
 import dev.swarm.core.spec.Durations;
@@ -116,7 +116,7 @@ public final class BackupEnableCommand {
     if (!flags.has("recovery-file")) {
       throw UsageError.conflict("'swarm backup enable' requires --recovery-file");
     }
-    BackupSettings.Builder settings = settings(context, flags).setRepository(operands.getFirst());
+    BackupSettings.Builder settings = settings(flags).setRepository(operands.getFirst());
     if (settings.getRepository().isEmpty()) {
       throw UsageError.conflict("'swarm backup enable' requires a repository");
     }
@@ -133,7 +133,7 @@ public final class BackupEnableCommand {
     if (flags.has("force") && !flags.has("repository")) {
       throw UsageError.conflict("--force requires --repository");
     }
-    BackupSettings.Builder settings = settings(context, flags);
+    BackupSettings.Builder settings = settings(flags);
     if (flags.on("s3-keys")) {
       BackupCredentials keys = S3Variables.read(context);
       if (keys.getS3AccessKeyId().isEmpty() || keys.getS3SecretAccessKey().isEmpty()) {
@@ -148,10 +148,6 @@ public final class BackupEnableCommand {
             || !settings.getCredentials().equals(BackupCredentials.getDefaultInstance()))) {
       throw UsageError.conflict(
           "a restore needs the new address, credentials or image too: specify --recovery-file");
-    }
-    context.require(ClusterFeature.BACKUP_SETTINGS);
-    if (flags.has("repository")) {
-      context.require(ClusterFeature.REPOSITORY_IDS);
     }
     EnableBackupsRequest.Builder request =
         EnableBackupsRequest.newBuilder()
@@ -173,7 +169,7 @@ public final class BackupEnableCommand {
         context
             .api()
             .post(
-                RepositoryBackupCommands.target(context, "enable"),
+                RequestTarget.of("swarm", "backups", "enable"),
                 BackupJsonMappings.ENABLE.write(request)));
   }
 
@@ -227,15 +223,13 @@ public final class BackupEnableCommand {
     return flags.has(name) ? read(Path.of(flags.text(name))) : "";
   }
 
-  private static BackupSettings.Builder settings(CommandContext context, ParsedFlags flags)
-      throws IOException {
+  private static BackupSettings.Builder settings(ParsedFlags flags) throws IOException {
     BackupSettings.Builder settings =
         BackupSettings.newBuilder()
             .setSchedule(flags.text("schedule"))
             .setTimeZone(flags.text("time-zone"))
             .setImage(flags.text("image"));
     if (flags.has("project-paths")) {
-      context.require(ClusterFeature.PATH_BACKUPS);
       settings.setProjectPaths(flags.on("project-paths"));
     }
     flags.value("keep-daily", BackupEnableCommand::count).ifPresent(settings::setKeepDaily);

@@ -8,14 +8,12 @@ import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.service.ServiceLogFormatter;
 import dev.swarm.cli.client.render.BackupFormatter;
 import dev.swarm.cli.client.render.InspectOutputFormatter;
-import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.json.BackupJsonMappings;
 import dev.swarm.cli.json.RecordJson;
 import dev.swarm.cli.json.SwarmBodies.BackupsFrom;
 import dev.swarm.cli.terminal.Flag;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.v1.RestoreVolumeRequest;
 import dev.swarm.v1.RunBackupRequest;
 import java.io.IOException;
@@ -38,12 +36,6 @@ public final class RepositoryBackupCommands {
 
   private RepositoryBackupCommands() {}
 
-  static RequestTarget target(CommandContext context, String operation) throws IOException {
-    context.require(ClusterFeature.BACKUPS);
-    return operation.isEmpty()
-        ? RequestTarget.of("swarm", "backups")
-        : RequestTarget.of("swarm", "backups", operation);
-  }
 
   /** Returns the value of {@link #AT}, in seconds since 1970. */
   static Optional<String> at(CommandContext context, ParsedFlags flags) {
@@ -71,7 +63,7 @@ public final class RepositoryBackupCommands {
                   .setVerifyAll(flags.on("verify-all"))
                   .addAllForgetVolumes(flags.all("forget"))
                   .build();
-          return follow(context, target(context, "run"), BackupJsonMappings.RUN.write(request));
+          return follow(context, RequestTarget.of("swarm", "backups", "run"), BackupJsonMappings.RUN.write(request));
         });
   }
 
@@ -120,8 +112,7 @@ public final class RepositoryBackupCommands {
           context,
           flags,
           file ->
-              readRepository(
-                  context,
+              context.api().postWithoutTimeout(
                   RequestTarget.of("swarm", "backups", "from"),
                   RecordJson.write(new BackupsFrom(file, at(context, flags), volume))));
     }
@@ -129,23 +120,10 @@ public final class RepositoryBackupCommands {
     if (flags.has("at")) {
       throw UsageError.conflict("--at requires --from");
     }
-    RequestTarget target = target(context, "");
+    RequestTarget target = RequestTarget.of("swarm", "backups");
     return context.api().get(volume.isEmpty() ? target : target.with("volume", volume));
   }
 
-  /** Sends a request with a recovery file. Outside a swarm, no feature level shows support. */
-  static JsonNode readRepository(CommandContext context, RequestTarget target, JsonNode request)
-      throws IOException {
-    try {
-      return context.api().postWithoutTimeout(target, request);
-    } catch (DaemonErrorException e) {
-      if (e.status() == 404) {
-        throw new IOException(
-            "cannot read the repository: this command requires a newer Swarm daemon", e);
-      }
-      throw e;
-    }
-  }
 
   public static Command disable() {
     return Command.of(
@@ -156,7 +134,7 @@ public final class RepositoryBackupCommands {
         "Stop taking backups, and forget the repository's credentials",
         List.of(),
         (context, _, _) -> {
-          context.api().post(target(context, "disable"), null);
+          context.api().post(RequestTarget.of("swarm", "backups", "disable"), null);
           context.line(
               "Backups are disabled. The repository is unchanged, and its recovery file still"
                   + " works.");
@@ -186,7 +164,6 @@ public final class RepositoryBackupCommands {
           if (operands.isEmpty() != flags.has("stack")) {
             throw UsageError.conflict("'swarm volume restore' requires either volumes or --stack");
           }
-          context.require(ClusterFeature.BACKUPS, "restore a volume");
           RestoreVolumeRequest.Builder request =
               RestoreVolumeRequest.newBuilder()
                   .setNewName(flags.text("as"))
@@ -198,7 +175,6 @@ public final class RepositoryBackupCommands {
           if (operands.size() == 1) {
             target = RequestTarget.of("swarm", "volumes", operands.getFirst(), "restore");
           } else {
-            context.require(ClusterFeature.GROUP_RESTORES);
             target = RequestTarget.of("swarm", "backups", "restore");
             request.addAllNames(operands).setStack(flags.text("stack"));
           }

@@ -58,8 +58,7 @@ final class RepositoryRestore {
             flags.text("advertise-addr"),
             flags.text("data-path-addr"));
     context.line("Reading the swarm's state from the repository.");
-    return RepositoryBackupCommands.readRepository(
-            context,
+    return context.api().postWithoutTimeout(
             RequestTarget.of("swarm", "restore", flags.on("drill") ? "drill" : "from"),
             RecordJson.write(request))
         .asText();

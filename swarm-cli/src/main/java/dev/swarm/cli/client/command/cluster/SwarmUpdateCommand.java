@@ -183,14 +183,14 @@ public final class SwarmUpdateCommand {
     }
     if (parsedFlags.has("reschedule-after")
         && !parsedFlags.text("reschedule-after").equals("default")) {
-      commandContext.require(ClusterFeature.DEFAULT_RESCHEDULE_DELAY);
+      commandContext.requireNativeManagers("set a default for --reschedule-after");
     }
     if (SwarmSpecFlags.dataPathEncryption(parsedFlags).isPresent()) {
       commandContext.require(ClusterFeature.DATA_PATH_ENCRYPTION);
     }
     Map<Setting, String> pruning = imagePruning(parsedFlags);
     if (!pruning.values().stream().allMatch("off"::equals)) {
-      commandContext.require(ClusterFeature.IMAGE_PRUNING);
+      commandContext.requireNativeManagers("limit images or logs");
     }
     List<String> dismissed = parsedFlags.values("dismiss-advice", SwarmUpdateCommand::advice);
     List<String> restored = parsedFlags.values("restore-advice", SwarmUpdateCommand::advice);

@@ -15,7 +15,6 @@ import dev.swarm.cli.json.SwarmBodies.ExecOptions;
 import dev.swarm.cli.json.SwarmBodies.ExecSelection;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.cli.terminal.Terminal;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.wire.ExecWait;
 import java.io.IOException;
 import java.io.InputStream;
@@ -101,9 +100,7 @@ public final class ExecClient {
    */
   public int runInNewestVersion(String target, List<String> command) {
     try {
-      return context.featureLevel() < ClusterFeature.EXEC_OPTIONS.level()
-          ? run(target, command)
-          : relay(awaitNewestVersion(target, command), context.clientEnvironment().in());
+      return relay(awaitNewestVersion(target, command), context.clientEnvironment().in());
     } catch (IOException e) {
       CommandContext.report(context.err(), e);
       return NOT_RUN;
@@ -155,11 +152,6 @@ public final class ExecClient {
 
   private UpgradedConnection open(String target, List<String> command, ExecSelection selection)
       throws IOException {
-    if (!options.equals(NO_OPTIONS)) {
-      // An older daemon would ignore the fields.
-      context.require(
-          ClusterFeature.EXEC_OPTIONS, "exec with --detach, --env, --user or --workdir");
-    }
     Optional<List<Long>> console = Optional.empty();
     if (tty) {
       Terminal.Size size = Terminal.current().size();

@@ -12,6 +12,7 @@ import dev.swarm.cli.json.RecordJson;
 import dev.swarm.cli.json.SwarmBodies;
 import dev.swarm.cli.terminal.Sleeper;
 import dev.swarm.core.feature.internal.ClusterFeature;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.text.InvalidValueException;
 import dev.swarm.core.text.Printable;
@@ -113,6 +114,24 @@ public final class CommandContext {
     return api.get(RequestTarget.of("swarm"));
   }
 
+  /**
+   * Rejects a request that Docker's managers would accept without its extension.
+   *
+   * @param operation completes the word "cannot"
+   */
+  public void requireNativeManagers(String operation) throws IOException {
+    if (!hasNativeManagers()) {
+      throw new IOException(
+          "cannot %s: that requires managers that run Swarm 0.4.0 or later; adopt or upgrade the swarm"
+              .formatted(operation));
+    }
+  }
+
+  /** False for Docker's managers, and for a swarm below the minimum feature level. */
+  public boolean hasNativeManagers() throws IOException {
+    return hasLevel(FeatureLevel.MINIMUM);
+  }
+
   /** Rejects a request that a leader of an older version would accept without its new part. */
   public void require(ClusterFeature feature) throws IOException {
     if (!has(feature)) {
@@ -127,9 +146,13 @@ public final class CommandContext {
     }
   }
 
-  /** Asks the daemon only if no earlier response has shown the level, which never decreases. */
   public boolean has(ClusterFeature feature) throws IOException {
-    return feature.isIn(knownFeatureLevel) || feature.isIn(featureLevel());
+    return hasLevel(feature.level());
+  }
+
+  /** Asks the daemon only if no earlier response has shown the level, which never decreases. */
+  private boolean hasLevel(int level) throws IOException {
+    return knownFeatureLevel >= level || featureLevel() >= level;
   }
 
   /** Returns the swarm's feature level, which is 0 for Docker's managers. */

@@ -8,7 +8,6 @@ import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.render.ImageFormatter;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.terminal.Flag;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import java.io.IOException;
 import java.util.List;
 
@@ -80,7 +79,6 @@ public final class ImageCommands {
     if (flags.has("node")) {
       throw UsageError.conflict("--pushed and --node cannot be combined");
     }
-    context.require(ClusterFeature.PUSHED_IMAGES, "list pushed images");
     context.print(
         ImageFormatter.pushed(
             context.api().get(RequestTarget.of("swarm", "images", "pushed")).path("Images"),
@@ -90,7 +88,6 @@ public final class ImageCommands {
 
   private static int removePushed(CommandContext context, ParsedFlags flags, List<String> operands)
       throws IOException {
-    context.require(ClusterFeature.PUSHED_IMAGES, "remove a pushed image");
     RequestTarget target =
         RequestTarget.of("swarm", "images", "pushed", "remove").with("stack", flags.text("stack"));
     return context.forEach(

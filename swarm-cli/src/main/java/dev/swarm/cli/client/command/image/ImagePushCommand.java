@@ -11,7 +11,6 @@ import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.json.NodeJsonMappings;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.compose.ProjectPlatforms;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.wire.FromWire;
 import dev.swarm.host.image.ImagePush;
@@ -55,8 +54,6 @@ public final class ImagePushCommand {
         flags.has("input")
             ? ImageSource.archive(Path.of(flags.text("input")))
             : ImageSource.docker(name, context.clientEnvironment().environment());
-    context.api().prefetch(List.of(RequestTarget.of("swarm"), RequestTarget.of("nodes")));
-    context.require(ClusterFeature.PUSHED_IMAGES);
     source = ProjectPlatforms.ofMost(nodes(context)).map(source::preferring).orElse(source);
     context.line(
         push(

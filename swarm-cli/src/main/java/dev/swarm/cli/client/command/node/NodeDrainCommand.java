@@ -13,7 +13,6 @@ import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.json.ApiTimeFormatter;
 import dev.swarm.cli.json.DrainJsonMappings;
 import dev.swarm.cli.terminal.Flag;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.progress.DrainProgress;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.text.DurationParser;
@@ -70,9 +69,6 @@ public final class NodeDrainCommand {
     String format = flags.text("format");
     if (!format.isEmpty() && !format.equals("json")) {
       var _ = OutputTemplate.parse(format); // an invalid template must fail before the drain starts
-    }
-    if (request.getMoveVolumes()) {
-      context.require(ClusterFeature.VOLUMES, "move volumes");
     }
     RequestTarget target = NodeDrainWatcher.target(context.nodeReference(operands.getFirst()));
     JsonNode status =

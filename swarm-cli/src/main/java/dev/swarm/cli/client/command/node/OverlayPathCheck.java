@@ -67,11 +67,10 @@ final class OverlayPathCheck {
     return namesOf("unconfirmed").isEmpty();
   }
 
-  /** An older manager does not report the paths. */
   private String namesOf(String status) {
     return nodes
         .valueStream()
-        .filter(node -> node.path("Paths").asText("unchecked").equals(status))
+        .filter(node -> node.path("Paths").asText().equals(status))
         .map(node -> Printable.of(node.path("Name").asText()))
         .collect(Collectors.joining(", "));
   }

@@ -6,7 +6,6 @@ import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.context.SshLogin;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.json.VolumeJsonMappings;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.setup.SwarmFacts;
 import dev.swarm.core.spec.DataPathEncryption;
@@ -54,7 +53,7 @@ final class SwarmFactsReader {
   }
 
   private static List<String> volumes(CommandContext manager, String nodeId) throws IOException {
-    if (!manager.has(ClusterFeature.DEPLOYS)) {
+    if (!manager.hasNativeManagers()) {
       return List.of();
     }
     JsonNode listing = manager.api().get(RequestTarget.of("swarm", "volumes").with("node", nodeId));
@@ -70,9 +69,6 @@ final class SwarmFactsReader {
 
   private static Stream<String> savedPaths(CommandContext manager, String nodeId)
       throws IOException {
-    if (!manager.has(ClusterFeature.PATH_BACKUPS)) {
-      return Stream.empty();
-    }
     return manager
         .api()
         .get(RequestTarget.of("swarm", "backups"))

@@ -39,9 +39,7 @@ public final class ServiceCreateCommand {
     ServiceSpec.Builder spec =
         ServiceSpecBuilder.of(
             parsedFlags, operands, environment, new ApiObjectIdResolver(commandContext.api()));
-    PortHostIpSupportValidator.require(commandContext, spec.build());
-    SecretVariableSupportValidator.require(commandContext, spec.build());
-    LabelSupportValidator.require(commandContext, spec.build(), ServiceSpec.getDefaultInstance());
+    SpecSupportValidator.require(commandContext, spec.build(), ServiceSpec.getDefaultInstance());
     Map<String, String> headers =
         parsedFlags.on("with-registry-auth")
             ? RegistryAuthHeaderBuilder.header(operands.getFirst(), environment)

@@ -9,7 +9,6 @@ import dev.swarm.cli.json.ApiViews.TaskView;
 import dev.swarm.cli.json.RecordJson;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.docker.LogFrame;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -147,7 +146,7 @@ public final class ServiceLogPrinter {
       requestTarget = requestTarget.with("follow", "1");
     }
     if (parsedFlags.on("access")) {
-      commandContext.require(ClusterFeature.ACCESS_LOGS);
+      commandContext.requireNativeManagers("read an access log");
       requestTarget = requestTarget.with("access", "1");
     }
     if (!selected.isEmpty()) {

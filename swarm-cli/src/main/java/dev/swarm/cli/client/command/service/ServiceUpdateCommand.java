@@ -60,9 +60,7 @@ public final class ServiceUpdateCommand {
               ServiceSpec before = spec.build();
               ServiceSpecUpdater.apply(
                   parsedFlags, spec, environment, new ApiObjectIdResolver(commandContext.api()));
-              PortHostIpSupportValidator.require(commandContext, spec.build());
-              SecretVariableSupportValidator.require(commandContext, spec.build());
-              LabelSupportValidator.require(commandContext, spec.build(), before);
+              SpecSupportValidator.require(commandContext, spec.build(), before);
               warnings.clear();
               if (parsedFlags.has("image") && !parsedFlags.on("no-resolve-image")) {
                 ImageDigestResolver.pin(commandContext, spec, parsedFlags.on("with-registry-auth"))

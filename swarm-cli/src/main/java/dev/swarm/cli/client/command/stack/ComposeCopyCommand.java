@@ -85,7 +85,7 @@ public final class ComposeCopyCommand {
     List<String> slots =
         TaskJsonMappings.TASK
             .readResponses(
-                Task.class, compose.tasks(stack, compose.services(stack, List.of(service)), true))
+                Task.class, compose.tasks(stack, compose.services(stack, List.of(service))))
             .stream()
             .filter(ComposeCopyCommand::occupiesSlot)
             .map(task -> target + "." + (task.getSlot() == 0 ? task.getNodeId() : task.getSlot()))

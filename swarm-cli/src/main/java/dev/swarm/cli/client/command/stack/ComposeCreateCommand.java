@@ -10,7 +10,6 @@ import dev.swarm.compose.ComposeFile;
 import dev.swarm.compose.ProjectDeploy;
 import dev.swarm.compose.ProjectStops;
 import dev.swarm.core.deploy.StackNamespace;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.text.Printable;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.StackService;
@@ -59,7 +58,7 @@ public final class ComposeCreateCommand {
     String stack = ComposeInvocation.nameOf(file);
     RemoteProjectCluster cluster = new RemoteProjectCluster(context, stack, flags, false);
     cluster.prefetch();
-    context.require(ClusterFeature.COMPOSE_PROJECTS);
+    context.requireNativeManagers("deploy a Compose project");
     ProjectDeploy deploy =
         new ProjectDeploy(
             file,

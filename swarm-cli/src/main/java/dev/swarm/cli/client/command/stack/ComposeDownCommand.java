@@ -11,7 +11,6 @@ import dev.swarm.compose.ComposeFile;
 import dev.swarm.compose.ProjectCopies;
 import dev.swarm.compose.ProjectOutline;
 import dev.swarm.core.deploy.StackNamespace;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.host.internal.HeldNameRelease;
 import dev.swarm.v1.ProjectDirectory;
 import dev.swarm.v1.UpdateProjectRequest;
@@ -58,7 +57,7 @@ public final class ComposeDownCommand {
       if (!names.isEmpty()) {
         throw UsageError.conflict("--forget applies to the whole project; omit the services");
       }
-      context.require(ClusterFeature.PROJECT_STATE, "use --forget");
+      context.requireNativeManagers("use --forget");
     }
     // The file says which volumes may be deleted.
     DeployedProject project =

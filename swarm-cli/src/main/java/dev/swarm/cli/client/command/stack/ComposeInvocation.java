@@ -8,7 +8,6 @@ import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.OptimisticSpecUpdater;
 import dev.swarm.cli.client.command.service.ServiceWaiter;
-import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.json.ApiViews.Named;
@@ -275,13 +274,13 @@ public record ComposeInvocation(CommandContext context, ParsedFlags flags, Input
     return service.getSpec().getAnnotations().getName();
   }
 
-  /** Returns the tasks of the services, with or without those that are marked for shutdown. */
-  JsonNode tasks(String stack, List<Service> services, boolean all) throws IOException {
+  /** Returns the tasks of the services, including those that are marked for shutdown. */
+  JsonNode tasks(String stack, List<Service> services) throws IOException {
     ObjectNode filters = Json.object();
     services.forEach(service -> CommandContext.filter(filters, "service", service.getId()));
     return services.isEmpty()
         ? Json.object().arrayNode()
-        : context.api().get(tasksTarget(stack, filters, all));
+        : context.api().get(tasksTarget(stack, filters, true));
   }
 
   RequestTarget tasksTarget(String stack, ObjectNode filters, boolean all) {
@@ -302,22 +301,8 @@ public record ComposeInvocation(CommandContext context, ParsedFlags flags, Input
 
   void setStopTimeout(List<Service> services, long seconds) throws IOException {
     for (Service service : services) {
-      try {
-        context.warn(
-            context
-                .api()
-                .post(
-                    RequestTarget.of("services", service.getId(), "stop-timeout")
-                        .with("t", Long.toString(seconds)),
-                    null));
-      } catch (DaemonErrorException e) {
-        throw e.isUnsupported()
-            ? new IOException(
-                "cannot override stop_grace_period: the managers run an older version; upgrade"
-                    + " them",
-                e)
-            : e;
-      }
+      RequestTarget target = RequestTarget.of("services", service.getId(), "stop-timeout");
+      context.warn(context.api().post(target.with("t", Long.toString(seconds)), null));
     }
   }
 

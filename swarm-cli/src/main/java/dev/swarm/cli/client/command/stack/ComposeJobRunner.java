@@ -16,7 +16,6 @@ import dev.swarm.cli.json.ServiceJsonMappings;
 import dev.swarm.cli.terminal.Terminal;
 import dev.swarm.compose.JobMounts;
 import dev.swarm.compose.ProjectJob;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.ClusterVolume;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.WireMarker;
@@ -71,9 +70,6 @@ record ComposeJobRunner(
     if (!typed && !client.hasTerminal() && piped.endsEmptyWithin(EMPTY_INPUT_WAIT)) {
       return runLogged(false, piped);
     }
-    if (context.featureLevel() < ClusterFeature.EXEC_OPTIONS.level()) {
-      return runUnattached("a manager runs an older version", typed, piped);
-    }
     List<Node> unable =
         nodes.stream()
             .filter(node -> !ExecLabels.isSupportedBy(node.description().getEngine()))
@@ -92,8 +88,7 @@ record ComposeJobRunner(
         job.remove();
       }
     }
-    return runUnattached(
-        "no suitable node has a current Swarm daemon without --no-exec", typed, piped);
+    return runUnattached(typed, piped);
   }
 
   private ServiceSpec attached(ExecClient client) {
@@ -147,7 +142,8 @@ record ComposeJobRunner(
   }
 
   /** A script's input is often a terminal or an idle pipe, although its command reads nothing. */
-  private int runUnattached(String cause, boolean typed, PeekedInput piped) throws IOException {
+  private int runUnattached(boolean typed, PeekedInput piped) throws IOException {
+    String cause = "no suitable node has a current Swarm daemon without --no-exec";
     boolean empty = !typed && piped.endsEmptyWithin(IDLE_INPUT_WAIT);
     if (piped.hasData() || flags.on("interactive") || flags.on("tty")) {
       context.warn(

@@ -14,7 +14,6 @@ import dev.swarm.compose.ProjectDeploy;
 import dev.swarm.compose.ProjectJob;
 import dev.swarm.compose.ProjectMode;
 import dev.swarm.core.deploy.StackNamespace;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.text.Printable;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.DeployStep;
@@ -172,7 +171,7 @@ public final class ComposeRunCommand {
     ParsedFlags flags = compose.flags();
     String stack = ComposeInvocation.nameOf(file);
     String name = new StackNamespace(stack).scope(service);
-    context.require(ClusterFeature.COMPOSE_PROJECTS);
+    context.requireNativeManagers("deploy a Compose project");
     if (!flags.on("no-deps")) {
       // The plan must keep the images that the running deploy brings.
       awaitRunningDeploy(context, stack);

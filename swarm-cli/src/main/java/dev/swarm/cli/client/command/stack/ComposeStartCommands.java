@@ -7,9 +7,7 @@ import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.json.TaskMoveJsonMappings;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.compose.ProjectOptions;
-import dev.swarm.compose.ProjectStops;
 import dev.swarm.compose.internal.ProjectStart;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.v1.ApplyDataRequest;
 import dev.swarm.v1.ApplyDataResponse;
 import dev.swarm.v1.MovePlan;
@@ -132,9 +130,6 @@ public final class ComposeStartCommands {
 
     @Override
     public Optional<ServiceWaiter.Watched> startExited(Service service) throws IOException {
-      if (compose.context().featureLevel() < ClusterFeature.START_EXITED.level()) {
-        return replaceIfIncomplete(service);
-      }
       RequestTarget target =
           RequestTarget.of("services", service.getId(), "restart").with("exited", "true");
       if (TaskMoveJsonMappings.PLAN
@@ -147,17 +142,6 @@ public final class ComposeStartCommands {
       return Optional.of(unchanged(service));
     }
 
-    /** Older managers can only replace all tasks. */
-    private Optional<ServiceWaiter.Watched> replaceIfIncomplete(Service service)
-        throws IOException {
-      if (compose.tasks(project.stack(), List.of(service), false).size()
-          >= Math.max(1, service.getSpec().getReplicated().getReplicas())) {
-        return Optional.empty();
-      }
-      ServiceWaiter.Watched changed = compose.edit(service, ProjectStops::start);
-      project.report(service, "starting");
-      return Optional.of(changed);
-    }
 
     /** Waits for the present spec, even if a rollback has restored it. */
     @Override

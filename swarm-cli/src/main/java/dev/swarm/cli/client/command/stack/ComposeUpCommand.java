@@ -14,8 +14,6 @@ import dev.swarm.compose.ProjectDeploy;
 import dev.swarm.compose.ProjectMode;
 import dev.swarm.compose.ProjectOptions;
 import dev.swarm.core.deploy.DeployRequests;
-import dev.swarm.core.feature.internal.ClusterFeature;
-import dev.swarm.core.spec.Durations;
 import dev.swarm.core.text.NumberParser;
 import dev.swarm.core.text.Printable;
 import dev.swarm.v1.DeployRequest;
@@ -151,7 +149,7 @@ public final class ComposeUpCommand {
     RemoteProjectCluster cluster =
         new RemoteProjectCluster(context, stack, flags, flags.on("verbose"));
     cluster.prefetch();
-    context.require(ClusterFeature.COMPOSE_PROJECTS);
+    context.requireNativeManagers("deploy a Compose project");
     ProjectDeploy deploy =
         new ProjectDeploy(
             file,
@@ -184,13 +182,8 @@ public final class ComposeUpCommand {
     DeployWatcher watcher =
         new DeployWatcher(context, flags.on("quiet"), flags.on("detach"), !flags.on("verbose"));
     if (flags.on("wait") && !request.getRollbackOnFailure()) {
-      if (context.has(ClusterFeature.HEALTHY_GOAL)) {
-        request = DeployRequests.untilHealthy(request);
-      }
-      // Otherwise the timeout could fail the deploy after this command has reported success.
-      if (request.getTimeoutUntilHealthy() || Durations.toJava(request.getTimeout()).isZero()) {
-        watcher.stopWhenHealthy();
-      }
+      request = DeployRequests.untilHealthy(request);
+      watcher.stopWhenHealthy();
     }
     return StackDeployCommand.deploy(context, request, prompt, watcher, warnings::add);
   }

@@ -59,7 +59,7 @@ record DeployedProject(
 
   /** Includes the tasks that have ended. */
   List<Task> tasks(List<Service> selected) throws IOException {
-    return TaskJsonMappings.TASK.readResponses(Task.class, compose.tasks(stack, selected, true));
+    return TaskJsonMappings.TASK.readResponses(Task.class, compose.tasks(stack, selected));
   }
 
   RemoteProjectCluster cluster() {

@@ -8,7 +8,6 @@ import dev.swarm.cli.client.command.framework.ConfirmationPrompt;
 import dev.swarm.cli.client.command.framework.DataPrompt;
 import dev.swarm.cli.client.command.framework.ProgressDisplay;
 import dev.swarm.cli.client.command.image.ImagePushCommand;
-import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestBody;
 import dev.swarm.cli.http.RequestTarget;
@@ -122,7 +121,6 @@ sealed class RemoteProjectCluster implements ProjectCluster permits RemoteTakeov
   public ByteString sync(SyncVolumeRequest request, InputStream data) throws IOException {
     RequestTarget target =
         RequestTarget.of("swarm", "volumes", request.getVolume().getName(), "sync");
-    try {
       JsonNode reply =
           context
               .api()
@@ -132,11 +130,6 @@ sealed class RemoteProjectCluster implements ProjectCluster permits RemoteTakeov
                       : target,
                   RequestBody.chunked("application/octet-stream", data));
       return ByteString.copyFrom(Base64.getDecoder().decode(reply.path("Result").asText()));
-    } catch (DaemonErrorException e) {
-      throw (e.notFound() ? e.isUnknownRoute() : e.isUnsupported())
-          ? new IOException("the managers run an older version; upgrade them", e)
-          : e;
-    }
   }
 
   @Override

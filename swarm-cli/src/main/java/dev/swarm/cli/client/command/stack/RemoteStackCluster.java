@@ -53,8 +53,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Applies a deploy's steps with one request each, for Docker Engine managers and for swarms below
- * feature level 7.
+ * Applies a deploy's steps with one request each, for Docker Engine managers and for stacks
+ * above the size limit.
  */
 class RemoteStackCluster implements StackCluster {
   final CommandContext context;

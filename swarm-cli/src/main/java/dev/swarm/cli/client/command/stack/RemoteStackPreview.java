@@ -1,9 +1,7 @@
 package dev.swarm.cli.client.command.stack;
 
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.cli.client.command.service.LabelSupportValidator;
-import dev.swarm.cli.client.command.service.PortHostIpSupportValidator;
-import dev.swarm.cli.client.command.service.SecretVariableSupportValidator;
+import dev.swarm.cli.client.command.service.SpecSupportValidator;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.plan.Rejection;
@@ -91,9 +89,7 @@ final class RemoteStackPreview extends RemoteStackCluster {
   public Service update(Service old, ServiceSpec spec) throws RejectedException {
     Service next =
         StackRequests.orRejected(() -> {
-          PortHostIpSupportValidator.require(context, spec);
-          SecretVariableSupportValidator.require(context, spec);
-          LabelSupportValidator.require(context, spec, old.spec());
+          SpecSupportValidator.require(context, spec, old.spec());
           return old.withSpec(spec, Endpoint.getDefaultInstance(), 0, Optional.empty());
         });
     changes.addServices(spec);

@@ -41,7 +41,7 @@ public final class StackHistoryCommand {
                     .api()
                     .get(new StackRequests(commandContext, stack.name()).revisions()))
             .orElseThrow(
-                () -> new IOException("this swarm keeps no stack revisions: upgrade all managers"));
+                () -> new IOException("this swarm keeps no stack revisions: its managers run Docker Engine's swarm mode"));
     if (revisions.isEmpty()) {
       throw new IOException(
           "stack " + stack.name() + " has no revisions: 'swarm stack deploy' records them");

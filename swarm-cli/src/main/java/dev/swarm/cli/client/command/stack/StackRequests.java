@@ -49,25 +49,22 @@ record StackRequests(CommandContext context, String stack) {
 
   private void requireFeatures(DeployRequest request) throws IOException {
     if (request.getMoveVolumes()) {
-      context.require(ClusterFeature.VOLUME_MARKS);
+      context.requireNativeManagers("use --move-volumes");
     }
     if (request.getLeaveVolumes()) {
       context.require(ClusterFeature.DATA_SAFETY, LeaveVolumes.OPERATION);
     }
     if (request.getSpec().getServicesList().stream()
         .anyMatch(one -> RouteOption.anyIn(one.getSpec()))) {
-      context.require(ClusterFeature.ROUTE_OPTIONS);
+      context.requireNativeManagers("set route options");
     }
     if (request.getSpec().getVolumesCount() > 0) {
-      context.require(ClusterFeature.CLUSTER_VOLUMES, "deploy cluster volumes");
+      context.requireNativeManagers("deploy cluster volumes");
     }
   }
 
   private Optional<JsonNode> postIfSupported(RequestTarget target, DeployRequest request)
       throws IOException {
-    if (request.getKeepCount() > 0 && !context.has(ClusterFeature.COMPOSE_PROJECTS)) {
-      return Optional.empty();
-    }
     Requests<JsonNode> post =
         () -> context.api().postIdempotent(target, DeployJsonMappings.REQUEST.write(request));
     try {

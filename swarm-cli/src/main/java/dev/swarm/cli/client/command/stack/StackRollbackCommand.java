@@ -16,7 +16,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
 
 /** Implements {@code swarm stack rollback}. */
@@ -53,13 +52,8 @@ public final class StackRollbackCommand {
                     requests.rollBack(
                         revision.orElse(0), parsedFlags.on("rerun-jobs"), timeout, target));
     Deployment deploy = DeployRun.awaiting(stack.name(), rollback, timeout);
-    DeployWatcher watcher = new DeployWatcher(commandContext, parsedFlags);
-    // Managers below feature level 7 store no deploy, so this client runs it.
-    return deploy.getId().isEmpty()
-        ? watcher.run(
-            deploy, RemoteStackCluster.of(commandContext, stack.name()), _ -> Optional.empty())
-        : watcher.follow(
-            DeployStatus.newBuilder().setDeployment(deploy).setSubmitted(true).build());
+    return new DeployWatcher(commandContext, parsedFlags)
+        .follow(DeployStatus.newBuilder().setDeployment(deploy).setSubmitted(true).build());
   }
 
   /** Parses the optional second operand. */

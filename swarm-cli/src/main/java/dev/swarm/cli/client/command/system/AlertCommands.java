@@ -9,7 +9,6 @@ import dev.swarm.cli.client.render.AlertTableFormatter;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.json.AlertJsonMappings;
 import dev.swarm.cli.terminal.Flag;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.text.DurationParser;
 import dev.swarm.v1.ReceiverSpec;
@@ -72,7 +71,7 @@ public final class AlertCommands {
     if (flags.on("heartbeat")) {
       spec.setFormat(ReceiverSpec.Format.HEARTBEAT);
     }
-    context.api().post(target(context), AlertJsonMappings.SPEC.write(spec.build()));
+    context.api().post(target(), AlertJsonMappings.SPEC.write(spec.build()));
     context.line(spec.getName());
     return 0;
   }
@@ -87,7 +86,7 @@ public final class AlertCommands {
         List.of(
             Flag.value("format", "string", "\"table\", \"json\" or a Go template for each line")),
         (context, flags, _) ->
-            print(context, context.api().get(target(context)), flags.text("format")));
+            print(context, context.api().get(target()), flags.text("format")));
   }
 
   public static Command rm() {
@@ -102,7 +101,7 @@ public final class AlertCommands {
             context.forEach(
                 operands,
                 name -> {
-                  context.api().delete(target(context, name));
+                  context.api().delete(target(name));
                   context.line(name);
                 }));
   }
@@ -116,7 +115,7 @@ public final class AlertCommands {
         "Send a test message from the leader",
         List.of(),
         (context, _, operands) -> {
-          context.api().post(target(context, operands.getFirst(), "test"), null);
+          context.api().post(target(operands.getFirst(), "test"), null);
           context.line(operands.getFirst() + " accepted the test message");
           return 0;
         });
@@ -147,7 +146,7 @@ public final class AlertCommands {
               context
                   .api()
                   .post(
-                      target(context, "silence"), AlertJsonMappings.SILENCE.write(request.build())),
+                      target("silence"), AlertJsonMappings.SILENCE.write(request.build())),
               "");
         });
   }
@@ -164,8 +163,7 @@ public final class AlertCommands {
         .map(Durations::toWire);
   }
 
-  private static RequestTarget target(CommandContext context, String... path) throws IOException {
-    context.require(ClusterFeature.ALERTS);
+  private static RequestTarget target(String... path) {
     return RequestTarget.of(
         Stream.concat(Stream.of("swarm", "alerts"), Stream.of(path)).toArray(String[]::new));
   }

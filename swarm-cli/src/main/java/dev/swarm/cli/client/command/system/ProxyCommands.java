@@ -10,7 +10,6 @@ import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.json.ProxyJsonMappings;
 import dev.swarm.cli.terminal.Flag;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.progress.DomainProgress;
 import dev.swarm.v1.ProxyStatus;
 import dev.swarm.v1.UpdateDomainRequest;
@@ -25,7 +24,6 @@ public final class ProxyCommands {
 
   static ProxyStatus post(CommandContext context, String operation, @Nullable JsonNode body)
       throws IOException {
-    context.require(ClusterFeature.PROXY);
     return ProxyJsonMappings.STATUS.readResponse(
         ProxyStatus.class, context.api().post(RequestTarget.of("swarm", "proxy", operation), body));
   }
@@ -98,7 +96,6 @@ public final class ProxyCommands {
         "List the domains, with their services and certificates",
         List.of(Flag.value("format", "string", "\"json\" or a Go template")),
         (context, flags, _) -> {
-          context.require(ClusterFeature.PROXY, "list the domains");
           JsonNode status = context.api().get(RequestTarget.of("swarm", "proxy"));
           context.print(
               switch (flags.text("format")) {

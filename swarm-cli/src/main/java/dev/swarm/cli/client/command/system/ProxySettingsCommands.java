@@ -8,7 +8,6 @@ import dev.swarm.cli.client.command.service.DomainWaiter;
 import dev.swarm.cli.client.command.service.ServiceWaiter;
 import dev.swarm.cli.json.ProxyJsonMappings;
 import dev.swarm.cli.terminal.Flag;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.spec.DefaultImage;
 import dev.swarm.core.text.TextDecoder;
 import dev.swarm.v1.DomainStatus;
@@ -59,10 +58,6 @@ public final class ProxySettingsCommands {
         "Serve the services' domains over HTTPS, and accept the CA's terms of service",
         FLAGS,
         (context, flags, _) -> {
-          if (flags.hasAny("health-path", "proxy-protocol", "trusted-proxies")
-              || flags.text("image").equals(DefaultImage.SETTING)) {
-            context.require(ClusterFeature.PROXY_SETTINGS);
-          }
           ProxyStatus status =
               ProxyCommands.post(
                   context, "enable", ProxyJsonMappings.SETTINGS.write(settings(flags)));
@@ -86,7 +81,6 @@ public final class ProxySettingsCommands {
         "Change some of the proxy's settings, and keep the others",
         Stream.concat(FLAGS.stream(), Stream.of(reset)).toList(),
         (context, flags, _) -> {
-          context.require(ClusterFeature.PROXY_SETTINGS, "update the proxy's settings");
           UpdateProxyRequest.Builder request =
               UpdateProxyRequest.newBuilder().setSettings(settings(flags));
           items(flags, "reset").forEach(name -> request.addResetSettings(name.replace('-', '_')));

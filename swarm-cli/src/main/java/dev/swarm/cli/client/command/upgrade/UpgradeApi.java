@@ -13,7 +13,6 @@ import dev.swarm.cli.json.ApiViews;
 import dev.swarm.cli.json.ClusterJsonMappings;
 import dev.swarm.cli.json.ServiceJsonMappings;
 import dev.swarm.cli.json.SwarmBodies;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.spec.OnDisconnect;
@@ -38,7 +37,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The requests of an upgrade. They use only what version 0.2.0 offers, and are retried, because the
+ * The requests of an upgrade. They use only what the previous release offers, and are retried, because the
  * manager that serves the client restarts too.
  */
 final class UpgradeApi {
@@ -128,13 +127,11 @@ final class UpgradeApi {
   }
 
   Operations operations() throws IOException {
-    return poller.retry(() -> {
-      int level = context.featureLevel();
-      return new Operations(
-          level >= ClusterFeature.BACKUPS.level() && isBackupRunning(),
-          find("swarm", "maintenance").path("State").asText().equals("running"),
-          level >= ClusterFeature.DEPLOYS.level() ? deployingStacks() : List.of());
-    });
+    return poller.retry(() ->
+        new Operations(
+            isBackupRunning(),
+            find("swarm", "maintenance").path("State").asText().equals("running"),
+            deployingStacks()));
   }
 
   private boolean isBackupRunning() throws IOException {

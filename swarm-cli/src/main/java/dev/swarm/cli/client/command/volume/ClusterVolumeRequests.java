@@ -7,7 +7,6 @@ import dev.swarm.cli.client.command.framework.ProgressDisplay;
 import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.json.ClusterVolumeJsonMappings;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.progress.internal.ClusterVolumeProgress;
 import dev.swarm.v1.Progress;
 import docker.swarmkit.v1.Volume;
@@ -30,7 +29,7 @@ public final class ClusterVolumeRequests {
 
   /** Like {@link #list}, without protobuf, which is slow to start. */
   static List<JsonNode> listJson(CommandContext context) throws IOException {
-    if (!context.has(ClusterFeature.CLUSTER_VOLUMES)) {
+    if (!context.hasNativeManagers()) {
       return List.of();
     }
     return context
@@ -47,7 +46,7 @@ public final class ClusterVolumeRequests {
   }
 
   static Optional<JsonNode> findJson(CommandContext context, String nameOrId) throws IOException {
-    if (!context.has(ClusterFeature.CLUSTER_VOLUMES)) {
+    if (!context.hasNativeManagers()) {
       return Optional.empty();
     }
     try {

@@ -7,7 +7,6 @@ import dev.swarm.cli.client.command.framework.DaemonPoller;
 import dev.swarm.cli.client.command.spec.ClusterVolumeFlags;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.json.ClusterVolumeJsonMappings;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import docker.swarmkit.v1.Volume;
 import docker.swarmkit.v1.VolumeSpec;
 import java.io.IOException;
@@ -31,7 +30,7 @@ public final class VolumeCreateCommand {
   private static int run(CommandContext context, ParsedFlags flags, List<String> operands)
       throws IOException {
     VolumeSpec spec = ClusterVolumeFlags.spec(flags, operands.getFirst());
-    context.require(ClusterFeature.CLUSTER_VOLUMES, "create a cluster volume");
+    context.requireNativeManagers("create a cluster volume");
     Volume volume =
         ClusterVolumeJsonMappings.read(
             context

@@ -1,7 +1,6 @@
 package dev.swarm.cli.node.engineapi.routes;
 
 import dev.swarm.cli.node.engineapi.http.ApiErrorException;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.port.Clock;
 import dev.swarm.manager.tls.CallingUser;
 import dev.swarm.v1.SocketReadsGrpc;
@@ -30,7 +29,7 @@ final class SocketReadsChannels {
   private static final Duration STREAM_INTERVAL = Duration.ofMillis(25);
 
   private static final Status UNSUPPORTED =
-      Status.UNIMPLEMENTED.withDescription(ClusterFeature.READ_ONLY_SOCKET.refusal());
+      Status.UNIMPLEMENTED.withDescription("cannot use the read-only socket: the managers run Docker Engine's swarm mode");
 
   private final Supplier<Optional<Channel>> managers;
   private final Clock clock;

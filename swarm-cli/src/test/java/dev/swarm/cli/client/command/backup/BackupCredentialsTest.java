@@ -29,14 +29,13 @@ class BackupCredentialsTest {
   private final Map<String, String> variables =
       new HashMap<>(Map.of("AWS_ACCESS_KEY_ID", "id", "AWS_SECRET_ACCESS_KEY", "new-secret"));
 
-  private int featureLevel = 10;
 
   private Outcome run(String line, String reply) throws IOException {
     return new CommandRunner(
             folder,
             request ->
                 request.method().equals("GET")
-                    ? FakeDaemon.ok("{\"FeatureLevel\":%d}".formatted(featureLevel))
+                    ? FakeDaemon.ok("{}")
                     : reply)
         .withEnvironment(variables)
         .run(line.replace("FILE", folder + "/recovery").split(" "));
@@ -78,7 +77,6 @@ class BackupCredentialsTest {
     "backup update, '', requires a setting",
     "backup update --s3-keys, '', specify --recovery-file",
     "backup update --repository s3:new/bucket, '', specify --recovery-file",
-    "backup update --repository s3:new/bucket --recovery-file FILE, '', feature level 11",
     "backup update --force, '', requires --repository",
     "backup ls --ssh-key FILE, '', --ssh-key requires --from",
     "restore --known-hosts FILE, '', --known-hosts requires --from",
@@ -123,7 +121,6 @@ class BackupCredentialsTest {
 
   @Test
   void moveSendsTheAddressAndReplacesTheRecoveryFile() throws IOException {
-    featureLevel = 11;
     Files.writeString(folder.resolve("recovery"), "old");
     String line = "backup update --repository s3:new/bucket --force --recovery-file FILE";
     String body = bodies(run(line, FakeDaemon.ok(STORED.formatted(false)))).getFirst();
@@ -165,7 +162,7 @@ class BackupCredentialsTest {
   @ValueSource(strings = {"backup ls", "backup ls data"})
   void listWarnsOfAFutureDate(String line) throws IOException {
     String entry = "[{\"Name\":\"data\",\"TakenAt\":\"2999-01-01T00:00:00Z\"}]";
-    String status = "{\"FeatureLevel\":11,\"Backups\":%s,\"Volumes\":%s}".formatted(entry, entry);
+    String status = "{\"Backups\":%s,\"Volumes\":%s}".formatted(entry, entry);
     String text = new CommandRunner(folder, _ -> FakeDaemon.ok(status)).run(line.split(" ")).out();
     assertTrue(text.contains("2999-01-01T00:00:00Z is in the future"), text);
     assertFalse(text.contains(" ago"), text);

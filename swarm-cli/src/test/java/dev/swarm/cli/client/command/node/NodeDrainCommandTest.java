@@ -72,7 +72,6 @@ class NodeDrainCommandTest {
     Outcome outcome =
         drain(
             "--move-volumes --wait",
-            FakeDaemon.ok("{'FeatureLevel':7}"),
             FakeDaemon.ok(status.formatted("copying", "copying", 41)),
             FakeDaemon.ok(status.formatted("copying", "copying", 42)),
             FakeDaemon.ok(status.formatted("done", "", 100)));
@@ -90,16 +89,6 @@ class NodeDrainCommandTest {
     assertTrue(outcome.err().contains("volumes of node a: logs fits on no node"), outcome.err());
   }
 
-  @Test
-  void volumeRequestsThatAnOlderLeaderWouldIgnoreAreNotSent() throws IOException {
-    CommandRunner runner = new CommandRunner(folder, _ -> FakeDaemon.ok("{'FeatureLevel':6}"));
-    for (String line : List.of("node drain --move-volumes a", "update --reschedule-after never")) {
-      Outcome outcome = runner.run(line.split(" "));
-
-      assertEquals("", outcome.changes());
-      assertTrue(outcome.err().contains("feature level 7; upgrade all managers"), outcome.err());
-    }
-  }
 
   @Test
   void distantDeadlineIsShownInHours() throws IOException {

@@ -110,7 +110,7 @@ final class OverlayPathCheckTest {
 
   @Test
   void nodesThatCannotBeCheckedAreNamedInAWarning() throws IOException {
-    String printed = check("", CONFIRMED + ",{'Name':'c','Paths':'unchecked'},{'Name':'older'}");
-    assertTrue(printed.contains("WARNING: overlay traffic was not checked on c, older."), printed);
+    String printed = check("", CONFIRMED + ",{'Name':'c','Paths':'unchecked'},{'Name':'d','Paths':'unchecked'}");
+    assertTrue(printed.contains("WARNING: overlay traffic was not checked on c, d."), printed);
   }
 }

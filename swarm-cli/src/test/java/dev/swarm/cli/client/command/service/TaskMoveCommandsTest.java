@@ -89,18 +89,18 @@ class TaskMoveCommandsTest {
 
   @Test
   void systemServiceIsNotSentToALeaderThatWouldIgnoreTheLabel() throws IOException {
-    answer("/swarm", "{'FeatureLevel':5}");
+    answer("/swarm", "{}");
     Outcome outcome = run("service create --system --no-resolve-image -d busybox");
     assertEquals("", outcome.changes());
     assertEquals(
-        "cannot set the service label dev.swarm.system: that requires feature level 6;"
-            + " upgrade all managers\n",
+        "cannot set the service label dev.swarm.system: that requires managers that run Swarm"
+            + " 0.4.0 or later; adopt or upgrade the swarm\n",
         outcome.err());
   }
 
   @Test
   void scheduleIsNotSentToALeaderThatWouldRunTheJobAtOnce() throws IOException {
-    answer("/swarm", "{'FeatureLevel':6}");
+    answer("/swarm", "{}");
     Outcome outcome =
         run("service create --mode replicated-job --schedule @daily --no-resolve-image -d busybox");
     assertEquals("", outcome.changes());
@@ -121,7 +121,7 @@ class TaskMoveCommandsTest {
 
   @Test
   void systemFlagImpliesGlobalModeAndForceAllowsRemoval() throws IOException {
-    answer("/swarm", "{'FeatureLevel':6}");
+    answer("/swarm", "{'FeatureLevel':11}");
     answer("/services/create", "{'ID':'s1'}");
     String created = run("service create -d --no-resolve-image --system app").changes();
     assertTrue(created.contains("\"dev.swarm.system\":\"true\""), created);
@@ -131,7 +131,7 @@ class TaskMoveCommandsTest {
 
   @Test
   void rebalanceAfterFlagIsValidatedAndStoredAsALabel() throws IOException {
-    answer("/swarm", "{'FeatureLevel':6}");
+    answer("/swarm", "{'FeatureLevel':11}");
     answer("/services/create", "{'ID':'s1'}");
     String create = "service create -d --no-resolve-image --rebalance-after %s app";
     assertTrue(

@@ -305,13 +305,13 @@ class StackCommandsTest {
   @Test
   void portHostAddressIsRejectedIfManagersLackSupport() throws IOException {
     String file = "services: {web: {image: nginx, ports: ['127.0.0.1:81:80']}}\n";
-    answers.put("GET /swarm", "{'FeatureLevel':5}");
+    answers.put("GET /swarm", "{}");
     Outcome refused = deploy(file, "-d");
     assertEquals(1, refused.code());
-    assertTrue(refused.err().contains("feature level 6"), refused.err());
+    assertTrue(refused.err().contains("on one host address"), refused.err());
     assertEquals(-1, refused.changes().indexOf("/services/create"), refused.changes());
 
-    answers.put("GET /swarm", "{'FeatureLevel':6}");
+    answers.put("GET /swarm", "{'FeatureLevel':11}");
     assertTrue(deploy(file, "-d").changes().contains("\"HostIP\":\"127.0.0.1\""));
   }
 
@@ -319,7 +319,7 @@ class StackCommandsTest {
   void removingAPortsHostAddressSendsTheWildcardAddress() throws IOException {
     String ports = "'EndpointSpec':{'Ports':[{'PublishedPort':81,'HostIP':'127.0.0.1'}]},";
     answers.put("GET /services", "[" + WEB.replace("'Mode':", ports + "'Mode':") + "]");
-    answers.put("GET /swarm", "{'FeatureLevel':6}");
+    answers.put("GET /swarm", "{'FeatureLevel':11}");
     String changes = deploy("services: {web: {image: nginx, ports: ['81:80']}}\n", "-d").changes();
     assertTrue(changes.contains("\"HostIP\":\"0.0.0.0\""), changes);
   }

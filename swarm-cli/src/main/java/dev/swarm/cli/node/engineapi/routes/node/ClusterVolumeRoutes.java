@@ -19,7 +19,6 @@ import docker.swarmkit.v1.RemoveVolumeRequest;
 import docker.swarmkit.v1.UpdateVolumeRequest;
 import docker.swarmkit.v1.Volume;
 import docker.swarmkit.v1.VolumeSpec;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.time.Duration;
@@ -64,7 +63,7 @@ public final class ClusterVolumeRoutes {
       return;
     }
     try {
-      List<Volume> volumes = allOfAnyLeader();
+      List<Volume> volumes = allWithoutLongWait();
       if (volumes.isEmpty()) {
         exchange.proxyToEngine();
       } else {
@@ -181,7 +180,7 @@ public final class ClusterVolumeRoutes {
     if (isOnlyForSwarm(exchange)) {
       return Optional.of(require(name));
     }
-    return engineLacks(name) ? find(allOfAnyLeader(), name) : Optional.empty();
+    return engineLacks(name) ? find(allWithoutLongWait(), name) : Optional.empty();
   }
 
   private boolean engineLacks(String name) {
@@ -225,16 +224,9 @@ public final class ClusterVolumeRoutes {
     return exchange.strictFlag("cluster");
   }
 
-  /** Waits only briefly for a leader, which may be of a version without cluster volumes. */
-  private List<Volume> allOfAnyLeader() {
-    try {
-      return all(swarm.control().withDeadlineAfter(LEADER_TIMEOUT));
-    } catch (StatusRuntimeException e) {
-      if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
-        return List.of();
-      }
-      throw e;
-    }
+  /** Waits only briefly for a leader, because the engine's own volumes need none. */
+  private List<Volume> allWithoutLongWait() {
+    return all(swarm.control().withDeadlineAfter(LEADER_TIMEOUT));
   }
 
   private static List<Volume> all(ControlBlockingStub leader) {

@@ -142,13 +142,7 @@ public final class ServiceRoutes {
                     .build());
     ObjectNode out = JsonNodeFactory.instance.objectNode();
     out.put("ID", created.getService().getId());
-    apiExchange.reply(
-        201,
-        withWarnings(
-            out,
-            created.getRollout() == 0 && created.getWarningsCount() == 0
-                ? new OlderLeaderWarnings(swarm.control()).of(created.getService())
-                : created.getWarningsList()));
+    apiExchange.reply(201, withWarnings(out, created.getWarningsList()));
   }
 
   public void update(ApiExchange apiExchange) throws IOException {
@@ -160,9 +154,7 @@ public final class ServiceRoutes {
         withWarnings(
             JsonNodeFactory.instance.objectNode(),
             image.addTo(
-                updated.getRollout() == 0 && updated.getWarningsCount() == 0
-                    ? new OlderLeaderWarnings(swarm.control()).of(updated.getService())
-                    : updated.getWarningsList())));
+                updated.getWarningsList())));
   }
 
   public void previewUpdate(ApiExchange apiExchange) throws IOException {

@@ -11,7 +11,6 @@ import dev.swarm.compose.internal.ProjectSwitch;
 import dev.swarm.compose.internal.ProjectSwitch.Edit;
 import dev.swarm.compose.internal.ProjectSwitch.StartExited;
 import dev.swarm.compose.internal.ProjectSwitch.Step;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.spec.StackLabel;
 import dev.swarm.node.client.Services;
 import dev.swarm.node.client.SwarmClient;
@@ -73,12 +72,6 @@ public final class ProjectRoutes extends LeaderRoutes<TaskMovesBlockingStub> {
     List<Service> services = swarm.control().listServices(request.build()).getServicesList();
     if (services.isEmpty()) {
       throw ApiErrorException.notFound("nothing found in stack: " + stack);
-    }
-    // An older leader would restart the running tasks, instead of only the exited ones.
-    if (command == Command.START
-        && LeaderGrpcClient.cluster(swarm.clusters()).getFeatureLevel()
-            < ClusterFeature.START_EXITED.level()) {
-      throw ApiErrorException.badRequest(ClusterFeature.START_EXITED.refusal("start a stack"));
     }
     return command == Command.STOP
         ? ProjectSwitch.stop(services)

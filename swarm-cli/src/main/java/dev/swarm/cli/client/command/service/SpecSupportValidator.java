@@ -5,12 +5,14 @@ import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.spec.AutoRebalance;
 import dev.swarm.core.spec.CanaryPolicy;
 import dev.swarm.core.spec.ContainerOption;
+import dev.swarm.core.spec.HostAddresses;
 import dev.swarm.core.spec.LeaveVolumes;
 import dev.swarm.core.spec.MoveVolumes;
 import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.spec.ReadOnlySocket;
 import dev.swarm.core.spec.RouteOption;
 import dev.swarm.core.spec.Schedule;
+import dev.swarm.core.spec.SecretVariables;
 import dev.swarm.core.spec.SystemService;
 import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;
@@ -19,10 +21,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Rejects a newly set service label that the swarm's managers would ignore. The leader cannot do
- * that if it runs Docker Engine or an older version, as it does during an upgrade.
+ * Rejects the extensions of a service spec that the swarm's managers would ignore. The leader
+ * cannot do that if it runs Docker Engine, or the previous release during an upgrade.
  */
-public final class LabelSupportValidator {
+public final class SpecSupportValidator {
   private static final List<String> LABELS =
       Stream.concat(
               Stream.of(
@@ -33,18 +35,26 @@ public final class LabelSupportValidator {
               Stream.of(ContainerOption.values()).map(ContainerOption::label))
           .toList();
 
-  private LabelSupportValidator() {}
+  private SpecSupportValidator() {}
 
   /**
-   * Checks the labels of a service spec.
+   * Checks a service spec.
    *
    * @param before the service's spec before the change; the default instance for a new service
    */
   public static void require(CommandContext commandContext, ServiceSpec spec, ServiceSpec before)
       throws IOException {
+    // Docker's managers would open the port on every address.
+    if (spec.getAnnotations().containsLabels(HostAddresses.LABEL)
+        || HostAddresses.anyIn(spec.getEndpoint().getPortsList())) {
+      commandContext.requireNativeManagers("publish a port on one host address");
+    }
+    // They would turn the secret into a file.
+    if (!SecretVariables.in(spec.getTask()).isEmpty()) {
+      commandContext.requireNativeManagers("pass a secret as an environment variable");
+    }
     if (ReadOnlySocket.isSet(spec) && !ReadOnlySocket.isSet(before)) {
-      commandContext.require(
-          ClusterFeature.READ_ONLY_SOCKET, "set the label " + ReadOnlySocket.LABEL);
+      commandContext.requireNativeManagers("set the label " + ReadOnlySocket.LABEL);
     }
     Optional<String> added =
         LABELS.stream()
@@ -53,22 +63,22 @@ public final class LabelSupportValidator {
                     && !before.getAnnotations().containsLabels(label))
             .findFirst();
     if (CanaryPolicy.of(spec).count() > 0 && CanaryPolicy.of(before).count() == 0) {
-      commandContext.require(ClusterFeature.CANARIES, "set --update-canary");
+      commandContext.requireNativeManagers("set --update-canary");
     }
     if (Schedule.of(spec).isPresent() && Schedule.of(before).isEmpty()) {
-      commandContext.require(ClusterFeature.SCHEDULES, "set --schedule");
+      commandContext.requireNativeManagers("set --schedule");
     }
     if (MoveVolumes.isRequested(spec)) {
-      commandContext.require(ClusterFeature.VOLUME_MARKS);
+      commandContext.requireNativeManagers("use --move-volumes");
     }
     if (LeaveVolumes.isRequested(spec.getAnnotations())) {
       commandContext.require(ClusterFeature.DATA_SAFETY, LeaveVolumes.OPERATION);
     }
     if (RouteOption.anyIn(spec) && !RouteOption.labels(spec).equals(RouteOption.labels(before))) {
-      commandContext.require(ClusterFeature.ROUTE_OPTIONS);
+      commandContext.requireNativeManagers("set route options");
     }
     if (added.isPresent()) {
-      commandContext.require(ClusterFeature.PLACEMENT, "set the service label " + added.get());
+      commandContext.requireNativeManagers("set the service label " + added.get());
     }
   }
 }
