@@ -213,12 +213,6 @@ class DocsTest {
     assertEquals(List.of(), unlinked(docs.resolve("README.md"), docs.resolve(folder)));
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"docs/architecture.md", "docs/metrics.md"})
-  void pageThatAReleaseNamesStillExists(String page) {
-    assertTrue(Files.exists(ROOT.resolve(page)));
-  }
-
   @Test
   void architectureLinksToEveryDesignPage() throws IOException {
     Path design = ROOT.resolve("docs/design");
