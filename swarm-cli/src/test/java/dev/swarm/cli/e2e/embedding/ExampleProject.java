@@ -6,7 +6,6 @@ import dev.swarm.cli.e2e.lab.ExternalCommands;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.manager.Manager;
 import dev.swarm.worker.Worker;
-import dev.swarm.worker.api.SwarmVersion;
 import docker.swarmkit.v1.Task;
 import java.io.IOException;
 import java.net.URI;
@@ -70,7 +69,7 @@ final class ExampleProject {
    * Compiles and tests the example, except the modules of {@link CopiesExampleIT} and {@link
    * SpringBootExampleIT}.
    *
-   * @param packages whether to build the shaded jar and release 0.3.0's Spring Boot example too
+   * @param packages whether to build the shaded jar too
    */
   static ExampleProject build(Path directory, boolean packages) throws IOException {
     return build(
@@ -82,18 +81,22 @@ final class ExampleProject {
 
   /** Runs Maven with these goals and options. */
   static ExampleProject build(Path directory, List<String> arguments) throws IOException {
-    Path repository = directory.resolve("repository");
-    linkThirdPartyArtifacts(repository);
-    install(repository.resolve("dev/swarm"));
     Path project = directory.resolve("project");
     copySources(ROOT.resolve("examples/embedding"), project);
     for (String module : List.of("boot-bom-first", "oldest-libraries")) {
       copy(RESOURCES.resolve(module + ".xml"), project.resolve(module, "pom.xml"));
       addModule(project, module);
     }
-    addReleasedBootExample(project);
-    addBoot3Variant(project, "spring-boot", "4.2.1");
-    addBoot3Variant(project, "released-boot", "4.1.0");
+    addBoot3Variant(project);
+    return build(directory, project, arguments);
+  }
+
+  /** Runs Maven on the sources in {@code project}, with a local repository in {@code directory}. */
+  static ExampleProject build(Path directory, Path project, List<String> arguments)
+      throws IOException {
+    Path repository = directory.resolve("repository");
+    linkThirdPartyArtifacts(repository);
+    install(repository.resolve("dev/swarm"));
     List<String> maven =
         new ArrayList<>(List.of("mvn", "-B", "-q", "-Dmaven.repo.local=" + repository));
     maven.addAll(List.of("-f", "" + project));
@@ -112,6 +115,10 @@ final class ExampleProject {
     return project.resolve(module, "target", file);
   }
 
+  Path source(String module, String file) {
+    return project.resolve(module, file);
+  }
+
   String classPath(String module) throws IOException {
     return built(module, "classes") + ":" + Files.readString(built(module, "classpath"));
   }
@@ -120,24 +127,14 @@ final class ExampleProject {
     return JavaCommand.onJre(JavaCommand.command(classPath(module), mainClassAndArguments));
   }
 
-  /** Adds the Spring Boot example of release 0.3.0, which has its own node, on this build. */
-  private static void addReleasedBootExample(Path project) throws IOException {
-    Path module = project.resolve("released-boot");
-    copySources(RESOURCES.resolve("released-boot"), module);
-    editPom(module, "<swarm.version>0.3.0<", "<swarm.version>" + SwarmVersion.CURRENT + "<");
-    editPom(module, "<artifactId>spring-boot<", "<artifactId>released-boot<");
-    addModule(project, "released-boot");
-  }
-
-  /** Adds a copy of a module on Spring Boot 3.5, with Netty's BOM as the guide says. */
-  private static void addBoot3Variant(Path project, String name, String bootVersion)
-      throws IOException {
-    Path module = project.resolve(name + "-3");
-    copySources(project.resolve(name), module);
-    editPom(module, "<artifactId>" + name + "<", "<artifactId>" + name + "-3<");
-    editPom(module, "<version>" + bootVersion + "<", "<version>3.5.16<");
+  /** Adds a copy of the Spring Boot module on Spring Boot 3.5, with Netty's BOM as the guide says. */
+  private static void addBoot3Variant(Path project) throws IOException {
+    Path module = project.resolve("spring-boot-3");
+    copySources(project.resolve("spring-boot"), module);
+    editPom(module, "<artifactId>spring-boot<", "<artifactId>spring-boot-3<");
+    editPom(module, "<version>4.2.1<", "<version>3.5.16<");
     editPom(module, "</properties>", "</properties>" + NETTY_BOM);
-    addModule(project, name + "-3");
+    addModule(project, "spring-boot-3");
   }
 
   private static void addModule(Path project, String name) throws IOException {

@@ -9,16 +9,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.e2e.lab.ExternalCommands;
 import dev.swarm.cli.e2e.lab.FullSuiteOnly;
-import dev.swarm.cli.e2e.lab.Poller;
 import dev.swarm.node.SwarmNode;
 import dev.swarm.node.client.SwarmClient;
 import dev.swarm.testing.FreePorts;
 import dev.swarm.testing.TestSuite;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,8 +27,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The documented examples, built as a separate Maven project. */
 @Execution(ExecutionMode.CONCURRENT)
@@ -52,8 +45,12 @@ final class ExampleProjectIT {
   @Test
   @FullSuiteOnly
   void composeFileIsDeployed(@TempDir Path data) throws IOException {
-    String file = "../examples/embedding/cluster/shop.yml";
-    List<String> command = project.command("cluster", "DeployStack", "" + data, address(), file);
+    assertComposeFileIsDeployed(project, data);
+  }
+
+  static void assertComposeFileIsDeployed(ExampleProject built, Path data) throws IOException {
+    String file = built.source("cluster", "shop.yml").toString();
+    List<String> command = built.command("cluster", "DeployStack", "" + data, address(), file);
     assertEquals(
         List.of("plans shop_db", "plans shop_web", "shop_db runs 1", "shop_web runs 2"),
         ExternalCommands.run(command, Map.of(), LIMIT).ok().lines().toList());
@@ -94,45 +91,6 @@ final class ExampleProjectIT {
         ExternalCommands.run(command, Map.of(), LIMIT).ok().lines().toList());
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"released-boot", "released-boot-3"})
-  @FullSuiteOnly
-  void releasedSpringBootExampleRunsAJobAndStops(String module, @TempDir Path directory)
-      throws Exception {
-    int port = FreePorts.port();
-    Path log = directory.resolve("boot.log");
-    List<String> command =
-        JavaCommand.jar(
-            project.built(module, "greeter.jar"),
-            "--server.address=127.0.0.1",
-            "--server.port=" + port,
-            "--swarm.address=" + address(),
-            "--swarm.directory=" + directory.resolve("node"));
-    Process boot =
-        new ProcessBuilder(JavaCommand.onJre(command))
-            .redirectErrorStream(true)
-            .redirectOutput(log.toFile())
-            .start();
-    try (HttpClient http = HttpClient.newHttpClient()) {
-      Poller.await(
-          "the application to start or exit",
-          LIMIT,
-          () -> !boot.isAlive() || Files.readString(log).contains("Started GreeterApplication"));
-      HttpRequest greet =
-          HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/greetings/world"))
-              .POST(HttpRequest.BodyPublishers.noBody())
-              .build();
-      String reply = http.send(greet, HttpResponse.BodyHandlers.ofString()).body();
-      assertTrue(reply.matches("ran on \\w{25}"), reply);
-
-      boot.destroy();
-      assertTrue(boot.waitFor(LIMIT), "the JVM exits after SIGTERM");
-    } finally {
-      boot.destroyForcibly().waitFor();
-      System.out.println(Files.readString(log));
-    }
-  }
-
   @Test
   @FullSuiteOnly
   void nettyOfSpringBootFailsTheStartAndCreatesNothing(@TempDir Path directory) throws IOException {
@@ -150,7 +108,7 @@ final class ExampleProjectIT {
     return "127.0.0.1:" + FreePorts.port();
   }
 
-  private static void assertWorkerIsDrained(List<String> twoNodes, Path data, String address)
+  static void assertWorkerIsDrained(List<String> twoNodes, Path data, String address)
       throws IOException {
     List<String> printed = ExternalCommands.run(twoNodes, Map.of(), LIMIT).ok().lines().toList();
 
@@ -203,7 +161,7 @@ final class ExampleProjectIT {
     }
   }
 
-  private static void assertWorkerRunsAJob(List<String> command, Path directory) throws Exception {
+  static void assertWorkerRunsAJob(List<String> command, Path directory) throws Exception {
     String address = address();
     Path log = directory.resolve("worker.log");
     try (SwarmNode manager = SwarmNode.builder(directory.resolve("m")).listen(address).start()) {
