@@ -57,6 +57,24 @@ final class JavaApiSignatureLister {
 
   private void describe(Class<?> type) {
     add(type, "is " + kind(type) + variables(type.getTypeParameters()));
+    PublicApi.Only only = type.getAnnotation(PublicApi.Only.class);
+    if (only == null) {
+      describeAllMembers(type);
+    } else {
+      describeMethods(type, List.of(only.value()));
+    }
+  }
+
+  private void describeMethods(Class<?> type, List<String> names) {
+    if (names.contains("close") && AutoCloseable.class.isAssignableFrom(type)) {
+      add(type, "extends " + name(AutoCloseable.class));
+    }
+    methods(type)
+        .filter(method -> names.contains(method.getName()))
+        .forEach(method -> describe(type, method, false));
+  }
+
+  private void describeAllMembers(Class<?> type) {
     supertypes(type, type);
     Arrays.stream(type.getDeclaredClasses()).forEach(this::reach);
     if (type.isSealed()) {

@@ -5,11 +5,13 @@ import static java.util.stream.Collectors.toSet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import dev.swarm.core.PublicApi;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -20,8 +22,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Tests that no API, command, option, route or metric of an earlier release was removed or changed.
- * Additions are allowed.
+ * Tests that no documented API, command, option, route or metric of an earlier release was removed
+ * or changed. Additions are allowed.
  *
  * <p>{@code -Drelease.record=NAME} records the current interfaces as release NAME. The files of an
  * existing release are never rewritten.
@@ -43,23 +45,32 @@ class ReleasedInterfacesTest {
   @EnumSource(PublicInterfaceKind.class)
   void publicInterfacesStayCompatibleWithEarlierReleases(PublicInterfaceKind kind)
       throws Exception {
-    Set<String> released = released(kind);
+    List<Path> releases = releasesWith(kind);
+    Set<String> current = kind.current();
 
-    assertFalse(released.isEmpty(), "no release recorded " + kind);
-    assertEquals(
-        "",
-        String.join("\n", breaks(released, kind.current())),
-        "this change breaks programs written for a release");
+    assertFalse(releases.isEmpty(), "no release recorded " + kind);
+    for (Path release : releases) {
+      List<String> recorded = Files.readAllLines(kind.file(release));
+      ListingExceptions exceptions =
+          kind == PublicInterfaceKind.JAVA
+              ? ListingExceptions.read(release)
+              : ListingExceptions.NONE;
+      assertEquals(
+          "",
+          String.join("\n", breaks(recorded, current, exceptions)),
+          "this change breaks programs written for release " + release.getFileName());
+    }
   }
 
-  private static Set<String> released(PublicInterfaceKind kind) throws IOException {
-    Set<String> lines = new TreeSet<>();
+  private static List<Path> releasesWith(PublicInterfaceKind kind) throws IOException {
     try (Stream<Path> releases = Files.list(PublicInterfaceKind.RELEASES)) {
-      for (Path file : releases.map(kind::file).filter(Files::exists).toList()) {
-        lines.addAll(Files.readAllLines(file));
-      }
+      return releases.filter(release -> Files.exists(kind.file(release))).toList();
     }
-    return lines;
+  }
+
+  private static List<String> breaks(
+      Collection<String> recorded, Collection<String> current, ListingExceptions exceptions) {
+    return breaks(exceptions.promised(recorded), exceptions.withoutMovedPackages(current));
   }
 
   private static List<String> breaks(Set<String> released, Set<String> current) {
@@ -102,6 +113,48 @@ class ReleasedInterfacesTest {
         breaks(signatures(Released.Options.class), signatures(GrownOptions.class)));
   }
 
+  @Test
+  void onlyATypeThatIsListedAsMovedMayChangeItsPackage() {
+    List<String> recorded =
+        List.of("dev.swarm.a.Node clock(): dev.swarm.a.Clock", "dev.swarm.a.Clock now(): long");
+    var exceptions = new ListingExceptions(List.of(), List.of("Clock"));
+
+    assertEquals(List.of(), breaks(recorded, move(recorded, "Clock"), exceptions));
+    assertEquals(
+        List.of("removed: dev.swarm.a.Node clock(): Clock"),
+        breaks(recorded, move(recorded, "Node"), exceptions));
+    assertEquals(
+        List.of("removed: Clock now(): long"),
+        breaks(recorded, recorded.subList(0, 1), exceptions));
+  }
+
+  private static List<String> move(List<String> lines, String type) {
+    return lines.stream().map(line -> line.replace(".a." + type, ".b." + type)).toList();
+  }
+
+  @Test
+  void aWithdrawalCoversNoLongerName() {
+    List<String> recorded =
+        List.of(
+            "Node is class",
+            "Node$Status is class",
+            "NodeId is class",
+            "Worker start(): void",
+            "Worker started(): boolean");
+    var exceptions = new ListingExceptions(List.of("Node", "Worker start"), List.of());
+
+    assertEquals(
+        List.of("removed: NodeId is class", "removed: Worker started(): boolean"),
+        breaks(recorded, List.of(), exceptions));
+  }
+
+  @Test
+  void aNarrowedTypeListsOnlyItsNamedMethods() {
+    assertEquals(
+        Set.of("Api is class", "Api extends AutoCloseable", "Api close(): void"),
+        signatures(Narrowed.class));
+  }
+
   private static Set<String> signatures(Class<?> version) {
     return JavaApiSignatureLister.of(List.of(version)).stream()
         .map(line -> line.replace(version.getName(), "Api"))
@@ -141,6 +194,12 @@ class ReleasedInterfacesTest {
     public GrownOptions(int size) {
       this(size, false);
     }
+  }
+
+  @PublicApi.Only("close")
+  public record Narrowed(Released.Options options) implements AutoCloseable {
+    @Override
+    public void close() {}
   }
 
   public interface Broken {
