@@ -128,9 +128,7 @@ final class AnonymousVolumes {
       if (service.getSpec().getTask().hasContainer()) {
         keep(
             service.getSpecBuilder(),
-            images.getOrDefault(
-                name,
-                ImageVolumes.newBuilder().setMessage("the managers run an older version").build()),
+            images.getOrDefault(name, ImageVolumes.getDefaultInstance()),
             embedded.stream().filter(each -> stack.scope(each.service()).equals(name)).toList());
       }
     }

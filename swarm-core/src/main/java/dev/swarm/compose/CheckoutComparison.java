@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  * Compares three states of a project: what runs, what this checkout last deployed, and what it has
  * now. Every command that sends local files, or trusts them, asks this class.
  *
- * <p>Without records, as below feature level 11, everything local counts as an edit.
+ * <p>Without records, everything local counts as an edit.
  */
 final class CheckoutComparison {
   /** The part for a service's keys in the Compose file. */

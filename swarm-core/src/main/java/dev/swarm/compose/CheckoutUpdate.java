@@ -105,7 +105,7 @@ final class CheckoutUpdate {
    * knowledge.
    */
   void store(ListVolumesResponse listing, ProjectCluster cluster) {
-    if (!listing.hasNow() || parts.values().stream().noneMatch(this::isNew)) {
+    if ( parts.values().stream().noneMatch(this::isNew)) {
       return;
     }
     try {

@@ -21,9 +21,6 @@ final class ClientNode {
 
   /** Like {@link #find}, for an operation that works only on a node. */
   static Node require(ListVolumesResponse listing, List<Node> nodes, String operation) {
-    if (!listing.hasProject()) {
-      throw new ComposeError(ClusterFeature.PROJECT_STATE.refusal(operation));
-    }
     return find(listing, nodes)
         .orElseThrow(() ->
             new ComposeError(

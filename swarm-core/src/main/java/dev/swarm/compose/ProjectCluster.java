@@ -48,7 +48,7 @@ public interface ProjectCluster {
   /** Sends the data of a sync, and returns the node's result. */
   ByteString sync(SyncVolumeRequest request, InputStream data) throws IOException;
 
-  /** Changes the state that {@link #volumes} returns; called only if it returns one. */
+  /** Changes the state that {@link #volumes} returns. */
   default void updateProject(UpdateProjectRequest request) throws IOException {
     throw new IOException("this client cannot store a project's state");
   }

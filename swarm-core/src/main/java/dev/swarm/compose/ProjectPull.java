@@ -76,7 +76,7 @@ public final class ProjectPull {
   public void forgetImages() throws IOException {
     List<String> tags =
         found.keySet().stream().filter(tag -> !lookup(tag).getDigest().isEmpty()).sorted().toList();
-    if (!tags.isEmpty() && cluster.volumes().hasProject()) {
+    if (!tags.isEmpty() ) {
       cluster.updateProject(
           UpdateProjectRequest.newBuilder().setStack(stack.name()).addAllPulledTags(tags).build());
     }

@@ -276,7 +276,7 @@ final class SourceVolume {
   /**
    * Finds the local edits to an existing volume.
    *
-   * @param supported false if the managers or the volume's node are too old to receive edits
+   * @param supported false if the volume's node cannot receive edits, such as a Docker Engine node
    * @throws ComposeError if a task has changed one of the files too, or the volume is unreachable
    */
   void planEdits(boolean supported) throws IOException {

@@ -282,7 +282,7 @@ final class StackDraft {
     }
     throw volume.error(
         obstacle.isEmpty()
-            ? "cannot fill volume %s: the managers or its node run Docker Engine or an older version of Swarm; upgrade them"
+            ? "cannot fill volume %s: its node runs Docker Engine or an older version of Swarm; upgrade it"
                 .formatted(volume.name())
             : "cannot choose a node for volume %s: %s; change the placement or resources of %s"
                 .formatted(

@@ -137,15 +137,6 @@ public final class NetworkFollower {
     return Optional.empty();
   }
 
-  /**
-   * Returns the error's text, or "".
-   *
-   * @deprecated use {@link #apply}
-   */
-  @Deprecated
-  public String accept(NetworkUpdate message) {
-    return apply(message).map(SessionError::message).orElse("");
-  }
 
   private void accept(ViewChange change) {
     managerView = fresh ? rebuild(change) : managerView.apply(change);

@@ -71,7 +71,9 @@ public final class Agent {
      * the session.
      */
     default Optional<SessionError> applyUpdate(NodeUpdate update) {
-      return Optional.of(SessionError.other(NO_NETWORKS));
+      return Optional.of(
+          SessionError.other(
+              "the manager sent a network update, but this node does not handle network updates"));
     }
 
     /** Called if the manager is a Docker Engine, which sends assignments but no network updates. */
@@ -109,52 +111,7 @@ public final class Agent {
     void closed();
   }
 
-  /**
-   * A handler whose errors are texts, with "" for success.
-   *
-   * @deprecated use {@link Handler}
-   */
-  @Deprecated
-  public interface Work extends Handler {
-    default String refusal(SessionMessage first) {
-      return "";
-    }
 
-    String assignments(AssignmentsMessage message);
-
-    default String update(NodeUpdate update) {
-      return NO_NETWORKS;
-    }
-
-    void refused(String cause);
-
-    @Override
-    default Optional<SessionError> checkManager(SessionMessage first) {
-      return errorOf(refusal(first));
-    }
-
-    @Override
-    default Optional<SessionError> applyAssignments(AssignmentsMessage message) {
-      return errorOf(assignments(message));
-    }
-
-    @Override
-    default Optional<SessionError> applyUpdate(NodeUpdate update) {
-      return errorOf(update(update));
-    }
-
-    @Override
-    default void failed(SessionError error) {
-      refused(error.message());
-    }
-
-    private static Optional<SessionError> errorOf(String text) {
-      return text.isEmpty() ? Optional.empty() : Optional.of(SessionError.decode(text));
-    }
-  }
-
-  private static final String NO_NETWORKS =
-      "the manager sent a network update, but this node does not handle network updates";
 
   private static final Logger LOG = LoggerFactory.getLogger(Agent.class);
 
@@ -216,23 +173,6 @@ public final class Agent {
     this.listener = listener;
   }
 
-  /**
-   * Creates an agent whose handler has texts as errors.
-   *
-   * @deprecated pass a {@link Handler}
-   */
-  @Deprecated
-  public Agent(
-      EventLoop loop,
-      Clock clock,
-      RandomGenerator random,
-      LinkFactory links,
-      Managers managers,
-      Supplier<CompletionStage<NodeDescription>> describe,
-      Work work,
-      AgentListener listener) {
-    this(loop, clock, random, links, managers, describe, (Handler) work, listener);
-  }
 
   public void start() {
     connect();

@@ -59,15 +59,6 @@ public final class Generation {
     return Optional.empty();
   }
 
-  /**
-   * Returns the error's text, or "".
-   *
-   * @deprecated use {@link #check}
-   */
-  @Deprecated
-  public String refusal(SessionMessage first) {
-    return check(first).map(SessionError::message).orElse("");
-  }
 
   /** Whether the swarm has been restored since this node's last session. */
   public boolean precedes(SessionMessage first) {

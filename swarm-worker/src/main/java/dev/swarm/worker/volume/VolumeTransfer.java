@@ -193,7 +193,7 @@ record VolumeTransfer(
               .setMarks(true));
       if (invitation.getCompares()) {
         OutputStream out = leader.output();
-        receiver.describe(out, invitation.getKeyedHashes());
+        receiver.describe(out);
         out.close();
       }
       ByteString record =

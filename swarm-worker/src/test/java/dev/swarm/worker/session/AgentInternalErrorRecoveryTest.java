@@ -7,6 +7,7 @@ import dev.swarm.core.port.AgentLink;
 import dev.swarm.core.port.Cancellable;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.EventLoop;
+import dev.swarm.core.port.SessionError;
 import dev.swarm.core.port.StreamReceiver;
 import dev.swarm.core.sim.VirtualTime;
 import docker.swarmkit.v1.AssignmentsMessage;
@@ -18,6 +19,7 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -140,21 +142,21 @@ class AgentInternalErrorRecoveryTest {
     return new CompletableFuture<>();
   }
 
-  private final class RecordingWork implements Agent.Work {
+  private final class RecordingWork implements Agent.Handler {
     @Override
     public void opened(AgentLink link, String sessionId, Consumer<String> failed) {}
 
     @Override
-    public String assignments(AssignmentsMessage message) {
-      return "";
+    public Optional<SessionError> applyAssignments(AssignmentsMessage message) {
+      return Optional.empty();
     }
 
     @Override
     public void subscription(SubscriptionMessage message) {}
 
     @Override
-    public void refused(String cause) {
-      refused.add(cause);
+    public void failed(SessionError error) {
+      refused.add(error.message());
     }
 
     @Override

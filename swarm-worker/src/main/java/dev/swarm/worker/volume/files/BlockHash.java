@@ -19,7 +19,7 @@ interface BlockHash {
   /** Consumes {@code data}, and appends at most {@link Manifest#HASH_BYTES} to {@code record}. */
   void append(ByteBuffer data, ByteBuffer record);
 
-  /** For a move that involves an older node. */
+  /** For a move whose receiver has not described its directory, which supplies a key. */
   static BlockHash sha256() {
     MessageDigest digest = NativeCrypto.sha256();
     return (data, record) -> {

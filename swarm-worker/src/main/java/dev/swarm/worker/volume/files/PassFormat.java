@@ -45,7 +45,7 @@ final class PassFormat {
    */
   static final int SKIP = 8;
 
-  /** May start a description, in place of a record's length. Followed by the block hashes' key. */
+  /** Starts a description. Followed by the block hashes' key. */
   static final int HASH_KEY = -1;
 
   private PassFormat() {}

@@ -80,16 +80,7 @@ public final class TreeReceiver implements AutoCloseable {
    * description} open. Without this call, the first pass empties the directory.
    */
   public void describe(OutputStream description) throws IOException {
-    describe(description, false);
-  }
-
-  /** With {@code keyed}, chooses a faster hash, which an older sender does not know. */
-  public void describe(OutputStream description, boolean keyed) throws IOException {
-    if (keyed) {
-      describe(description, SystemRandom.create());
-    } else {
-      listFiles(PassFormat.output(description));
-    }
+    describe(description, SystemRandom.create());
   }
 
   /** Draws the hash's key from {@code random}, which the volume's writers must not predict. */

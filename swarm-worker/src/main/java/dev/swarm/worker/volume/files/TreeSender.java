@@ -68,14 +68,12 @@ public final class TreeSender implements AutoCloseable {
    */
   public void compareWith(InputStream description) throws IOException {
     DataInputStream in = PassFormat.input(description);
-    in.mark(Integer.BYTES);
-    if (in.readInt() == PassFormat.HASH_KEY) {
-      byte[] key = new byte[BlockHash.KEY_BYTES];
-      in.readFully(key);
-      hashWith(BlockHash.keyed(key));
-    } else {
-      in.reset();
+    if (in.readInt() != PassFormat.HASH_KEY) {
+      throw new IOException("the receiver's description has no hash key; upgrade its node");
     }
+    byte[] key = new byte[BlockHash.KEY_BYTES];
+    in.readFully(key);
+    hashWith(BlockHash.keyed(key));
     manifest.beginPass(false);
     for (byte[] record = Manifest.read(in); record.length > 0; record = Manifest.read(in)) {
       manifest.add(record);

@@ -175,13 +175,9 @@ public final class TestTrees {
     return out.toByteArray();
   }
 
-  static void compare(TreeSender sender, TreeReceiver receiver, boolean keyed) throws IOException {
+  static void compare(TreeSender sender, TreeReceiver receiver) throws IOException {
     ByteArrayOutputStream description = new ByteArrayOutputStream();
-    if (keyed) {
-      receiver.describe(description, new Random(1));
-    } else {
-      receiver.describe(description);
-    }
+    receiver.describe(description, new Random(1));
     sender.compareWith(new ByteArrayInputStream(description.toByteArray()));
   }
 

@@ -62,7 +62,7 @@ class TreeCopyProperties {
         try (TreeSender sender = TreeSender.open(volume, work);
             TreeReceiver receiver = TreeReceiver.overwrite(copy, work)) {
           if (random.nextInt(5) > 0) {
-            TestTrees.compare(sender, receiver, random.nextBoolean());
+            TestTrees.compare(sender, receiver);
           }
           for (boolean last : List.of(false, true)) {
             receiver.receivePass(new ByteArrayInputStream(TestTrees.pass(sender, last)));

@@ -165,7 +165,7 @@ class TreeCopyTest {
     try (TreeSender sender = sender(volume, ageSeconds);
         TreeReceiver receiver = TreeReceiver.open(copy, work)) {
       if (compared) {
-        TestTrees.compare(sender, receiver, true);
+        TestTrees.compare(sender, receiver);
       }
       for (int pass = 1; pass <= 3; pass++) {
         awaitNewFileTime();
@@ -201,7 +201,7 @@ class TreeCopyTest {
 
     try (TreeSender sender = TreeSender.open(volume, work);
         TreeReceiver receiver = TreeReceiver.overwrite(copy, work)) {
-      TestTrees.compare(sender, receiver, true);
+      TestTrees.compare(sender, receiver);
       byte[] pass = TestTrees.pass(sender, true);
       assertEquals(1, pass.length / Manifest.BLOCK_BYTES);
       assertTrue(receiver.receivePass(new ByteArrayInputStream(pass)));
