@@ -1,78 +1,29 @@
 package dev.swarm.worker;
 
 import dev.swarm.core.PublicApi;
-import dev.swarm.core.csi.internal.DriverCalls;
-import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.NodeCondition;
 import dev.swarm.core.port.AgentLink;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.Disk;
 import dev.swarm.core.port.EventLoop;
 import dev.swarm.core.port.Promises;
-import dev.swarm.core.port.Reason;
-import dev.swarm.core.port.SessionError;
-import dev.swarm.core.wire.ExecProtocol;
-import dev.swarm.core.wire.UsageSampling;
-import dev.swarm.host.Heap;
-import dev.swarm.host.NodeThreads;
 import dev.swarm.host.SystemClock;
 import dev.swarm.host.ThreadEventLoop;
-import dev.swarm.v1.AgentRequest;
-import dev.swarm.v1.AppliedRequest;
 import dev.swarm.v1.HostMemory;
-import dev.swarm.v1.HostReport;
-import dev.swarm.v1.NodeUpdate;
 import dev.swarm.v1.PathReport;
-import dev.swarm.worker.assignment.AssignmentSet;
-import dev.swarm.worker.assignment.Outcome;
-import dev.swarm.worker.csi.internal.NodeClusterVolumes;
 import dev.swarm.worker.disk.MemoryDisk;
-import dev.swarm.worker.engine.BootId;
 import dev.swarm.worker.engine.Engine;
-import dev.swarm.worker.engine.EngineOffer;
-import dev.swarm.worker.engine.GuardedEngine;
-import dev.swarm.worker.engine.internal.MountWaits;
-import dev.swarm.worker.exec.ExecHandler;
-import dev.swarm.worker.logs.LogPublisher;
 import dev.swarm.worker.network.DataPlane;
-import dev.swarm.worker.network.GossipedNetworks;
 import dev.swarm.worker.network.Hearsay;
-import dev.swarm.worker.network.NetworkFollower;
-import dev.swarm.worker.network.NetworkedEngine;
-import dev.swarm.worker.network.OutboundBlockEngine;
-import dev.swarm.worker.network.OverlayGuardEngine;
-import dev.swarm.worker.report.StatusReporter;
-import dev.swarm.worker.session.Agent;
 import dev.swarm.worker.session.AgentListener;
-import dev.swarm.worker.session.CarefulListener;
-import dev.swarm.worker.session.Generation;
-import dev.swarm.worker.session.ImageHandlers;
 import dev.swarm.worker.session.LinkFactory;
-import dev.swarm.worker.session.Managers;
-import dev.swarm.worker.session.RequestHandlers;
-import dev.swarm.worker.stats.UsageSampler;
-import dev.swarm.worker.task.TaskSet;
-import dev.swarm.worker.task.ToldTasks;
 import dev.swarm.worker.task.internal.KillTimer;
-import dev.swarm.worker.template.TemplatingEngine;
 import dev.swarm.worker.volume.NodeMarks;
-import dev.swarm.worker.volume.VolumeHandler;
-import docker.swarmkit.v1.AssignmentsMessage;
-import docker.swarmkit.v1.EngineDescription;
-import docker.swarmkit.v1.NodeDescription;
 import docker.swarmkit.v1.NodeTLSInfo;
-import docker.swarmkit.v1.SessionMessage;
-import docker.swarmkit.v1.SubscriptionMessage;
-import docker.swarmkit.v1.Task;
-import docker.swarmkit.v1.TaskState;
-import docker.swarmkit.v1.TaskStatus;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
@@ -80,7 +31,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -96,24 +46,12 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>{@code
  * Worker worker = Worker.builder()
- *     .nodeId(() -> id)
- *     .hostname("host-1")
- *     .engine(engine)
- *     .disk(new FileDisk(directory))
- *     .eventLoop(loop)
- *     .clock(new SystemClock())
- *     .random(new SplittableRandom())
- *     .links(address -> link)
- *     .managers(List.of("10.0.0.1:2377"))
- *     .build();
- * worker.start();
- * // With in-memory state and a manager in the same JVM, fewer options are needed:
- * Worker local = Worker.builder()
  *     .nodeId(id::value)
  *     .hostname("host-1")
  *     .engine(engine)
  *     .manager(() -> manager.link(id))
  *     .build();
+ * worker.start();
  * }</pre>
  */
 @PublicApi
@@ -123,38 +61,12 @@ public final class Worker implements AutoCloseable {
 
   private final EventLoop loop;
   private final Runnable endLoop;
-  private final Engine engine;
-  private final Optional<NetworkFollower> networks;
-  private final NetworkFailureMonitor networkFailureMonitor;
-  private final HostReporter hostReporter;
-  private final Supplier<String> hostname;
-  private final Supplier<NodeTLSInfo> tlsInfo;
-  private final Supplier<String> dataPathAddr;
-  private final Supplier<List<NodeCondition>> conditions;
-  private final String machine;
-  private final String softwareVersion;
-  private final String bootId = BootId.read();
-  private final boolean allowsExec;
-  private final Managers managers;
-  private final TaskSet tasks;
-  private final StatusReporter reporter;
-  private final LogPublisher logs;
-  private final Generation generation;
-  private final Optional<GossipedNetworks> gossiped;
-  private final Agent agent;
-  private final RequestHandlers requests = new RequestHandlers();
-  private final VolumeHandler volumes;
-  private final Optional<NodeClusterVolumes> clusterVolumes;
+  private final WorkerComponents components;
   private final Promises promises = new Promises();
   private final CompletableFuture<Void> registered = promises.open();
   private final AtomicBoolean begun = new AtomicBoolean();
   private final AtomicReference<@Nullable CompletableFuture<Void>> leaving =
       new AtomicReference<>();
-  // Templates use the name that the managers know, because they track volumes by it.
-  private volatile String describedHostname;
-  private volatile Optional<AgentLink> session = Optional.empty();
-  private AssignmentSet assigned = AssignmentSet.EMPTY;
-  private CompletableFuture<Void> pendingSeek = new CompletableFuture<>();
 
   private Worker(Builder b) {
     if (b.loop == null) {
@@ -171,93 +83,7 @@ public final class Worker implements AutoCloseable {
       loop = b.loop;
       endLoop = () -> {};
     }
-    hostname = need(b.hostname, "hostname");
-    describedHostname = hostname.get();
-    reporter = new StatusReporter(loop);
-    Engine given = need(b.engine, "engine");
-    volumes =
-        new VolumeHandler(
-            given,
-            b.marks.or(() -> VolumeHandler.marksOf(given, b.random)),
-            requests,
-            b.disk,
-            loop,
-            b.volumeThreads,
-            b.clock,
-            inventory -> loop.execute(() -> reporter.report(inventory)));
-    clusterVolumes = given.csi().map(host -> new NodeClusterVolumes(host, loop, this::mayRunWith));
-    clusterVolumes.ifPresent(present -> requests.register(DriverCalls.METHOD, present::call));
-    Engine watched =
-        volumes.watchAnonymousVolumes(new GuardedEngine(given, loop), loop, this::assignedTasks);
-    MountWaits mountWaits = new MountWaits(loop, this::explain);
-    given.reportMountWaits(mountWaits);
-    Engine guarded = volumes.guard(watched, loop, mountWaits);
-    Engine plain =
-        new TemplatingEngine(
-            clusterVolumes
-                .map(present -> present.guard(guarded, () -> assigned, mountWaits))
-                .orElse(guarded),
-            () -> describedHostname);
-    Supplier<String> nodeId = need(b.nodeId, "nodeId");
-    networks =
-        Optional.ofNullable(b.dataPlane)
-            .map(plane ->
-                new NetworkFollower(
-                    plane, Optional.ofNullable(b.hearsay), nodeId, loop, this::explain));
-    engine =
-        networks
-            .<Engine>map(follower ->
-                new OverlayGuardEngine(
-                    new NetworkedEngine(
-                        new OutboundBlockEngine(plain, Objects.requireNonNull(b.dataPlane), loop),
-                        follower,
-                        loop,
-                        this::managersAreDockerEngines),
-                    Objects.requireNonNull(b.dataPlane),
-                    loop))
-            .orElse(plain);
-    tlsInfo = b.tlsInfo;
-    dataPathAddr = b.dataPathAddr;
-    conditions = b.conditions;
-    String boot = BootId.withNamespace();
-    machine = boot.isEmpty() ? "" : boot + " " + b.instance.hashCode();
-    softwareVersion = b.softwareVersion;
-    managers = new Managers(b.managers);
-    Clock clock = b.clock;
-    networkFailureMonitor =
-        new NetworkFailureMonitor(b.dataPlane == null ? () -> "" : b.dataPlane::problem, clock);
-    hostReporter = new HostReporter(b.hostMemory, b.overlayPaths, clock);
-
-    tasks = new TaskSet(engine, b.disk, loop, clock, () -> assigned, new TaskEvents(), b.killTimer);
-    generation = new Generation(b.disk);
-    gossiped =
-        networks.flatMap(follower ->
-            Optional.ofNullable(b.hearsay)
-                .map(hearsay ->
-                    new GossipedNetworks(
-                        follower, hearsay, loop, b.reachedAt, this::tasksWithCurrentStatus)));
-    logs = new LogPublisher(engine, loop, nodeId, tasks::tasks, this::stateOf);
-    requests.register(
-        UsageSampling.METHOD,
-        new UsageSampler(need(b.engine, "engine"), loop, tasks::tasks)::sample);
-    ImageHandlers.register(requests, need(b.engine, "engine"));
-    need(b.engine, "engine").images().ifPresent(images -> images.fetchPushedThrough(() -> session));
-    allowsExec = b.exec;
-    ExecHandler execs =
-        new ExecHandler(b.exec, need(b.engine, "engine"), tasks::tasks, NodeThreads::start);
-    requests.registerWithLink(ExecProtocol.INVITE, execs::accept);
-    requests.register(ExecProtocol.STOP_TIMEOUT, tasks::setStopTimeout);
-
-    agent =
-        new Agent(
-            loop,
-            clock,
-            b.random,
-            need(b.links, "links"),
-            managers,
-            this::describe,
-            new SessionWork(nodeId),
-            new CarefulListener(b.listener));
+    components = new WorkerComponents(b, loop, registered);
   }
 
   public static Builder builder() {
@@ -278,16 +104,7 @@ public final class Worker implements AutoCloseable {
     return inLoop(
         started,
         () -> {
-          generation.restore();
-          volumes.restore();
-          assigned = AssignmentSet.remembered(tasks.restore());
-          clusterVolumes.ifPresent(present ->
-              assigned.tasks().values().stream()
-                  .flatMap(task -> task.getClusterVolumesList().stream())
-                  .forEach(present::remember));
-          engine.whenOfferChanges(() -> loop.execute(agent::describeAgain));
-          volumes.start();
-          agent.start();
+          components.start();
           return null;
         });
   }
@@ -302,7 +119,7 @@ public final class Worker implements AutoCloseable {
 
   /** Registers with a manager again, for instance because the node's certificate changed. */
   public void reconnect(String why) {
-    loop.execute(() -> agent.restart(why));
+    loop.execute(() -> components.agent().restart(why));
   }
 
   /**
@@ -313,14 +130,7 @@ public final class Worker implements AutoCloseable {
    */
   public CompletionStage<Void> seek(List<String> addresses) {
     CompletableFuture<Void> found = promises.open();
-    loop.execute(() -> {
-      pendingSeek.completeExceptionally(
-          new IllegalStateException(
-              "this worker's attempt to connect to a manager was cancelled by a newer"
-                  + " connection request"));
-      pendingSeek = found;
-      agent.seek(addresses);
-    });
+    loop.execute(() -> components.seek(addresses, found));
     return found;
   }
 
@@ -338,37 +148,13 @@ public final class Worker implements AutoCloseable {
     }
     loop.execute(() -> {
       if (!left.isDone()) {
-        agent.close();
-        networks.ifPresent(NetworkFollower::close);
-        loop.schedule(tasks.longestGrace().plus(LEAVE_BEYOND_GRACE), () -> giveUpLeaving(left));
-        tasks.removeAll(() -> releaseVolumes(left));
+        components.disconnect();
+        loop.schedule(
+            components.tasks().longestGrace().plus(LEAVE_BEYOND_GRACE), () -> giveUpLeaving(left));
+        components.removeTasks(() -> ended(left));
       }
     });
     return left;
-  }
-
-  private Collection<Task> assignedTasks() {
-    return tasks.tasks();
-  }
-
-  private void releaseVolumes(CompletableFuture<Void> left) {
-    clusterVolumes.ifPresentOrElse(
-        present ->
-            present.leave().whenCompleteAsync((done, failure) -> releaseNames(left), loop::execute),
-        () -> releaseNames(left));
-  }
-
-  private void releaseNames(CompletableFuture<Void> left) {
-    var _ =
-        volumes
-            .leave()
-            .whenComplete((done, failure) -> {
-              if (failure != null) {
-                LOG.warn(
-                    "cannot release the held volumes and container names: {}", Reason.of(failure));
-              }
-              loop.execute(() -> ended(left));
-            });
   }
 
   private void ended(CompletableFuture<Void> left) {
@@ -379,7 +165,7 @@ public final class Worker implements AutoCloseable {
 
   private void giveUpLeaving(CompletableFuture<Void> left) {
     if (!left.isDone()) {
-      List<String> taskIds = tasks.ids();
+      List<String> taskIds = components.tasks().ids();
       left.completeExceptionally(
           new IllegalStateException(
               "the engine did not remove "
@@ -392,7 +178,7 @@ public final class Worker implements AutoCloseable {
 
   /** Returns the addresses of the currently known managers. */
   public CompletionStage<List<String>> managers() {
-    return inLoop(promises.open(), managers::addresses);
+    return inLoop(promises.open(), components.managers()::addresses);
   }
 
   /**
@@ -402,7 +188,7 @@ public final class Worker implements AutoCloseable {
    */
   public CompletionStage<Void> takeBreak() {
     CompletableFuture<Void> taken = promises.open();
-    loop.execute(() -> agent.takeBreak(() -> taken.complete(null)));
+    loop.execute(() -> components.agent().takeBreak(() -> taken.complete(null)));
     return taken;
   }
 
@@ -414,10 +200,7 @@ public final class Worker implements AutoCloseable {
   public void close() {
     promises.close(new IllegalStateException("the worker has been shut down"));
     loop.execute(() -> {
-      tasks.close();
-      volumes.close();
-      agent.close();
-      networks.ifPresent(NetworkFollower::close);
+      components.close();
       endLoop.run();
     });
   }
@@ -443,293 +226,36 @@ public final class Worker implements AutoCloseable {
     return stage;
   }
 
-  private void explain(String taskId, String why) {
-    tasks.explain(taskId, why);
-  }
-
-  private CompletionStage<NodeDescription> describe() {
-    volumes.scan();
-    CompletionStage<NodeDescription> described = engine.describe().thenApply(this::describe);
-    return clusterVolumes
-        .map(present ->
-            described.thenCombine(
-                present.describe(() -> agent.describeAgain()),
-                (node, plugins) -> node.toBuilder().addAllCsiInfo(plugins).build()))
-        .orElse(described);
-  }
-
-  private boolean mayRunWith(String clusterVolume) {
-    return tasks.mayRunWith(clusterVolume);
-  }
-
-  private NodeDescription describe(EngineOffer offer) {
-    loop.execute(() -> tasks.engineDown(offer.isAway()));
-    String name = hostname.get();
-    if (!name.isEmpty()) {
-      describedHostname = name;
-    }
-    EngineDescription described =
-        offer
-            .withConditions(networkFailureMonitor.conditions())
-            .withConditions(conditions.get())
-            .engine();
-    return NodeDescription.newBuilder()
-        .setHostname(describedHostname)
-        .setPlatform(offer.platform())
-        .setResources(offer.resources())
-        .setEngine(allowsExec ? ExecHandler.advertise(described) : described)
-        .setTlsInfo(tlsInfo.get())
-        .setDataPathAddr(dataPathAddr.get())
-        .addAllHostNetworks(networks.map(NetworkFollower::hostNetworks).orElse(List.of()))
-        .setProgram(softwareVersion)
-        .setBootId(bootId)
-        .setHeapBytes(Heap.MAX_BYTES)
-        .setFeatureLevel(FeatureLevel.known())
-        .build();
-  }
-
-  private boolean managersAreDockerEngines() {
-    return gossiped.filter(GossipedNetworks::areNeeded).isPresent();
-  }
-
-  private Collection<Task> tasksWithCurrentStatus() {
-    List<Task> now = new ArrayList<>();
-    for (Task task : tasks.tasks()) {
-      tasks
-          .status(task.getId())
-          .ifPresent(status -> now.add(task.toBuilder().setStatus(status).build()));
-    }
-    return now;
-  }
-
-  private TaskState stateOf(String taskId) {
-    return tasks.status(taskId).map(TaskStatus::getState).orElse(TaskState.NEW);
-  }
-
-  private static <T> T need(@Nullable T part, String name) {
-    if (part == null) {
-      throw new IllegalStateException("cannot build the worker: missing " + name);
-    }
-    return part;
-  }
-
-  private final class TaskEvents implements TaskSet.Listener {
-    @Override
-    public void status(Task task, TaskStatus status) {
-      reporter.report(task.getId(), status);
-      logs.changed(task, status);
-      gossiped.ifPresent(GossipedNetworks::changed);
-    }
-
-    @Override
-    public void gone(String taskId) {
-      reporter.forget(taskId);
-      gossiped.ifPresent(GossipedNetworks::changed);
-    }
-  }
-
-  private final class SessionWork implements Agent.Handler {
-    private final Supplier<String> nodeId;
-    private boolean asked; // whether the new session's manager wants this node's task list
-
-    private SessionWork(Supplier<String> nodeId) {
-      this.nodeId = nodeId;
-    }
-
-    @Override
-    public String machine() {
-      return machine;
-    }
-
-    @Override
-    public void failed(SessionError error) {
-      if (error.reportsRemovalOf(nodeId.get())) {
-        tasks.shutDownAll();
-      }
-      switch (error.kind()) {
-        case COPY_OF_NODE -> {
-          // The tasks on this disk run on the original, so they must not restart here.
-          assigned = assigned.newSession();
-          var _ =
-              applyAssignments(
-                  AssignmentsMessage.newBuilder()
-                      .setType(AssignmentsMessage.Type.COMPLETE)
-                      .build());
-        }
-        case OUTDATED_MANAGER ->
-            pendingSeek.completeExceptionally(new IllegalStateException(error.message()));
-        case UNKNOWN_NODE ->
-            registered.completeExceptionally(
-                new IllegalStateException(
-                    "the manager does not know the node "
-                        + nodeId.get()
-                        + ": add the node to that manager's swarm first, or connect the worker to a"
-                        + " manager of the swarm that the node joined"));
-        case UNIMPLEMENTED, HEARTBEAT_TIMEOUT, UNREACHABLE, OTHER -> {}
-      }
-    }
-
-    @Override
-    public Optional<SessionError> checkManager(SessionMessage first) {
-      asked = first.getAsksForTasks();
-      if (asked || generation.precedes(first)) {
-        tasks.managersRestored();
-      }
-      return generation.check(first);
-    }
-
-    @Override
-    public void opened(AgentLink link, String sessionId, Consumer<String> failed) {
-      registered.complete(null);
-      pendingSeek.complete(null);
-      assigned = assigned.newSession();
-      networks.ifPresent(follower -> follower.begin(index -> acknowledge(link, sessionId, index)));
-      logs.open(link);
-      session = Optional.of(link);
-      tasks.heard();
-      tasks.reportAll();
-      reporter.open(link, sessionId, failed);
-      if (asked) {
-        link.tellTasks(ToldTasks.of(sessionId, tasks))
-            .whenComplete((response, error) -> {
-              if (error != null) {
-                loop.execute(() ->
-                    failed.accept(
-                        "cannot report this node's tasks to the manager: " + Reason.of(error)));
-              }
-            });
-      }
-    }
-
-    @Override
-    public Optional<SessionError> applyAssignments(AssignmentsMessage message) {
-      return switch (assigned.apply(message)) {
-        case Outcome.Applied applied -> {
-          assigned = applied.next();
-          tasks.apply(applied.delta());
-          gossiped.ifPresent(GossipedNetworks::changed);
-          yield Optional.empty();
-        }
-        case Outcome.Gap gap ->
-            Optional.of(
-                SessionError.other(
-                    "this node missed a task assignment update from the manager: the new update"
-                        + " follows assignment version \""
-                        + gap.wanted()
-                        + "\", but this node has version \""
-                        + gap.have()
-                        + "\""));
-      };
-    }
-
-    /**
-     * Tells the manager that an overlay network update was applied. Not retried: the next
-     * acknowledgement replaces a lost one.
-     */
-    private static void acknowledge(AgentLink link, String sessionId, long index) {
-      var _ =
-          link.applied(AppliedRequest.newBuilder().setSessionId(sessionId).setIndex(index).build());
-    }
-
-    @Override
-    public boolean followsNetworks() {
-      return networks.isPresent();
-    }
-
-    @Override
-    public Optional<SessionError> applyUpdate(NodeUpdate update) {
-      return switch (update.getUpdateCase()) {
-        case ASSIGNMENTS -> applyAssignments(update.getAssignments());
-        case NETWORKS -> {
-          gossiped.ifPresent(GossipedNetworks::end);
-          yield networks.flatMap(to -> to.apply(update.getNetworks()));
-        }
-        case WITHDRAWN -> {
-          networks.ifPresent(to -> to.withdrawn(update.getWithdrawn().getTaskIdsList()));
-          yield Optional.empty();
-        }
-        case UPDATE_NOT_SET -> Optional.empty(); // ignore update types from newer managers
-      };
-    }
-
-    @Override
-    public void assignsOnly() {
-      networks.ifPresent(NetworkFollower::end);
-      if (gossiped.filter(GossipedNetworks::begin).isPresent()) {
-        agent.describeAgain(); // Docker Engine managers expect other plugin names
-      }
-    }
-
-    @Override
-    public void message(SessionMessage message) {
-      gossiped.ifPresent(to -> to.told(message));
-    }
-
-    @Override
-    public void answered(long sentNanos, Instant sentAt) {
-      tasks.answered(sentNanos, sentAt);
-    }
-
-    @Override
-    public Optional<Duration> disconnectLimit() {
-      return tasks.disconnectLimit();
-    }
-
-    @Override
-    public HostReport hostReport() {
-      return hostReporter.report();
-    }
-
-    @Override
-    public void subscription(SubscriptionMessage message) {
-      logs.accept(message);
-    }
-
-    @Override
-    public void request(AgentLink link, String sessionId, AgentRequest request) {
-      requests.handle(link, sessionId, request);
-    }
-
-    @Override
-    public void closed() {
-      networks.ifPresent(NetworkFollower::disconnected);
-      tasks.unheard();
-      session = Optional.empty();
-      reporter.close();
-      logs.close();
-    }
-  }
-
   /**
    * Builds a {@link Worker}. The node ID, hostname, engine and either {@link #links} or {@link
    * #manager} are required.
    */
   public static final class Builder {
-    private @Nullable Supplier<String> nodeId;
-    private @Nullable Supplier<String> hostname;
-    private @Nullable Engine engine;
+    @Nullable Supplier<String> nodeId;
+    @Nullable Supplier<String> hostname;
+    @Nullable Engine engine;
     private @Nullable EventLoop loop;
-    private Disk disk = new MemoryDisk();
-    private Clock clock = new SystemClock();
-    private RandomGenerator random = new SplittableRandom();
-    private @Nullable LinkFactory links;
-    private List<String> managers = new ArrayList<>();
-    private Supplier<NodeTLSInfo> tlsInfo = NodeTLSInfo::getDefaultInstance;
-    private AgentListener listener = new AgentListener() {};
-    private @Nullable DataPlane dataPlane;
-    private @Nullable Hearsay hearsay;
-    private Supplier<String> reachedAt = () -> "";
-    private Supplier<String> dataPathAddr = () -> "";
-    private Supplier<List<NodeCondition>> conditions = List::of;
-    private Supplier<Optional<HostMemory>> hostMemory = Optional::empty;
-    private Supplier<Optional<PathReport>> overlayPaths = Optional::empty;
-    private String instance = "";
-    private String softwareVersion = "";
-    private boolean exec = true;
-    private KillTimer killTimer = KillTimer.NONE;
-    private Optional<NodeMarks> marks = Optional.empty();
+    Disk disk = new MemoryDisk();
+    Clock clock = new SystemClock();
+    RandomGenerator random = new SplittableRandom();
+    @Nullable LinkFactory links;
+    List<String> managers = new ArrayList<>();
+    Supplier<NodeTLSInfo> tlsInfo = NodeTLSInfo::getDefaultInstance;
+    AgentListener listener = new AgentListener() {};
+    @Nullable DataPlane dataPlane;
+    @Nullable Hearsay hearsay;
+    Supplier<String> reachedAt = () -> "";
+    Supplier<String> dataPathAddr = () -> "";
+    Supplier<List<NodeCondition>> conditions = List::of;
+    Supplier<Optional<HostMemory>> hostMemory = Optional::empty;
+    Supplier<Optional<PathReport>> overlayPaths = Optional::empty;
+    String instance = "";
+    String softwareVersion = "";
+    boolean exec = true;
+    KillTimer killTimer = KillTimer.NONE;
+    Optional<NodeMarks> marks = Optional.empty();
     // File system calls would block the few carrier threads that all virtual threads share.
-    private Executor volumeThreads =
+    Executor volumeThreads =
         work -> Thread.ofPlatform().daemon().name("swarm-volume").start(work);
 
     private Builder() {}
@@ -904,7 +430,17 @@ public final class Worker implements AutoCloseable {
     }
 
     public Worker build() {
+      need(hostname, "hostname");
+      need(engine, "engine");
+      need(nodeId, "nodeId");
+      need(links, "links");
       return new Worker(this);
+    }
+
+    private static void need(@Nullable Object option, String name) {
+      if (option == null) {
+        throw new IllegalStateException("cannot build the worker: missing " + name);
+      }
     }
   }
 }

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.swarm.core.sim.VirtualTime;
 import dev.swarm.core.spec.Privilege;
 import dev.swarm.worker.assignment.AssignmentSet;
+import dev.swarm.worker.disk.MemoryDisk;
 import dev.swarm.worker.engine.docker.FakeDocker.Reply;
 import dev.swarm.worker.secret.SecretFiles;
 import docker.swarmkit.v1.Task;
@@ -72,7 +73,8 @@ class ContainerOptionsTest {
                 Optional.empty(),
                 ImagePulls.UNWATCHED,
                 Optional.empty(),
-                Set.of(Privilege.DEVICES))) {
+            Set.of(Privilege.DEVICES),
+            new MemoryDisk())) {
       docker.answer = request -> Optional.of(Reply.ok("{\"Id\":\"c1\"}"));
       assertEquals(
           List.of("devices"),

@@ -13,6 +13,7 @@ import dev.swarm.core.port.Clock;
 import dev.swarm.host.registry.Credentials;
 import dev.swarm.v1.BlobChunk;
 import dev.swarm.worker.assignment.AssignmentSet;
+import dev.swarm.worker.disk.MemoryDisk;
 import dev.swarm.worker.engine.EngineException;
 import dev.swarm.worker.engine.ImageStore;
 import dev.swarm.worker.engine.Unit;
@@ -37,6 +38,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
@@ -100,7 +102,9 @@ class ImagePullerTest {
             false,
             Optional.empty(),
             ImagePulls.UNWATCHED,
-            Optional.of(new NodeCredentials(directory, Map.of("PATH", directory.toString()))));
+            Optional.of(new NodeCredentials(directory, Map.of("PATH", directory.toString()))),
+            Set.of(),
+            new MemoryDisk());
   }
 
   @AfterEach
