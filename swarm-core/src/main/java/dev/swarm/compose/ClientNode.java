@@ -1,6 +1,5 @@
 package dev.swarm.compose;
 
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Node;
 import dev.swarm.host.net.MachineId;
 import dev.swarm.v1.ListVolumesResponse;

@@ -115,19 +115,7 @@ public final class ComposeFile implements StackSource {
       return new ProjectTranslator(project, namespace).toSpec();
     }
     DroppedRestrictions.check(project);
-    return convert(project, namespace, ordered).build();
-  }
-
-  static StackSpec.Builder convert(
-      ComposeProject project, StackNamespace namespace, boolean ordered) {
-    StackSpec.Builder spec = StackSpec.newBuilder();
-    ComposeServiceConverter services = new ComposeServiceConverter(project, namespace);
-    project.serviceNames().forEach(name -> spec.addServicesBuilder().setSpec(services.spec(name)));
-    if (ordered) {
-      new ServiceDependencies(project, namespace).addTo(spec);
-    }
-    new ComposeObjectConverter(project, namespace).addObjects(spec);
-    return spec;
+    return ComposeStackConverter.convert(project, namespace, ordered).build();
   }
 
   @Override

@@ -47,7 +47,7 @@ record ComposeLoader(ComposeLoader.Shared shared, Path folder, Map<String, Strin
     /** A stack's uses of the variables that only its {@code .env} sets. */
     final List<UnreadDotEnv.Use> unreadVariables = new ArrayList<>();
 
-    /** The flags of {@link ProjectReader#rebuild}, if it was called. */
+    /** The flags of {@code ProjectReader.rebuild}, if it was called. */
     Optional<List<String>> rebuild = Optional.empty();
 
     private final InputStream in;

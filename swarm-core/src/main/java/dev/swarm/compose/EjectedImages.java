@@ -3,7 +3,6 @@ package dev.swarm.compose;
 import dev.swarm.compose.internal.build.LocalCommands;
 import dev.swarm.core.control.service.ProjectControl;
 import dev.swarm.core.deploy.StackNamespace;
-import dev.swarm.core.docker.ImageReference;
 import dev.swarm.core.docker.PushedReference;
 import dev.swarm.core.model.PushedImage;
 import dev.swarm.core.port.Reason;
@@ -139,7 +138,7 @@ final class EjectedImages {
                     "@" + PushedImage.publicDigest(local.substring(local.indexOf('@') + 1))))
             .findFirst()
             .flatMap(local -> Inspected.image(cluster, local))
-            .or(() -> adopted ? Inspected.image(cluster, adoptedName(image)) : Optional.empty());
+            .or(() -> adopted ? Inspected.image(cluster, ProjectImages.adoptedName(image)) : Optional.empty());
     if (found.isEmpty()) {
       return loaded.computeIfAbsent(
           image.substring(image.indexOf('@') + 1), digest -> loadMissing(digest, tag));
@@ -203,11 +202,6 @@ final class EjectedImages {
         .map(line -> line.substring(LOADED.length()).strip())
         .findFirst()
         .orElse(digest);
-  }
-
-  /** Returns the local tag under which an adoption keeps an image that it has pushed. */
-  static String adoptedName(String pushed) {
-    return ImageReference.parse(pushed).name().replace(PushedReference.PREFIX, "") + ":adopted";
   }
 
   /** Names the tags that move, and the other containers that Docker Compose would then replace. */

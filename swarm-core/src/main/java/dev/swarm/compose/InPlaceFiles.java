@@ -1,5 +1,6 @@
 package dev.swarm.compose;
 
+import dev.swarm.compose.internal.files.VolumePaths;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.text.Printable;
 import dev.swarm.v1.ListVolumesResponse;
@@ -23,6 +24,12 @@ import java.util.TreeMap;
  * tasks mount in place.
  */
 final class InPlaceFiles {
+  /** Changes the project's stored state. */
+  @FunctionalInterface
+  interface Updater {
+    void update(UpdateProjectRequest request) throws IOException;
+  }
+
   private final ProjectDirectory directory;
   private final String nodeName;
   private final boolean here;
@@ -129,7 +136,7 @@ final class InPlaceFiles {
 
   private String onNode(String name, Path local, SourcePosition position) {
     if (!name.startsWith("~")) {
-      return LocalBinds.slashed(Path.of(directory.getPath(), name).normalize());
+      return VolumePaths.slashed(Path.of(directory.getPath(), name).normalize());
     }
     if (!here) {
       throw position.error(
@@ -168,7 +175,7 @@ final class InPlaceFiles {
   }
 
   /** Stores the directory and its sources, if the client sees them and they have changed. */
-  void store(ProjectState stored, ProjectCluster cluster) throws IOException {
+  void store(ProjectState stored, Updater updater) throws IOException {
     if (!here) {
       return;
     }
@@ -176,7 +183,7 @@ final class InPlaceFiles {
     ProjectDirectory next =
         directory.toBuilder().clearSources().addAllSources(sources.values()).build();
     if (!next.equals(stored.getDirectory())) {
-      cluster.updateProject(
+      updater.update(
           UpdateProjectRequest.newBuilder().setStack(stored.getStack()).setDirectory(next).build());
     }
     // Engine 20.10 does not create the source of a bind mount, and newer engines can if this fails.

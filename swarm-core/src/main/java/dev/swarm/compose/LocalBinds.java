@@ -3,8 +3,8 @@ package dev.swarm.compose;
 import dev.swarm.compose.YamlValue.Mapping;
 import dev.swarm.compose.YamlValue.Scalar;
 import dev.swarm.compose.internal.files.BindSources;
+import dev.swarm.compose.internal.files.VolumePaths;
 import dev.swarm.core.deploy.StackNamespace;
-import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -56,7 +56,7 @@ final class LocalBinds implements BindSources {
         .relativeBinds
         .forEach((path, written) -> {
           if (written.startsWith("~")) {
-            inHome.put(Path.of(path).normalize(), slashed(Path.of(written).normalize()));
+            inHome.put(Path.of(path).normalize(), VolumePaths.slashed(Path.of(written).normalize()));
           }
         });
     Set<Path> written = new HashSet<>();
@@ -196,13 +196,10 @@ final class LocalBinds implements BindSources {
     if (inHome.containsKey(path)) {
       return inHome.get(path);
     }
-    String relative = slashed(loader.folder().relativize(path));
+    String relative = VolumePaths.slashed(loader.folder().relativize(path));
     return relative.startsWith("..") ? relative : "./" + relative;
   }
 
-  static String slashed(Path path) {
-    return path.toString().replace(File.separatorChar, '/');
-  }
 
   /** Deployed projects find their data by this name, so it must never change. */
   String volumeName(Path source) {

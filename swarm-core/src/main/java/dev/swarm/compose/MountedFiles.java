@@ -136,7 +136,7 @@ final class MountedFiles {
         || hasOtherSource(deployed, rest, target)) {
       stale.add(source);
     } else if (fits) {
-      add(ComposeFile.convert(project.withTree(tree), stack, false).build(), rest);
+      add(ComposeStackConverter.convert(project.withTree(tree), stack, false).build(), rest);
     } else {
       embedded.addAll(binds.embedded());
     }

@@ -4,6 +4,7 @@ import dev.swarm.compose.YamlValue.Mapping;
 import dev.swarm.compose.YamlValue.Scalar;
 import dev.swarm.compose.internal.build.LocalCommands;
 import dev.swarm.compose.internal.files.BindSources;
+import dev.swarm.compose.internal.files.VolumePaths;
 import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.host.tar.LocalTree;
 import dev.swarm.v1.ProjectDirectory.Source;
@@ -313,7 +314,7 @@ final class ProjectBinds {
     }
 
     private String below(Path relative) {
-      return target + "/" + LocalBinds.slashed(relative);
+      return target + "/" + VolumePaths.slashed(relative);
     }
 
     private Stream<String> targets() {

@@ -254,7 +254,7 @@ public final class ProjectDeploy {
           List.of(
               "tag",
               image.getValue(),
-              EjectedImages.adoptedName(images().pushedName(image.getKey()))));
+              ProjectImages.adoptedName(images().pushedName(image.getKey()))));
     }
     built.putAll(parts.tags().localImages());
     draft.setImages(
@@ -274,7 +274,7 @@ public final class ProjectDeploy {
 
   void storeDirectory() throws IOException {
     if (project.inPlace().isPresent()) {
-      project.inPlace().get().store(parts.origin().listing().getProject(), cluster);
+      project.inPlace().get().store(parts.origin().listing().getProject(), cluster::updateProject);
     }
   }
 

@@ -358,7 +358,7 @@ public final class ProjectEjection {
     project
         .inPlace()
         .orElse(InPlaceFiles.at(project.loader().folder(), node))
-        .store(listing.getProject(), cluster);
+        .store(listing.getProject(), cluster::updateProject);
     for (ReturnedFiles files : returned) {
       files.removeReceipt();
     }

@@ -182,6 +182,11 @@ final class ProjectImages {
         + ":latest";
   }
 
+  /** Returns the local tag under which an adoption keeps an image that it has pushed. */
+  static String adoptedName(String pushed) {
+    return ImageReference.parse(pushed).name().replace(PushedReference.PREFIX, "") + ":adopted";
+  }
+
   /** Returns the service with the name of its pushed image, if it has one. */
   Mapping named(String name, Mapping service) {
     return isPushed(name) ? service.with("image", pushedName(name)) : service;

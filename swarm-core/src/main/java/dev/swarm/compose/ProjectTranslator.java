@@ -204,7 +204,7 @@ final class ProjectTranslator {
 
   StackSpec toSpec() {
     DroppedRestrictions.check(project);
-    StackSpec.Builder spec = ComposeFile.convert(project.withTree(tree), stack, true);
+    StackSpec.Builder spec = ComposeStackConverter.convert(project.withTree(tree), stack, true);
     Set<String> perNode =
         spec.getServicesList().stream()
             .map(StackService::getSpec)

@@ -142,7 +142,7 @@ class FormerIdentitiesTest {
         DockerRuntime.builder(disk.resolve("swarm.sock"))
             .overlayNetworks(disk.resolve("plugins"))
             .build();
-    NodeCleanup cleanup = new NodeCleanup(other.nodeId(), docker, Optional.of(new Overlays()));
+    NodeCleanup cleanup = new NodeCleanup(other.nodeId(), docker.options(), Optional.of(new Overlays()));
 
     cleanup.removeContainers(new NodeDirectory(disk.resolve("data"), random), Runnable::run);
     cleanup.releaseHost();

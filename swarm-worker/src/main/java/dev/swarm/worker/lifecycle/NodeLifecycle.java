@@ -88,7 +88,7 @@ public final class NodeLifecycle implements AutoCloseable {
     try {
       runtime =
           new NodeRuntime(
-              config.dataDir, config.docker, config.engines, config.conditions, config.plugins());
+              config.dataDir, config.docker.options(), config.engines, config.conditions, config.plugins());
     } catch (IOException | RuntimeException | LinkageError e) {
       engines.close();
       lock.close();

@@ -20,30 +20,10 @@ import java.util.function.UnaryOperator;
  */
 @PublicApi
 public final class DockerRuntime {
-  private final Optional<Path> socket;
-  private final Optional<Path> pluginDirectory;
-  private final Optional<EnginePlugin> inheritedPlugin;
-  private final Optional<List<String>> dnsStandIn;
-  private final boolean gossip;
-  private final boolean publishIpv6;
-  private final Optional<Path> registryConfig;
-  private final boolean preferLocalImages;
-  private final Set<Privilege> privileges;
-  private final ImagePulls pulls;
-  private final UnaryOperator<Engine> decorator;
+  private final DockerOptions options;
 
-  private DockerRuntime(Builder builder) {
-    socket = builder.socket;
-    pluginDirectory = builder.pluginDirectory;
-    inheritedPlugin = builder.inheritedPlugin;
-    dnsStandIn = builder.dnsStandIn;
-    gossip = builder.gossip;
-    publishIpv6 = builder.publishIpv6;
-    registryConfig = builder.registryConfig;
-    preferLocalImages = builder.preferLocalImages;
-    privileges = builder.privileges;
-    pulls = builder.pulls;
-    decorator = builder.decorator;
+  private DockerRuntime(DockerOptions options) {
+    this.options = options;
   }
 
   /**
@@ -65,48 +45,14 @@ public final class DockerRuntime {
     return new Builder(Optional.empty());
   }
 
-  Optional<Path> socket() {
-    return socket;
-  }
-
-  Optional<Path> pluginDirectory() {
-    return pluginDirectory;
-  }
-
-  Optional<EnginePlugin> inheritedPlugin() {
-    return inheritedPlugin;
-  }
-
-  Optional<List<String>> dnsStandIn() {
-    return dnsStandIn;
-  }
-
-  boolean gossip() {
-    return gossip;
-  }
-
-  boolean publishIpv6() {
-    return publishIpv6;
-  }
-
-  Optional<Path> registryConfig() {
-    return registryConfig;
-  }
-
-  boolean preferLocalImages() {
-    return preferLocalImages;
-  }
-
-  Set<Privilege> privileges() {
-    return privileges;
-  }
-
-  ImagePulls pulls() {
-    return pulls;
-  }
-
-  Engine decorate(Engine engine) {
-    return decorator.apply(engine);
+  /**
+   * Returns the options, for the node.
+   *
+   * @hidden
+   */
+  @PublicApi.Excluded
+  public DockerOptions options() {
+    return options;
   }
 
   /** Collects the options of a {@link DockerRuntime}. */
@@ -215,7 +161,19 @@ public final class DockerRuntime {
     }
 
     public DockerRuntime build() {
-      return new DockerRuntime(this);
+      return new DockerRuntime(
+          new DockerOptions(
+              socket,
+              pluginDirectory,
+              inheritedPlugin,
+              dnsStandIn,
+              gossip,
+              publishIpv6,
+              registryConfig,
+              preferLocalImages,
+              privileges,
+              pulls,
+              decorator));
     }
   }
 }

@@ -40,7 +40,8 @@ public interface EngineHost {
   void removeSwarmModeLeftovers(Path execRoot) throws IOException;
 
   /** {@code pipes} must run any number of tasks concurrently. */
-  static EngineHost of(DockerRuntime docker, Executor pipes) {
+  static EngineHost of(DockerRuntime runtime, Executor pipes) {
+    DockerOptions docker = runtime.options();
     return new EngineHost() {
       // A Docker manager without a quorum needs 5 s to answer.
       private static final Duration INFO_TIMEOUT = Duration.ofSeconds(10);

@@ -16,11 +16,11 @@ import java.util.concurrent.Executor;
  */
 public final class NodeCleanup {
   private final String nodeId;
-  private final DockerRuntime docker;
+  private final DockerOptions docker;
   private final Optional<? extends FormerIdentities.Overlays> overlays;
 
   NodeCleanup(
-      String nodeId, DockerRuntime docker, Optional<? extends FormerIdentities.Overlays> overlays) {
+      String nodeId, DockerOptions docker, Optional<? extends FormerIdentities.Overlays> overlays) {
     this.nodeId = nodeId;
     this.docker = docker;
     this.overlays = overlays;

@@ -44,7 +44,7 @@ public final class NodeRuntime implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeRuntime.class);
 
   private final Path dataDir;
-  private final DockerRuntime docker;
+  private final DockerOptions docker;
   private final List<EngineFactory> factories;
   private final Supplier<List<NodeCondition>> conditions;
   private final List<PluginDescription> advertised;
@@ -54,15 +54,11 @@ public final class NodeRuntime implements AutoCloseable {
   private final Optional<PluginCsiHost> csiHost;
   private Optional<NodeCondition> startFailure = Optional.empty();
 
-  public NodeRuntime(Path dataDir, DockerRuntime docker, List<EngineFactory> factories)
-      throws IOException {
-    this(dataDir, docker, factories, List::of, List.of());
-  }
 
   /** The node reports {@code conditions} as its own problems. */
   public NodeRuntime(
       Path dataDir,
-      DockerRuntime docker,
+      DockerOptions docker,
       List<EngineFactory> factories,
       Supplier<List<NodeCondition>> conditions,
       List<PluginDescription> advertised)
@@ -148,7 +144,7 @@ public final class NodeRuntime implements AutoCloseable {
         DockerEngine engine = openDocker(docker.socket().get(), nodeId, directory, clock);
         networks.ifPresent(own -> engine.onSwarmMode(own.plane()::engineSwarmMode));
         networks.map(OverlayNetworking::plugin).ifPresent(engine::attachDirectlyWith);
-        engines.add(docker.decorate(engine));
+        engines.add(docker.decorator().apply(engine));
         attachments = Optional.of(engine.attachments(networks.map(OverlayNetworking::latecomers)));
         engines.add(attachments.get());
       }

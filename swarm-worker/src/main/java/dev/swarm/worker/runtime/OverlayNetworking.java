@@ -64,7 +64,7 @@ public final class OverlayNetworking implements FormerIdentities.Overlays, AutoC
   private final boolean gossips;
   private volatile boolean missesGossip;
 
-  private OverlayNetworking(Path dataDir, DockerRuntime options, NetworkPlugin plugin) {
+  private OverlayNetworking(Path dataDir, DockerOptions options, NetworkPlugin plugin) {
     KernelPrograms programs = new KernelPrograms(List.of(), workers);
     dns =
         new NodeDns(
@@ -112,7 +112,7 @@ public final class OverlayNetworking implements FormerIdentities.Overlays, AutoC
   }
 
   /** Starts overlay networking, which waits for any tool that the host lacks. */
-  static OverlayNetworking open(Path dataDir, DockerRuntime options, EnginePlugin plugin) {
+  static OverlayNetworking open(Path dataDir, DockerOptions options, EnginePlugin plugin) {
     NetworkPlugin driver = plugin.plugin();
     OverlayNetworking networks = new OverlayNetworking(dataDir, options, driver);
     networks.plane.serve(() -> {

@@ -1,6 +1,4 @@
-/**
- * Opens a node's engines and its overlay networking. Only {@code DockerRuntime} is supported API.
- */
+/** Configures a node's use of Docker Engine and overlay networks. */
 @NullMarked
 @PublicApi
 package dev.swarm.worker.runtime;

@@ -37,7 +37,7 @@ class NodeRuntimeTest {
                   }
                 })
             .build();
-    try (NodeRuntime runtime = new NodeRuntime(data, docker, List.of(), List::of, List.of());
+    try (NodeRuntime runtime = new NodeRuntime(data, docker.options(), List.of(), List::of, List.of());
         Engine engine =
             runtime
                 .openEngines("n1", new NodeDirectory(data, new SecureRandom()), new SystemClock())

@@ -3,6 +3,8 @@ package dev.swarm.compose.internal.files;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.google.protobuf.ByteString;
+import java.io.File;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -55,5 +57,10 @@ public final class VolumePaths {
   public static List<String> leaves(Collection<String> paths) {
     Set<String> parents = parents(paths);
     return paths.stream().filter(path -> !parents.contains(path)).sorted().toList();
+  }
+
+  /** Returns a local path with a node's separator, also on Windows. */
+  public static String slashed(Path path) {
+    return path.toString().replace(File.separatorChar, '/');
   }
 }
