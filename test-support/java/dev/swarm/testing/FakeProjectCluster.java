@@ -21,6 +21,7 @@ import dev.swarm.v1.ListVolumesResponse;
 import dev.swarm.v1.StackPlan;
 import dev.swarm.v1.StackService;
 import dev.swarm.v1.SyncVolumeRequest;
+import dev.swarm.v1.UpdateProjectRequest;
 import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;
 import java.io.InputStream;
@@ -114,6 +115,10 @@ public class FakeProjectCluster implements ProjectCluster {
   public ListVolumesResponse volumes() {
     return listing.build();
   }
+
+  /** Stores nothing, so every checkout is the first. */
+  @Override
+  public void updateProject(UpdateProjectRequest request) {}
 
   @Override
   public String push(String name, ImageSource source) {

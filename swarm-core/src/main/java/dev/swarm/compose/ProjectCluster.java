@@ -49,9 +49,7 @@ public interface ProjectCluster {
   ByteString sync(SyncVolumeRequest request, InputStream data) throws IOException;
 
   /** Changes the state that {@link #volumes} returns. */
-  default void updateProject(UpdateProjectRequest request) throws IOException {
-    throw new IOException("this client cannot store a project's state");
-  }
+  void updateProject(UpdateProjectRequest request) throws IOException;
 
   /** Runs the client's {@code docker}, and returns its output. */
   default String docker(List<String> arguments) throws IOException {

@@ -54,7 +54,7 @@ class ProjectDeployTest {
     cluster.planned.clearImportNode().setImportObstacle("no node suits");
     expectRejection("no node suits");
     cluster.planned.clearImportObstacle();
-    expectRejection("upgrade them");
+    expectRejection("upgrade it");
     cluster.planned.setImportNode("one");
     assertTrue(deploy().planNotes().getFirst().contains("filled with the local files"));
     assertEquals(Map.of(), cluster.created);
