@@ -96,7 +96,6 @@ record NodeServices(FeatureContext context, Dispatcher dispatcher, ManagerRaftLo
                 log.log(),
                 dispatcher.heard()::all,
                 dispatcher.heard()::hosts,
-                dispatcher::silences,
                 control::setAside),
             MANAGER,
             OF_NODES));

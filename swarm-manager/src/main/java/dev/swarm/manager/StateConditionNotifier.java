@@ -84,6 +84,6 @@ final class StateConditionNotifier implements CommitListener {
 
   private void end(Waiter waiter) {
     waiters.remove(waiter);
-    waiter.result.completeExceptionally(Manager.closedException());
+    waiter.result.completeExceptionally(ManagerLifecycle.closedException());
   }
 }

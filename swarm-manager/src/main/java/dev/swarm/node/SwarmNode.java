@@ -1,32 +1,20 @@
 package dev.swarm.node;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
-import dev.swarm.core.backup.BackupReport;
-import dev.swarm.core.backup.DrillRestore;
 import dev.swarm.core.bootstrap.Copies;
-import dev.swarm.core.constraint.ApplicationVersion;
 import dev.swarm.core.health.Advice;
 import dev.swarm.core.health.Diagnosis;
 import dev.swarm.core.health.HealthReport;
 import dev.swarm.core.model.NodeCondition;
-import dev.swarm.core.pki.UnlockKeyText;
 import dev.swarm.core.pki.Validity;
 import dev.swarm.core.port.Cancellable;
-import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.Reason;
-import dev.swarm.host.NodeThreads;
-import dev.swarm.host.SystemClock;
 import dev.swarm.manager.Manager;
-import dev.swarm.manager.RandomIds;
 import dev.swarm.manager.metrics.Measures;
 import dev.swarm.node.adopt.Adoption;
-import dev.swarm.node.adopt.AdoptionWorkflow;
-import dev.swarm.node.bootstrap.AutomaticSwarmBootstrapper;
 import dev.swarm.node.bootstrap.Bootstrap;
-import dev.swarm.node.client.ApplicationCopy;
 import dev.swarm.node.client.FencedReconciler;
 import dev.swarm.node.client.ReconcileLoop;
 import dev.swarm.node.client.Reconciler;
@@ -34,7 +22,6 @@ import dev.swarm.node.client.SwarmClient;
 import dev.swarm.node.client.SwarmObjects;
 import dev.swarm.v1.BackupStatus;
 import dev.swarm.v1.Problem;
-import dev.swarm.v1.RecoveryKeys;
 import dev.swarm.worker.api.AttachmentRequest;
 import dev.swarm.worker.api.ContainerAttachment;
 import dev.swarm.worker.api.EngineFactory;
@@ -48,34 +35,20 @@ import dev.swarm.worker.api.SwarmException;
 import dev.swarm.worker.api.UnavailableException;
 import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.lifecycle.AddressDefaults;
-import dev.swarm.worker.lifecycle.GrpcFailures;
-import dev.swarm.worker.lifecycle.Membership;
-import dev.swarm.worker.lifecycle.NodeConfig;
 import dev.swarm.worker.lifecycle.NodeLifecycle;
 import dev.swarm.worker.lifecycle.Waits;
 import dev.swarm.worker.runtime.DockerRuntime;
-import dev.swarm.worker.runtime.EngineHost;
-import docker.swarmkit.v1.CAGrpc;
-import docker.swarmkit.v1.GetUnlockKeyRequest;
 import io.grpc.Channel;
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 
 /**
  * A node of a swarm, as a worker or a manager. The node resumes from its directory, renews its
@@ -98,63 +71,12 @@ import java.util.function.UnaryOperator;
  */
 @PublicApi
 public final class SwarmNode implements AutoCloseable {
-  private static final int CALL_SECONDS_MAX = 5;
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(15);
 
-  private final NodeLifecycle lifecycle;
-  private final NodeReadiness readiness;
-  private final ClusterInitializer initializer;
-  private final BackupCodec backupCodec;
-  private final RepositoryStateReader repositories;
-  private final AdoptionWorkflow adoption;
-  private final SwarmClient client;
-  private final RoleListeners roleListeners;
-  private final Optional<Bootstrap> bootstrap;
-  private final Path dataDir;
-  private final List<Supplier<Workload>> workloads;
-  private final NodeReconcilers reconcilers = new NodeReconcilers(this);
-  private final CompletableFuture<Void> stopped = new CompletableFuture<>();
-  private volatile Optional<AutomaticSwarmBootstrapper> bootstrapper = Optional.empty();
+  private final NodeComponents parts;
 
-  private SwarmNode(Builder builder) throws IOException {
-    bootstrap = builder.bootstrap;
-    dataDir = builder.dataDir;
-    workloads = List.copyOf(builder.workloads);
-    long version = builder.config.version();
-    roleListeners = new RoleListeners(this, version != ApplicationVersion.NONE);
-    List<Supplier<List<NodeCondition>>> conditions =
-        List.of(builder.conditions, reconcilers::conditions, roleListeners::conditions);
-    builder.config.setConditions(
-        () -> conditions.stream().flatMap(each -> each.get().stream()).toList());
-    Clock clock = new SystemClock();
-    SecureRandom random = new SecureRandom();
-    var settings =
-        new LocalManagerRunner.Settings(
-            builder.measures, builder.certificateValidity, clock, random);
-    lifecycle = new NodeLifecycle(builder.config, settings.factory(UnaryOperator.identity()));
-    readiness = new NodeReadiness(lifecycle, bootstrap.isPresent(), () -> bootstrapper);
-    Supplier<Channel> channel = this::clientChannel;
-    client =
-        SwarmClient.of(
-                version == ApplicationVersion.NONE
-                    ? channel
-                    : new ApplicationCopy(version, channel))
-            .withMeasures(builder.measures);
-    backupCodec = new BackupCodec(clock, random);
-    EngineHost engine = EngineHost.of(builder.docker, NodeThreads::start);
-    repositories =
-        new RepositoryStateReader(engine.socket(), dataDir.resolve("restoring"), clock, random);
-    initializer = new ClusterInitializer(lifecycle, settings, backupCodec, clock, random);
-    var host =
-        new AdoptionWorkflow.Host(
-            builder.dataDir,
-            lifecycle,
-            this::manager,
-            initializer::adopt,
-            engine,
-            List.copyOf(builder.engines),
-            builder.adoptionCheckpoint);
-    adoption = new AdoptionWorkflow(host, clock, random, NodeThreads.factory("swarm-adopt"));
+  private SwarmNode(NodeSettings settings) throws IOException {
+    parts = new NodeComponents(this, settings);
   }
 
   /**
@@ -173,33 +95,7 @@ public final class SwarmNode implements AutoCloseable {
    * If that fails, {@link #status} reports the reason.
    */
   public void resume() throws IOException {
-    var declarer = new WorkloadDeclarer(this, workloads.stream().map(Supplier::get).toList());
-    adoption.recover();
-    lifecycle.resume();
-    if (!workloads.isEmpty()) {
-      var _ = roleListeners.add(declarer, true);
-    }
-    if (bootstrap.isPresent()) {
-      SecureRandom random = new SecureRandom();
-      bootstrapper =
-          Optional.of(
-              AutomaticSwarmBootstrapper.start(
-                  bootstrap.get(),
-                  dataDir.resolve("bootstrap"),
-                  new RandomIds(random).next(),
-                  new SwarmNodeBootstrapAdapter(
-                      this,
-                      lifecycle,
-                      lifecycle.defaults().advertise(),
-                      bootstrap.get().isEmbedded()),
-                  NodeThreads.executor("swarm-bootstrap"),
-                  Thread::sleep,
-                  random));
-      if (bootstrap.get().isEmbedded()) {
-        // A manager's threads keep the JVM alive, and a copy cannot know which role it will get.
-        Thread.ofPlatform().daemon(false).name("swarm-keep-alive").start(stopped::join);
-      }
-    }
+    parts.resume();
   }
 
   /**
@@ -211,7 +107,7 @@ public final class SwarmNode implements AutoCloseable {
    */
   public SwarmClient awaitManager(Duration timeout) {
     Arguments.notNull("timeout", timeout);
-    readiness.awaitManager(timeout);
+    parts.readiness.awaitManager(timeout);
     return client();
   }
 
@@ -225,13 +121,13 @@ public final class SwarmNode implements AutoCloseable {
    * does not depend on tasks.
    */
   public boolean isReady() {
-    return readiness.obstacle().isEmpty();
+    return parts.readiness.obstacle().isEmpty();
   }
 
   /** Returns the reason while this node {@linkplain #isReady is not ready}. Does not block. */
   @PublicApi.Excluded
   public Optional<String> whyNotReady() {
-    return readiness.obstacle();
+    return parts.readiness.obstacle();
   }
 
   /**
@@ -243,18 +139,12 @@ public final class SwarmNode implements AutoCloseable {
    */
   public void awaitReady(Duration timeout) {
     Arguments.notNull("timeout", timeout);
-    readiness.awaitReady(timeout);
+    parts.readiness.awaitReady(timeout);
   }
 
   /** Returns what this node does now. Does not block or throw. */
   public LocalRole role() {
-    LocalNodeStatus now = status();
-    if (now.controlAvailable()) {
-      return manager().filter(Manager::leads).isPresent() ? LocalRole.LEADER : LocalRole.MANAGER;
-    }
-    return !now.manager() && now.state() == LocalNodeStatus.State.ACTIVE
-        ? LocalRole.WORKER
-        : LocalRole.NONE;
+    return parts.manager.role();
   }
 
   /** Whether this node's {@link #client} can be used. Does not block or throw. */
@@ -270,7 +160,7 @@ public final class SwarmNode implements AutoCloseable {
    */
   public Cancellable onRoleChange(Consumer<LocalRole> listener) {
     Arguments.notNull("listener", listener);
-    return roleListeners.add(listener);
+    return parts.roleListeners.add(listener);
   }
 
   /**
@@ -290,7 +180,7 @@ public final class SwarmNode implements AutoCloseable {
   public <T extends Message> ReconcileLoop reconcile(
       SwarmObjects<T> objects, Map<String, String> labels, FencedReconciler<T> reconciler) {
     Arguments.notNull("objects", objects, "labels", labels, "reconciler", reconciler);
-    return reconcilers.start(objects, labels, reconciler);
+    return parts.reconcilers.start(objects, labels, reconciler);
   }
 
   /** Creates a swarm with the default options; see {@link #init(InitRequest)}. */
@@ -309,7 +199,7 @@ public final class SwarmNode implements AutoCloseable {
    */
   public String init(InitRequest request) {
     Arguments.notNull("request", request);
-    return initializer.init(request);
+    return parts.initializer.init(request);
   }
 
   /**
@@ -318,17 +208,17 @@ public final class SwarmNode implements AutoCloseable {
    * @throws NodeStateException if the node is not a member of a swarm
    */
   public String id() {
-    return lifecycle.id();
+    return parts.lifecycle.id();
   }
 
   /** The node's membership state, such as inactive (in no swarm) or locked. */
   public NodePhase phase() {
-    return lifecycle.phase();
+    return parts.lifecycle.phase();
   }
 
   /** The node's role, address, known managers and error, if any. Does not block. */
   public LocalNodeStatus status() {
-    return readiness.status();
+    return parts.readiness.status();
   }
 
   /** Joins a swarm with the default options; see {@link #join(JoinRequest)}. */
@@ -353,7 +243,7 @@ public final class SwarmNode implements AutoCloseable {
    */
   public void join(JoinRequest request, Duration timeout) {
     Arguments.notNull("request", request, "timeout", timeout);
-    lifecycle.join(request, timeout);
+    parts.lifecycle.join(request, timeout);
   }
 
   /**
@@ -364,7 +254,7 @@ public final class SwarmNode implements AutoCloseable {
    */
   public void rejoin(List<String> managers, String token) {
     Arguments.notNull("managers", managers, "token", token);
-    lifecycle.rejoin(managers, token);
+    parts.lifecycle.rejoin(managers, token);
   }
 
   /**
@@ -373,8 +263,8 @@ public final class SwarmNode implements AutoCloseable {
    * @param force required on a manager, and on a node that is locked or in an error state
    */
   public void leave(boolean force) {
-    adoption.beforeLeave();
-    lifecycle.leave(force);
+    parts.adoption.beforeLeave();
+    parts.lifecycle.leave(force);
   }
 
   /**
@@ -385,7 +275,7 @@ public final class SwarmNode implements AutoCloseable {
    */
   public void unlock(String key) {
     Arguments.notNull("key", key);
-    lifecycle.unlock(key);
+    parts.lifecycle.unlock(key);
   }
 
   /**
@@ -393,20 +283,7 @@ public final class SwarmNode implements AutoCloseable {
    * changes. Its calls throw {@link NodeStateException} while this node is not a manager.
    */
   public SwarmClient client() {
-    return client;
-  }
-
-  /**
-   * Returns a channel to the leader. Throws UNAVAILABLE while this node's manager restarts, so that
-   * the client retries.
-   */
-  private Channel clientChannel() {
-    Membership member =
-        lifecycle.membership().filter(Membership::isManager).orElseThrow(lifecycle::notManager);
-    return LocalManagerRunner.of(member)
-        .channel()
-        .orElseThrow(
-            () -> Status.UNAVAILABLE.withDescription(status().whyNoManager()).asRuntimeException());
+    return parts.client;
   }
 
   /**
@@ -418,13 +295,13 @@ public final class SwarmNode implements AutoCloseable {
    */
   public void changeAddress(String advertise, String listen) {
     Arguments.notNull("advertise", advertise, "listen", listen);
-    lifecycle.changeAddress(advertise, listen);
+    parts.lifecycle.changeAddress(advertise, listen);
   }
 
   /** Replaces the builder's listen and advertise addresses, for a later init, restore or join. */
   public void setDefaultAddresses(String listen, String advertise) {
     Arguments.notNull("listen", listen, "advertise", advertise);
-    lifecycle.setDefaults(new AddressDefaults(listen, advertise));
+    parts.lifecycle.setDefaults(new AddressDefaults(listen, advertise));
   }
 
   /** Creates a backup with a new key; see {@link #backup(String)}. */
@@ -439,19 +316,7 @@ public final class SwarmNode implements AutoCloseable {
    */
   public Backup backup(String key) {
     Arguments.notNull("key", key);
-    try {
-      return backupCodec.create(
-          Waits.await(
-              requireManager().upToDate(), READ_TIMEOUT, "cannot read the latest swarm state"),
-          key,
-          requireManager().localChannel());
-    } catch (IOException e) {
-      throw new UnavailableException(
-          "cannot create a backup without a leader, because only the leader has the latest state"
-              + " (run 'swarm health' for advice): "
-              + Reason.of(e),
-          e);
-    }
+    return parts.backups.create(key);
   }
 
   /** Restores a swarm with the default options; see {@link #restore(RestoreRequest)}. */
@@ -469,7 +334,7 @@ public final class SwarmNode implements AutoCloseable {
    */
   public String restore(RestoreRequest request) {
     Arguments.notNull("request", request);
-    return initializer.restore(request);
+    return parts.initializer.restore(request);
   }
 
   /**
@@ -534,24 +399,8 @@ public final class SwarmNode implements AutoCloseable {
         advertiseAddr,
         "dataPathAddr",
         dataPathAddr);
-    RecoveryKeys keys = RepositoryStateReader.keys(recoveryFile);
-    localManager().ifPresent(LocalManagerRunner::awaitFirstLeader);
-    if (manager()
-        .filter(running -> repositories.isRepetition(running.requests().snapshot(), keys, at))
-        .isPresent()) {
-      Optional<String> mismatch =
-          DrillRestore.mismatch(requireManager().requests().snapshot(), drill);
-      if (mismatch.isPresent()) {
-        throw new InvalidRequestException("cannot restore the swarm: " + mismatch.get());
-      }
-      return status().nodeId();
-    }
-    BackupCodec.Source saved = () -> repositories.read(keys, at);
-    return initializer.restore(
-        listenAddr,
-        advertiseAddr,
-        dataPathAddr,
-        () -> backupCodec.open(drill ? () -> DrillRestore.prepare(saved.read()) : saved));
+    return parts.backups.restoreFrom(
+        recoveryFile, at, listenAddr, advertiseAddr, dataPathAddr, drill);
   }
 
   /**
@@ -563,33 +412,24 @@ public final class SwarmNode implements AutoCloseable {
    */
   public BackupStatus listBackups(String recoveryFile, Instant at, String volume) {
     Arguments.notNull("recoveryFile", recoveryFile, "at", at, "volume", volume);
-    return repositories.list(recoveryFile, at, volume);
+    return parts.backups.list(recoveryFile, at, volume);
   }
 
   /** The backups in the swarm's repository. Requires a running manager, but no leader. */
   public BackupStatus backupStatus() {
-    return BackupReport.status(requireManager().requests().snapshot(), "");
+    return parts.backups.status();
   }
 
   /** Takes over this machine's node in a Docker swarm, or reverts or finishes that. */
   public Adoption adoption() {
-    return adoption;
+    return parts.adoption;
   }
 
   /**
    * The key that unlocks managers after a restart; empty if autolock is off. Requires a manager.
    */
   public String unlockKey() {
-    try {
-      ByteString key =
-          CAGrpc.newBlockingStub(channel())
-              .withDeadlineAfter(CALL_SECONDS_MAX, TimeUnit.SECONDS)
-              .getUnlockKey(GetUnlockKeyRequest.getDefaultInstance())
-              .getUnlockKey();
-      return key.isEmpty() ? "" : UnlockKeyText.of(key.toByteArray());
-    } catch (StatusRuntimeException e) {
-      throw GrpcFailures.translate(e);
-    }
+    return parts.unlockKeys.current();
   }
 
   /**
@@ -599,8 +439,7 @@ public final class SwarmNode implements AutoCloseable {
    * @throws InvalidRequestException if autolock is off
    */
   public String rotateUnlockKey() {
-    awaitKeysStored(client().rotateUnlockKey().getMeta().getVersion().getIndex());
-    return unlockKey();
+    return parts.unlockKeys.rotate();
   }
 
   /**
@@ -610,17 +449,7 @@ public final class SwarmNode implements AutoCloseable {
    * @param clusterVersion the version of the cluster object that contains the change
    */
   public void awaitKeysStored(long clusterVersion) {
-    Optional<LocalManagerRunner> local = localManager();
-    try {
-      if (local.isPresent()) {
-        local.get().awaitKeysStored(clusterVersion);
-      }
-    } catch (IOException e) {
-      throw new SwarmException(
-          "the swarm was updated, but %s. The manager keeps retrying: keep the previous unlock key, and run 'swarm unlock-key' to show the current key"
-              .formatted(e.getMessage()),
-          e);
-    }
+    parts.unlockKeys.awaitKeysStored(clusterVersion);
   }
 
   /**
@@ -628,7 +457,7 @@ public final class SwarmNode implements AutoCloseable {
    * leads.
    */
   public LocalNodeStatus awaitManagerStatus() {
-    localManager().ifPresent(LocalManagerRunner::awaitFirstLeader);
+    parts.manager.awaitFirstLeader();
     return status();
   }
 
@@ -639,14 +468,14 @@ public final class SwarmNode implements AutoCloseable {
 
   /** The advice of {@code swarm health}. Requires a running manager, but no leader. */
   public List<Problem> advice() {
-    return Advice.of(requireManager().requests().snapshot());
+    return Advice.of(parts.manager.require().requests().snapshot());
   }
 
   /** Like {@link #health}, with each problem's kind, object, severity, start time and remedy. */
   public Diagnosis diagnose() {
     try {
       return Waits.await(
-          requireManager().diagnose(),
+          parts.manager.require().diagnose(),
           READ_TIMEOUT,
           "the manager did not report the swarm's health");
     } catch (IOException e) {
@@ -659,22 +488,7 @@ public final class SwarmNode implements AutoCloseable {
    * unfinished adoption, bootstrap peers in another swarm, and the files of a former swarm.
    */
   public List<String> warnings() {
-    List<String> warnings = new ArrayList<>(lifecycle.networkWarnings());
-    try {
-      Manager.dropped(lifecycle.directory().manager()).ifPresent(warnings::add);
-    } catch (IOException e) {
-      warnings.add(
-          "cannot check whether this manager discarded damaged Raft log entries: " + Reason.of(e));
-    }
-    adoption.reminder().ifPresent(warnings::add);
-    bootstrapper.flatMap(AutomaticSwarmBootstrapper::warning).ifPresent(warnings::add);
-    Path quarantined = lifecycle.directory().quarantined();
-    if (Files.isDirectory(quarantined)) {
-      warnings.add(
-          "the files of a swarm that this node has given up are in %s: delete that directory when you no longer need them; embedded copies can also return to a swarm that had started"
-              .formatted(quarantined));
-    }
-    return warnings;
+    return parts.warnings();
   }
 
   /**
@@ -684,17 +498,17 @@ public final class SwarmNode implements AutoCloseable {
    * @throws NodeStateException if no manager runs on this node
    */
   public Channel channel() {
-    return localManager().flatMap(LocalManagerRunner::channel).orElseThrow(lifecycle::notManager);
+    return parts.manager.channel();
   }
 
   /** The manager that currently runs on this node, for metrics. The caller must not close it. */
   public Optional<Manager> manager() {
-    return localManager().flatMap(LocalManagerRunner::running);
+    return parts.manager.running();
   }
 
   /** The cluster's ID, if the node is a member. */
   public Optional<String> clusterId() {
-    return lifecycle.membership().map(member -> member.identity().clusterId());
+    return parts.lifecycle.membership().map(member -> member.identity().clusterId());
   }
 
   /**
@@ -704,7 +518,7 @@ public final class SwarmNode implements AutoCloseable {
    */
   public Optional<ContainerAttachment> attachContainer(AttachmentRequest request) {
     Arguments.notNull("request", request);
-    return lifecycle.membership().flatMap(member -> member.attachments().attach(request));
+    return parts.lifecycle.membership().flatMap(member -> member.attachments().attach(request));
   }
 
   /**
@@ -713,7 +527,7 @@ public final class SwarmNode implements AutoCloseable {
    */
   public void releaseAttachment(ContainerAttachment attachment) {
     Arguments.notNull("attachment", attachment);
-    lifecycle.membership().ifPresent(member -> member.attachments().release(attachment));
+    parts.lifecycle.membership().ifPresent(member -> member.attachments().release(attachment));
   }
 
   /**
@@ -722,17 +536,7 @@ public final class SwarmNode implements AutoCloseable {
    */
   @PublicApi.Excluded
   public Optional<Channel> nodeChannel() {
-    return localManager()
-        .flatMap(LocalManagerRunner::channel)
-        .or(() -> lifecycle.membership().flatMap(Membership::agentChannel));
-  }
-
-  private Optional<LocalManagerRunner> localManager() {
-    return lifecycle.membership().map(LocalManagerRunner::of);
-  }
-
-  private Manager requireManager() {
-    return manager().orElseThrow(lifecycle::notManager);
+    return parts.manager.nodeChannel();
   }
 
   /**
@@ -741,7 +545,7 @@ public final class SwarmNode implements AutoCloseable {
    */
   @Override
   public void close() {
-    stop(lifecycle::close);
+    parts.close();
   }
 
   /**
@@ -751,36 +555,15 @@ public final class SwarmNode implements AutoCloseable {
    * running.
    */
   public void shutdown() {
-    stop(lifecycle::shutdown);
-  }
-
-  private void stop(Runnable stopLifecycle) {
-    try {
-      reconcilers.close();
-      bootstrapper.ifPresent(AutomaticSwarmBootstrapper::close);
-      adoption.close();
-      stopLifecycle.run();
-    } finally {
-      stopped.complete(null);
-    }
+    parts.shutdown();
   }
 
   /** Collects the options of a {@link SwarmNode}. */
   public static final class Builder {
-    private final Path dataDir;
-    private final NodeConfig config;
-    private final List<Engine> engines = new ArrayList<>();
-    private final List<Supplier<Workload>> workloads = new ArrayList<>();
-    private DockerRuntime docker = DockerRuntime.withoutEngine().build();
-    private Consumer<String> adoptionCheckpoint = _ -> {};
-    private Optional<Bootstrap> bootstrap = Optional.empty();
-    private Measures measures = Measures.NONE;
-    private Supplier<List<NodeCondition>> conditions = List::of;
-    private Optional<Validity> certificateValidity = Optional.empty();
+    private final NodeSettings options;
 
     private Builder(Path dataDir) {
-      this.dataDir = dataDir.toAbsolutePath();
-      config = new NodeConfig(dataDir);
+      options = new NodeSettings(dataDir);
     }
 
     /**
@@ -789,8 +572,8 @@ public final class SwarmNode implements AutoCloseable {
      */
     public Builder engine(Engine engine) {
       Arguments.notNull("engine", engine);
-      config.addEngine(engine);
-      engines.add(engine);
+      options.config.addEngine(engine);
+      options.engines.add(engine);
       return this;
     }
 
@@ -800,7 +583,7 @@ public final class SwarmNode implements AutoCloseable {
      */
     public Builder engineFactory(EngineFactory factory) {
       Arguments.notNull("factory", factory);
-      config.addEngineFactory(factory);
+      options.config.addEngineFactory(factory);
       return this;
     }
 
@@ -817,16 +600,16 @@ public final class SwarmNode implements AutoCloseable {
     @PublicApi.Excluded
     public Builder deferredWorkload(Supplier<Workload> workload) {
       Arguments.notNull("workload", workload);
-      config.addEngineFactory((nodeId, directory) -> workload.get().newEngine());
-      workloads.add(workload);
+      options.config.addEngineFactory((nodeId, directory) -> workload.get().newEngine());
+      options.workloads.add(workload);
       return this;
     }
 
     /** Runs container tasks on Docker Engine, which takes precedence over other engines. */
     public Builder docker(DockerRuntime runtime) {
       Arguments.notNull("runtime", runtime);
-      config.setDocker(runtime);
-      docker = runtime;
+      options.config.setDocker(runtime);
+      options.docker = runtime;
       return this;
     }
 
@@ -836,8 +619,8 @@ public final class SwarmNode implements AutoCloseable {
      */
     public Builder bootstrap(Bootstrap settings) {
       Arguments.notNull("settings", settings);
-      bootstrap = Optional.of(settings);
-      config.setPlugins(settings.isEmbedded() ? List.of(Copies.PLUGIN) : List.of());
+      options.bootstrap = Optional.of(settings);
+      options.config.setPlugins(settings.isEmbedded() ? List.of(Copies.PLUGIN) : List.of());
       return this;
     }
 
@@ -848,20 +631,20 @@ public final class SwarmNode implements AutoCloseable {
      */
     public Builder advertise(String address) {
       Arguments.notNull("address", address);
-      config.setAdvertise(address);
+      options.config.setAdvertise(address);
       return this;
     }
 
     /** Sets whether managers may run commands in this node's tasks. The default is true. */
     public Builder exec(boolean enabled) {
-      config.setExec(enabled);
+      options.config.setExec(enabled);
       return this;
     }
 
     /** The node's host name in the cluster. The default is the name of the machine. */
     public Builder hostname(String name) {
       Arguments.notNull("name", name);
-      config.setHostname(name);
+      options.config.setHostname(name);
       return this;
     }
 
@@ -871,7 +654,7 @@ public final class SwarmNode implements AutoCloseable {
      * live copies have this version, and it gets no task that a higher version declared.
      */
     public Builder version(long version) {
-      config.setVersion(version);
+      options.config.setVersion(version);
       return this;
     }
 
@@ -881,14 +664,14 @@ public final class SwarmNode implements AutoCloseable {
      */
     public Builder listen(String address) {
       Arguments.notNull("address", address);
-      config.setListen(address);
+      options.config.setListen(address);
       return this;
     }
 
     /** Makes a member ignore changed addresses, which are only defaults in Docker's daemon. */
     @PublicApi.Excluded
     public Builder keepAddresses() {
-      config.keepAddresses();
+      options.config.keepAddresses();
       return this;
     }
 
@@ -898,7 +681,7 @@ public final class SwarmNode implements AutoCloseable {
      */
     public Builder measures(Measures receiver) {
       Arguments.notNull("receiver", receiver);
-      measures = receiver;
+      options.measures = receiver;
       return this;
     }
 
@@ -906,20 +689,21 @@ public final class SwarmNode implements AutoCloseable {
     @PublicApi.Excluded
     public Builder conditions(Supplier<List<NodeCondition>> conditions) {
       Arguments.notNull("conditions", conditions);
-      this.conditions = conditions;
+      options.conditions = conditions;
       return this;
     }
 
     /** Overrides the cluster's certificate lifetime for the certificates that this node issues. */
+    @PublicApi.Excluded
     public Builder certificateValidity(Validity validity) {
       Arguments.notNull("validity", validity);
-      certificateValidity = Optional.of(validity);
+      options.certificateValidity = Optional.of(validity);
       return this;
     }
 
     /** Sets the receiver of an adoption's durable steps, for crash tests. */
     Builder adoptionCheckpoint(Consumer<String> receiver) {
-      adoptionCheckpoint = receiver;
+      options.adoptionCheckpoint = receiver;
       return this;
     }
 
@@ -945,7 +729,7 @@ public final class SwarmNode implements AutoCloseable {
      * called. The caller can prepare other resources in between.
      */
     public SwarmNode open() throws IOException {
-      return new SwarmNode(this);
+      return new SwarmNode(options);
     }
   }
 }

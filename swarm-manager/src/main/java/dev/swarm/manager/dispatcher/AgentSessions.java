@@ -1,15 +1,22 @@
 package dev.swarm.manager.dispatcher;
 
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.plan.Rejection;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** The registry of open agent sessions, at most one per node. Thread-safe. */
 final class AgentSessions {
+  /** The error for a request that names no open session. Docker Engine then registers again. */
+  static final String INVALID = "session invalid";
+
   private final Map<NodeId, AgentSession> open = new ConcurrentHashMap<>();
 
   @Nullable AgentSession get(NodeId node) {
@@ -54,5 +61,9 @@ final class AgentSessions {
     List<AgentSession> ended = new ArrayList<>(open.values());
     open.clear();
     ended.forEach(session -> session.close(why));
+  }
+
+  static <R> CompletionStage<R> invalidSession() {
+    return CompletableFuture.failedFuture(new RejectedException(Rejection.invalid(INVALID)));
   }
 }

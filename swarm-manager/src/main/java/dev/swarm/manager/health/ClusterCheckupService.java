@@ -40,26 +40,21 @@ public final class ClusterCheckupService extends ClusterCheckupGrpc.ClusterCheck
   private final ReplicatedLog log;
   private final Supplier<Map<NodeId, Beat>> heartbeats;
   private final Supplier<Map<NodeId, HostReport>> hosts;
-  private final Supplier<CompletionStage<Map<NodeId, Duration>>> heartbeatAges;
   private final Supplier<List<String>> quarantined;
 
   /**
    * Creates the service.
    *
-   * @param heartbeatAges each node's time since its last heartbeat, which other managers fetch in
-   *     case they become the leader
    * @param quarantined describes the objects that cannot be reconciled because of an internal error
    */
   public ClusterCheckupService(
       ReplicatedLog log,
       Supplier<Map<NodeId, Beat>> heartbeats,
       Supplier<Map<NodeId, HostReport>> hosts,
-      Supplier<CompletionStage<Map<NodeId, Duration>>> heartbeatAges,
       Supplier<List<String>> quarantined) {
     this.log = log;
     this.heartbeats = heartbeats;
     this.hosts = hosts;
-    this.heartbeatAges = heartbeatAges;
     this.quarantined = quarantined;
   }
 
@@ -107,18 +102,6 @@ public final class ClusterCheckupService extends ClusterCheckupGrpc.ClusterCheck
     observer.onCompleted();
   }
 
-  @Override
-  public void listSilences(
-      ListSilencesRequest request, StreamObserver<ListSilencesResponse> observer) {
-    Replies.answer(heartbeatAges.get().thenApply(ClusterCheckupService::wire), observer);
-  }
-
-  private static ListSilencesResponse wire(Map<NodeId, Duration> heartbeatAges) {
-    ListSilencesResponse.Builder all = ListSilencesResponse.newBuilder();
-    heartbeatAges.forEach((node, age) ->
-        all.addNodesBuilder().setNodeId(node.value()).setMillis((int) age.toMillis()));
-    return all.build();
-  }
 
   private static NodeBeat.Builder wire(NodeId node, Beat heartbeat) {
     NodeBeat.Builder wire =

@@ -501,12 +501,6 @@ class DispatcherTest {
     assertDownAfter(NODE, Duration.ofSeconds(2));
   }
 
-  @Test
-  void followerOfAnOlderReleaseGetsTheHeartbeatAgesOfSwarmDaemons() {
-    registerNative(NODE);
-    register(OTHER);
-    assertEquals(Set.of(NODE), result(dispatcher.silences()).keySet());
-  }
 
   @Test
   void replyToDuplicateTaskStatusIsDelayedOnlyWhileManyNodesReconnect() {
@@ -543,7 +537,7 @@ class DispatcherTest {
     time.pass(SOON);
     assertTrue(changed.isDone());
     assertFalse(repeated.isDone());
-    time.pass(Dispatcher.KNOWN_STATUS_DELAY);
+    time.pass(TaskStatusReceiver.KNOWN_STATUS_DELAY);
     assertEquals(UpdateTaskStatusResponse.getDefaultInstance(), repeated.getNow(null));
   }
 

@@ -1,0 +1,34 @@
+package dev.swarm.node;
+
+import dev.swarm.core.model.NodeCondition;
+import dev.swarm.core.pki.Validity;
+import dev.swarm.manager.metrics.Measures;
+import dev.swarm.node.bootstrap.Bootstrap;
+import dev.swarm.worker.engine.Engine;
+import dev.swarm.worker.lifecycle.NodeConfig;
+import dev.swarm.worker.runtime.DockerRuntime;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** The options that a {@link SwarmNode.Builder} has collected. */
+final class NodeSettings {
+  final Path dataDir;
+  final NodeConfig config;
+  final List<Engine> engines = new ArrayList<>();
+  final List<Supplier<Workload>> workloads = new ArrayList<>();
+  DockerRuntime docker = DockerRuntime.withoutEngine().build();
+  Consumer<String> adoptionCheckpoint = _ -> {};
+  Optional<Bootstrap> bootstrap = Optional.empty();
+  Measures measures = Measures.NONE;
+  Supplier<List<NodeCondition>> conditions = List::of;
+  Optional<Validity> certificateValidity = Optional.empty();
+
+  NodeSettings(Path dataDir) {
+    this.dataDir = dataDir.toAbsolutePath();
+    config = new NodeConfig(dataDir);
+  }
+}
