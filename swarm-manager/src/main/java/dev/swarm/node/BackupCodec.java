@@ -1,6 +1,5 @@
 package dev.swarm.node;
 
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.Reason;
@@ -49,9 +48,7 @@ final class BackupCodec {
         key.text(),
         out -> {
           BackupFile.write(state, key, now, SwarmVersion.CURRENT, random, out);
-          if (state.has(ClusterFeature.ALERTS)) {
-            record(leader);
-          }
+          record(leader);
         });
   }
 

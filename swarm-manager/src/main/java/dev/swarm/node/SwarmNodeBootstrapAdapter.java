@@ -199,28 +199,12 @@ record SwarmNodeBootstrapAdapter(
 
   @Override
   public void askedBy(BootstrapQuestion question, String host) {
-    Manager manager = node.manager().orElse(null);
-    if (manager == null) {
-      return;
-    }
     String cluster = question.getClusterId();
-    if (cluster.isEmpty()) { // version 0.2.0 names only its node
-      manager.recordBootstrapQuestion(
-          question.getNodeId(), host, hasNeverKnown(manager, question.getNodeId()));
-    } else {
-      manager.recordBootstrapQuestion(
-          question.getMachine(), host, !node.clusterId().orElse(cluster).equals(cluster));
+    if (!cluster.isEmpty()) {
+      boolean foreign = !node.clusterId().orElse(cluster).equals(cluster);
+      node.manager()
+          .ifPresent(own -> own.recordBootstrapQuestion(question.getMachine(), host, foreign));
     }
-  }
-
-  private boolean hasNeverKnown(Manager manager, String nodeId) {
-    return manager
-            .requests()
-            .snapshot()
-            .cluster()
-            .filter(cluster -> !cluster.object().containsBlacklistedCertificates(nodeId))
-            .isPresent()
-        && hasRemoved(nodeId);
   }
 
   @Override

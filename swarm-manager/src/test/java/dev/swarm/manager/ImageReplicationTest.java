@@ -47,7 +47,7 @@ final class ImageReplicationTest {
       Machine second = swarm.join("m2");
       Machine third = swarm.join("m3");
       swarm.promote(second);
-      swarm.awaitState(state -> state.featureLevel() >= FeatureLevel.PUSHED_IMAGES);
+      swarm.awaitState(state -> state.featureLevel() >= FeatureLevel.MINIMUM);
       assertEquals(List.of(), images(first).list());
       assertFalse(Files.exists(first.home.resolve("images")));
 
@@ -91,7 +91,7 @@ final class ImageReplicationTest {
   void healthReportsAServiceWhoseImageNoManagerHas() throws Exception {
     try (LoopbackCluster swarm = new LoopbackCluster(directory)) {
       Machine only = swarm.bootstrap("m1");
-      swarm.awaitState(state -> state.featureLevel() >= FeatureLevel.PUSHED_IMAGES);
+      swarm.awaitState(state -> state.featureLevel() >= FeatureLevel.MINIMUM);
       var archive = new ImageArchives(directory).image("one");
       images(only).push("web", archive);
       CreateServiceRequest.Builder web = CreateServiceRequest.newBuilder();
@@ -122,7 +122,7 @@ final class ImageReplicationTest {
     try (LoopbackCluster swarm = new LoopbackCluster(directory)) {
       Machine first = swarm.bootstrap("m1");
       Machine second = swarm.join("m2");
-      swarm.awaitState(state -> state.featureLevel() >= FeatureLevel.PUSHED_IMAGES);
+      swarm.awaitState(state -> state.featureLevel() >= FeatureLevel.MINIMUM);
       images(first).push("web", new ImageArchives(directory).image("one"));
       SwarmClient.of(first.running().localChannel()).images().setPushLimit("1");
       swarm.promote(second);

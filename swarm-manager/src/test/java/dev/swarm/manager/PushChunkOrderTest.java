@@ -33,7 +33,7 @@ final class PushChunkOrderTest {
 
   @BeforeEach
   void start() {
-    LoopbackCluster.done(manager.when(state -> state.featureLevel() >= FeatureLevel.PUSHED_IMAGES));
+    LoopbackCluster.done(manager.when(state -> state.featureLevel() >= FeatureLevel.MINIMUM));
     LoopbackCluster.done(manager.ready());
     leader = PushedImagesGrpc.newBlockingStub(manager.localChannel());
   }

@@ -49,7 +49,7 @@ final class PushImageTest {
   @BeforeEach
   void start(@TempDir Path directory) {
     archives = new ImageArchives(directory);
-    LoopbackCluster.done(manager.when(state -> state.featureLevel() >= FeatureLevel.PUSHED_IMAGES));
+    LoopbackCluster.done(manager.when(state -> state.featureLevel() >= FeatureLevel.MINIMUM));
     LoopbackCluster.done(manager.ready());
     swarm = SwarmClient.of(manager.localChannel());
     shared = swarm.images().pushed();

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.access.Principal;
 import dev.swarm.core.access.Role;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.User;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.pki.CredentialException;
@@ -102,7 +103,7 @@ class UserAuthenticationTest {
     swarm.promote(second);
     leader = swarm.leading();
     follower = leader == first ? second : first;
-    swarm.awaitState(state -> state.featureLevel() >= 7);
+    swarm.awaitState(state -> state.featureLevel() >= FeatureLevel.MINIMUM);
   }
 
   @AfterAll

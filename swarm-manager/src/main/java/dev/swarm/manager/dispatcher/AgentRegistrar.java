@@ -4,7 +4,6 @@ import dev.swarm.core.control.node.NodeDecisions;
 import dev.swarm.core.maintenance.MaintenanceRecord;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.orchestrator.NodeReturn;
-import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.port.Cancellable;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.EventLoop;

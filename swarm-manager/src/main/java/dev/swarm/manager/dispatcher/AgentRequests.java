@@ -2,7 +2,6 @@ package dev.swarm.manager.dispatcher;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.plan.Rejection;
@@ -84,16 +83,16 @@ public final class AgentRequests {
   }
 
   private Optional<AgentRequestException> obstacle(AgentSession session) {
-    if (!session.acceptsRequests) {
+    Snapshot now = state.get();
+    if (!session.acceptsRequests
+        || now.nodes().find(session.node).filter(Node::runsSupportedDaemon).isEmpty()) {
       return Optional.of(
           session.isNative
               ? olderNode()
               : new AgentRequestException(Kind.DOCKER_ENGINE, "the node runs Docker Engine"));
     }
-    // An older follower would deliver the request, but could not forward the answer.
-    return state
-        .get()
-        .nodes()
+    // An older follower would deliver the request, but might not forward the answer.
+    return now.nodes()
         .find(session.relay)
         .filter(AgentRequests::isOlder)
         .map(relay ->
@@ -104,8 +103,7 @@ public final class AgentRequests {
   }
 
   private static boolean isOlder(Node manager) {
-    return !manager.hostname().isEmpty()
-        && manager.description().getFeatureLevel() < ClusterFeature.AGENT_REQUESTS.level();
+    return !manager.hostname().isEmpty() && !manager.runsSupportedDaemon();
   }
 
   /** Completes the request that {@code node} answers. */

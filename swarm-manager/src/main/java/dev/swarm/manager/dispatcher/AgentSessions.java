@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The registry of open agent sessions, at most one per node. Thread-safe. */
 final class AgentSessions {
-  /** The error for a request that names no open session. Docker Engine then registers again. */
+  /** The error for a request that names no open session. */
   static final String INVALID = "session invalid";
 
   private final Map<NodeId, AgentSession> open = new ConcurrentHashMap<>();

@@ -3,7 +3,6 @@ package dev.swarm.manager.dispatcher;
 import dev.swarm.core.control.cluster.HeartbeatPeriods;
 import dev.swarm.core.control.node.Returned;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.port.Cancellable;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.EventLoop;

@@ -1,6 +1,5 @@
 package dev.swarm.manager.dispatcher;
 
-import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.EventLoop;
 import dev.swarm.manager.loop.ControlLoop;

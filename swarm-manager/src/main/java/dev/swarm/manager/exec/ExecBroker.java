@@ -3,7 +3,6 @@ package dev.swarm.manager.exec;
 import dev.swarm.core.access.Principal;
 import dev.swarm.core.control.task.ExecTargets;
 import dev.swarm.core.deploy.NewestVersion;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Task;
@@ -129,7 +128,7 @@ public final class ExecBroker implements CommitListener {
             .setSessionId(session.id)
             .setTaskId(session.task.id().value())
             .setCaller(caller)
-            .setLargeOutput(state.snapshot().has(ClusterFeature.LARGE_EXEC_OUTPUT))
+            .setLargeOutput(true)
             .build();
     agents
         .ask(session.task.node(), ExecProtocol.INVITE, invitation, INVITATION_TIMEOUT)

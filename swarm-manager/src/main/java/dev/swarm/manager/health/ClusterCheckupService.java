@@ -7,7 +7,6 @@ import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.port.ReplicatedLog;
-import dev.swarm.manager.api.Replies;
 import dev.swarm.v1.ClusterCheckupGrpc;
 import dev.swarm.v1.CommitNothingRequest;
 import dev.swarm.v1.CommitNothingResponse;
@@ -16,12 +15,9 @@ import dev.swarm.v1.ConfirmReadResponse;
 import dev.swarm.v1.HostReport;
 import dev.swarm.v1.ListBeatsRequest;
 import dev.swarm.v1.ListBeatsResponse;
-import dev.swarm.v1.ListSilencesRequest;
-import dev.swarm.v1.ListSilencesResponse;
 import dev.swarm.v1.NodeBeat;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -101,7 +97,6 @@ public final class ClusterCheckupService extends ClusterCheckupGrpc.ClusterCheck
     observer.onNext(all.build());
     observer.onCompleted();
   }
-
 
   private static NodeBeat.Builder wire(NodeId node, Beat heartbeat) {
     NodeBeat.Builder wire =

@@ -15,8 +15,6 @@ final class HealthCheckErrorClassifier {
     Status status = failure.getStatus();
     return switch (status.getCode()) {
       case DEADLINE_EXCEEDED -> "the health check request timed out";
-      case UNIMPLEMENTED ->
-          "the manager's version does not support health checks; upgrade that manager";
       default -> {
         Throwable cause = status.getCause();
         String description = status.getDescription();

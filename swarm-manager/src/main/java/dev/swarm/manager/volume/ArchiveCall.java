@@ -143,9 +143,7 @@ public final class ArchiveCall implements AutoCloseable {
     public void onClose(Status end, Metadata trailers) {
       status = end.isOk() ? Status.UNKNOWN : end;
       stream.closed(
-          end.getCode() == Status.Code.UNIMPLEMENTED
-              ? "cannot transfer a volume: a manager runs an older version; upgrade it"
-              : Objects.requireNonNullElse(
+           Objects.requireNonNullElse(
                   end.getDescription(), "the leader changed or cannot be reached"));
     }
   }

@@ -124,11 +124,6 @@ record ArchiveSession(
       throws IOException {
     VolumeStream node = transfer.invite(copy.node(), invitation.setName(copy.name()));
     VolumeTransferStarted started = node.receive(KindCase.STARTED).getStarted();
-    if (invitation.hasPause() && started.getWritersCount() > 0) {
-      throw new IOException(
-          "node %s runs an older version, which cannot pause the writers; %s"
-              .formatted(nodeName(copy), ExportPlanner.REMEDY));
-    }
     client.frames.send(
         VolumeFrame.newBuilder()
             .setStarted(started.toBuilder().setNodeName(nodeName(copy)))

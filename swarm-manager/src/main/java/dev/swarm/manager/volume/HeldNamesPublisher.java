@@ -1,6 +1,5 @@
 package dev.swarm.manager.volume;
 
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.image.ImageVolumeQuery;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -94,9 +93,7 @@ final class HeldNamesPublisher implements CommitListener {
   }
 
   private static boolean holdsNames(Node node) {
-    return node.isReady()
-        && node.description().getFeatureLevel() >= ClusterFeature.CHECKOUTS.level()
-        && ImageVolumeQuery.keepsVolumes(node);
+    return node.isReady() && node.runsSupportedDaemon() && ImageVolumeQuery.keepsVolumes(node);
   }
 
   private void publishSoon() {

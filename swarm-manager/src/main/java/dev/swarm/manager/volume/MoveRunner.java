@@ -1,7 +1,6 @@
 package dev.swarm.manager.volume;
 
 import dev.swarm.core.backup.VolumeRestores;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.VolumeOperation;
 import dev.swarm.core.move.MoveSteps;
 import dev.swarm.core.move.VolumeControl;
@@ -69,13 +68,8 @@ public final class MoveRunner implements CommitListener {
 
   private record Progress(long totalBytes, AtomicLong sentBytes) {}
 
-  /** A volume's transfer. Older nodes store no marks. */
-  private record Copy(
-      VolumeStream source,
-      VolumeStream destination,
-      Progress progress,
-      boolean sourceMarks,
-      boolean destinationMarks) {}
+  /** A volume's transfer. */
+  private record Copy(VolumeStream source, VolumeStream destination, Progress progress) {}
 
   /** Creates a runner that waits for a cluster state with {@code when}. */
   public MoveRunner(
@@ -185,16 +179,11 @@ public final class MoveRunner implements CommitListener {
     Snapshot installing = transfer.await(state.submit(steps.beginInstall()));
     long generation = Generations.absolute(installing, installing.index());
     for (Copy copy : copies) {
-      if (copy.sourceMarks) {
-        copy.source.send(
-            VolumeFrame.newBuilder()
-                .setMark(VolumeMark.newBuilder().setGeneration(generation))
-                .build());
-        VolumeFrame mark = copy.source.receive(KindCase.MARK);
-        if (copy.destinationMarks) {
-          copy.destination.send(mark);
-        }
-      }
+      copy.source.send(
+          VolumeFrame.newBuilder()
+              .setMark(VolumeMark.newBuilder().setGeneration(generation))
+              .build());
+      copy.destination.send(copy.source.receive(KindCase.MARK));
       copy.destination.send(VolumeProtocol.INSTALL);
       copy.destination.receive(KindCase.DONE);
     }
@@ -208,10 +197,9 @@ public final class MoveRunner implements CommitListener {
     progress.put(move.id(), counters);
     long bytes = 0;
     Snapshot snapshot = state.snapshot();
-    boolean marks = snapshot.has(ClusterFeature.VOLUME_MARKS);
     for (String name : move.volumes()) {
       VolumeInvitation.Builder invitation =
-          VolumeInvitation.newBuilder().setName(name).setMarks(marks);
+          VolumeInvitation.newBuilder().setName(name).setMarks(true);
       VolumeStream source = transfer.invite(move.source(), invitation.setRole(Role.SEND));
       VolumeTransferStarted volume = source.receive(KindCase.STARTED).getStarted();
       // The last volume's node checks the space for all of them.
@@ -235,7 +223,7 @@ public final class MoveRunner implements CommitListener {
       Progress counter = new Progress(volume.getSizeBytes(), new AtomicLong());
       counters.put(name, counter);
       copies.add(
-          new Copy(source, destination, counter, marks && volume.getMarks(), receiver.getMarks()));
+          new Copy(source, destination, counter));
     }
     return copies;
   }

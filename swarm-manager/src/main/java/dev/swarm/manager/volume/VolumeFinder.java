@@ -4,7 +4,6 @@ import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.service.ProjectControl;
 import dev.swarm.core.control.volume.VolumeChanges;
 import dev.swarm.core.csi.internal.ClusterVolumes;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
@@ -102,11 +101,9 @@ record VolumeFinder(Requests state, AgentRequests agents, Clock clock) {
 
   private ListVolumesResponse.Builder describeProject(Snapshot snapshot, String project) {
     ListVolumesResponse.Builder response = ListVolumesResponse.newBuilder();
-    if (!project.isEmpty() && snapshot.has(ClusterFeature.PROJECT_STATE)) {
+    if (!project.isEmpty() ) {
       response.setProject(ProjectControl.find(snapshot, project));
-      if (snapshot.has(ClusterFeature.CHECKOUTS)) {
-        response.setNow(Durations.toWire(clock.now()));
-      }
+      response.setNow(Durations.toWire(clock.now()));
       ProjectControl.paths(snapshot, project)
           .all()
           .forEach(path ->

@@ -10,7 +10,10 @@ import java.util.Set;
  * One thread updates it, and any thread can read it.
  */
 final class CopyReadiness {
-  /** About 20 s. A promotion that takes longer has failed, or an older manager has refused it. */
+  /**
+   * About 20 s. A promotion that takes longer has failed, or a leader that does not follow the peer
+   * list has refused it.
+   */
   private static final int ROUNDS_FOR_PROMOTION = 16;
 
   private static final Optional<String> NOT_ASKED =

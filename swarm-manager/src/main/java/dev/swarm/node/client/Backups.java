@@ -91,21 +91,12 @@ public final class Backups {
     if (address.isEmpty()) {
       throw new IllegalArgumentException("the settings must name the repository's new address");
     }
-    EnableBackupsResponse response =
-        enable(
-            EnableBackupsRequest.newBuilder()
-                .setSettings(changes.toBuilder().clearRepository())
-                .setNewAddress(address)
-                .setForce(force)
-                .build());
-    // An older leader ignores the address.
-    if (response.getOperation().getPhase() != BackupOperation.Phase.FAILED
-        && !response.getRecoveryFile().contains('"' + address + '"')) {
-      throw new SwarmException(
-          "cannot change the repository's address, although any other changes are applied: upgrade"
-              + " all managers");
-    }
-    return response;
+    return enable(
+        EnableBackupsRequest.newBuilder()
+            .setSettings(changes.toBuilder().clearRepository())
+            .setNewAddress(address)
+            .setForce(force)
+            .build());
   }
 
   /** Stops taking backups, and forgets the credentials. The repository stays. */

@@ -5,7 +5,6 @@ import com.google.protobuf.ByteString;
 import dev.swarm.compose.ProjectStops;
 import dev.swarm.compose.TakeoverCluster;
 import dev.swarm.core.deploy.StackNamespace;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.progress.NodeProgress;
 import dev.swarm.core.wire.FromWire;
@@ -28,7 +27,6 @@ import dev.swarm.v1.SyncVolumeRequest;
 import dev.swarm.v1.UpdateProjectRequest;
 import dev.swarm.v1.VolumeReference;
 import dev.swarm.v1.VolumesGrpc;
-import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.api.SwarmException;
 import docker.swarmkit.v1.Service;
 import docker.swarmkit.v1.ServiceSpec;
@@ -204,17 +202,5 @@ record ClientProjectCluster(SwarmClient client, RetryingManagerConnection connec
   @Override
   public void pause() {
     RetryingManagerConnection.sleep(POLL_INTERVAL, connection.deadline());
-  }
-
-  void require(ClusterFeature feature) {
-    if (!feature.isIn(client.cluster().getFeatureLevel())) {
-      throw new InvalidRequestException(feature.refusal(), null);
-    }
-  }
-
-  void require(ClusterFeature feature, String operation) {
-    if (!feature.isIn(client.cluster().getFeatureLevel())) {
-      throw new InvalidRequestException(feature.refusal(operation), null);
-    }
   }
 }

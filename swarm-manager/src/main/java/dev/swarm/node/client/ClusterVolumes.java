@@ -78,7 +78,6 @@ public final class ClusterVolumes {
    */
   public Volume create(VolumeSpec spec, Duration timeout) {
     Arguments.notNull("spec", spec, "timeout", timeout);
-    connection.require(ClusterFeature.CLUSTER_VOLUMES, "create a cluster volume");
     requireDiskNames(spec);
     Volume stored = store(spec);
     return await(stored, timeout, "create", now -> ClusterVolumeProgress.ofCreation(stored, now))

@@ -2,8 +2,6 @@ package dev.swarm.node.client;
 
 import dev.swarm.compose.ProjectDeploy;
 import dev.swarm.core.deploy.StackParts;
-import dev.swarm.core.feature.internal.ClusterFeature;
-import dev.swarm.core.spec.RouteOption;
 import dev.swarm.v1.CancelDeployRequest;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.DeployResponse;
@@ -15,8 +13,6 @@ import dev.swarm.v1.KeepData;
 import dev.swarm.v1.ServiceProgress;
 import dev.swarm.v1.ServiceProgressRequest;
 import dev.swarm.v1.StackPlan;
-import dev.swarm.worker.api.InvalidRequestException;
-import dev.swarm.worker.api.PermissionDeniedException;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusException;
 import io.grpc.stub.BlockingClientCall;
@@ -24,7 +20,6 @@ import io.grpc.stub.ClientCalls;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.function.Function;
 
 /** Sends requests to the Deploys gRPC service, with the connection's retries and deadlines. */
@@ -75,26 +70,13 @@ record DeployCalls(RetryingManagerConnection connection) {
     return connection.callService(DeploysGrpc::newBlockingStub, stub -> stub.cancelDeploy(request));
   }
 
-  /** Returns empty if the leader is too old to report progress. */
-  Optional<ServiceProgress> progress(ServiceProgressRequest request) {
-    try {
-      return Optional.of(
-          connection.callService(
-              DeploysGrpc::newBlockingStub, stub -> stub.getServiceProgress(request)));
-    } catch (InvalidRequestException | PermissionDeniedException e) {
-      return Optional.empty();
-    }
+  ServiceProgress progress(ServiceProgressRequest request) {
+    return connection.callService(
+        DeploysGrpc::newBlockingStub, stub -> stub.getServiceProgress(request));
   }
 
   private <R> R stream(MethodDescriptor<DeployRequest, R> method, DeployRequest request) {
-    if (request.getSpec().getServicesList().stream()
-        .anyMatch(one -> RouteOption.anyIn(one.getSpec()))) {
-      connection.require(ClusterFeature.ROUTE_OPTIONS);
-    }
     request.getSpec().getVolumesList().forEach(new ClusterVolumes(connection)::requireDiskNames);
-    if (request.getSpec().getVolumesCount() > 0) {
-      connection.require(ClusterFeature.CLUSTER_VOLUMES, "deploy cluster volumes");
-    }
     List<DeployRequest> parts = split(request);
     RetryingManagerConnection upload = connection.forUpload(request.getSerializedSize());
     return upload.callService(

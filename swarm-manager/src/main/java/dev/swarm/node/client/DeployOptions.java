@@ -283,7 +283,6 @@ public final class DeployOptions {
       }
       return Optional.empty();
     }
-    cluster.require(ClusterFeature.COMPOSE_PROJECTS);
     try {
       return Optional.of(
           new ProjectDeploy(
@@ -300,20 +299,10 @@ public final class DeployOptions {
   }
 
   private DeployRequest.Builder header(StackSource source, ClientProjectCluster cluster) {
-    if (request.getMoveVolumes()) {
-      cluster.require(ClusterFeature.VOLUME_MARKS, "move volumes in a deploy");
-    }
     if (request.getLeaveVolumes()) {
-      cluster.require(ClusterFeature.DATA_SAFETY, LeaveVolumes.OPERATION);
+      cluster.connection().require(ClusterFeature.DATA_SAFETY, LeaveVolumes.OPERATION);
     }
     List<String> keep = request.getPrune() ? source.inactiveServices(cluster.stack()) : List.of();
-    if (!keep.isEmpty()
-        && cluster.services().stream()
-            .anyMatch(spec -> keep.contains(spec.getAnnotations().getName()))) {
-      cluster.require(
-          ClusterFeature.COMPOSE_PROJECTS,
-          "prune a stack that runs services of an inactive profile");
-    }
     return request.toBuilder().setStack(cluster.stack()).addAllKeep(keep);
   }
 

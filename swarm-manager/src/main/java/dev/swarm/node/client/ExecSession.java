@@ -3,7 +3,6 @@ package dev.swarm.node.client;
 import com.google.protobuf.ByteString;
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.wire.ExecProtocol;
 import dev.swarm.host.grpc.GrpcStatusText;
 import dev.swarm.manager.tls.CallingUser;
@@ -59,9 +58,6 @@ public final class ExecSession implements AutoCloseable {
   }
 
   static ExecSession open(RetryingManagerConnection connection, ExecRequest request) {
-    if (ExecProtocol.hasNodeOptions(request.start()) || request.start().getNewestVersion()) {
-      connection.require(ClusterFeature.EXEC_OPTIONS);
-    }
     ExecSession session;
     // A caller that is itself serving an RPC must not propagate that RPC's cancellation.
     Context detached = CallingUser.detached();
@@ -110,10 +106,6 @@ public final class ExecSession implements AutoCloseable {
   }
 
   private static SwarmException startFailure(Status status) {
-    if (status.getCode() == Status.Code.UNIMPLEMENTED) {
-      return RetryingManagerConnection.translate(
-          status.withDescription("cannot exec: the leader runs an older version; upgrade it"));
-    }
     return status.getCode() == Status.Code.ABORTED || RetryingManagerConnection.isTransient(status)
         ? unavailable(
             Objects.requireNonNullElse(status.getDescription(), "cannot reach the leader"))

@@ -2,9 +2,7 @@ package dev.swarm.node.client;
 
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.progress.DomainProgress;
-import dev.swarm.core.spec.DefaultImage;
 import dev.swarm.v1.DisableProxyRequest;
 import dev.swarm.v1.GetProxyRequest;
 import dev.swarm.v1.ProxyGrpc;
@@ -36,11 +34,6 @@ public final class HttpsProxy {
    */
   public ProxyStatus enable(ProxySettings settings) {
     Arguments.notNull("settings", settings);
-    if (settings.getTrustedProxiesCount() > 0
-        || !settings.getHealthPath().isEmpty()
-        || settings.getImage().equals(DefaultImage.SETTING)) {
-      connection.require(ClusterFeature.PROXY_SETTINGS);
-    }
     return connection.callService(ProxyGrpc::newBlockingStub, stub -> stub.enableProxy(settings));
   }
 

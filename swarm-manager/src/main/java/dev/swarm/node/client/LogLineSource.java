@@ -1,6 +1,5 @@
 package dev.swarm.node.client;
 
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.WireMarker;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.wire.LogCursor;
@@ -69,9 +68,6 @@ final class LogLineSource<T>
 
   static Feed<LogLine> open(
       RetryingManagerConnection retryingManagerConnection, LogSelector selector, LogQuery query) {
-    if (query.options().getAccessLog()) {
-      retryingManagerConnection.require(ClusterFeature.ACCESS_LOGS);
-    }
     return new ResumingFeed<>(
         retryingManagerConnection,
         LogsGrpc.getSubscribeLogsMethod(),

@@ -8,7 +8,6 @@ import dev.swarm.compose.internal.ProjectStart;
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.deploy.StackNamespace;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.v1.ApplyDataRequest;
 import dev.swarm.v1.ApplyDataResponse;
 import dev.swarm.v1.DeployRequest;
@@ -106,7 +105,6 @@ public final class Projects {
    */
   public void forget(String name) {
     Arguments.notNull("name", name);
-    connection.require(ClusterFeature.PROJECT_STATE, "forget a project");
     new ClientProjectCluster(client, connection, name)
         .updateProject(
             UpdateProjectRequest.newBuilder()
@@ -122,7 +120,6 @@ public final class Projects {
       throws IOException {
     Arguments.notNull("project", project, "options", options, "timeout", timeout);
     ClientProjectCluster cluster = cluster(project);
-    connection.require(ClusterFeature.START_EXITED);
     ProjectOutline outline = new ProjectOutline(project);
     var _ =
         new ProjectStart<>(new Requests(cluster, timeout), restart)

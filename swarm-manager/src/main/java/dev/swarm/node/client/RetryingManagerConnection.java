@@ -110,13 +110,9 @@ final class RetryingManagerConnection {
     return measures;
   }
 
-  /** Returns the losses that a write must not cause. Fails if the leader might ignore them. */
+  /** Returns the losses that a write must not cause. */
   KeepData keepData() {
-    KeepData chosen = keepData.orElse(KeepData.KEEP_DATA_NONE);
-    if (chosen != KeepData.KEEP_DATA_NONE) {
-      require(ClusterFeature.DATA_GATE);
-    }
-    return chosen;
+    return keepData.orElse(KeepData.KEEP_DATA_NONE);
   }
 
   /**
@@ -173,9 +169,9 @@ final class RetryingManagerConnection {
     return after(timeout);
   }
 
-  /** Present for the client of a node that reports its application's version. */
-  Optional<ApplicationCopy> copy() {
-    return manager instanceof ApplicationCopy copy ? Optional.of(copy) : Optional.empty();
+  /** Whether this is the client of a node that reports its application's version. */
+  boolean isVersionedCopy() {
+    return manager instanceof ApplicationCopy;
   }
 
   /** Whether this is a user's client, as opposed to that of a node. */
@@ -184,22 +180,16 @@ final class RetryingManagerConnection {
   }
 
   long applicationVersion() {
-    return copy().map(ApplicationCopy::version).orElse(ApplicationVersion.NONE);
+    return manager instanceof ApplicationCopy copy ? copy.version() : ApplicationVersion.NONE;
   }
 
-  int featureLevel() {
+  private int featureLevel() {
     return call(control -> control.listClusters(ListClustersRequest.getDefaultInstance()))
         .getClusters(0)
         .getFeatureLevel();
   }
 
   /** Rejects an operation with a setting that an older leader would ignore. */
-  void require(ClusterFeature feature) {
-    if (!feature.isIn(featureLevel())) {
-      throw new InvalidRequestException(feature.refusal(), null);
-    }
-  }
-
   void require(ClusterFeature feature, String operation) {
     if (!feature.isIn(featureLevel())) {
       throw new InvalidRequestException(feature.refusal(operation), null);

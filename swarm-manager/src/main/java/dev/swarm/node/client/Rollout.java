@@ -3,7 +3,6 @@ package dev.swarm.node.client;
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.control.service.internal.DeclaredSpecs;
-import dev.swarm.core.progress.PolledService;
 import dev.swarm.core.progress.ServiceConvergence;
 import dev.swarm.core.rollout.Rollouts;
 import dev.swarm.core.spec.ServiceMode;
@@ -15,7 +14,6 @@ import docker.swarmkit.v1.Service;
 import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.TaskState;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -34,8 +32,7 @@ public final class Rollout {
   enum Kind {
     WRITE,
     DECLARATION,
-    AWAITS_COPIES,
-    AWAITS_FEATURE_LEVEL
+    AWAITS_COPIES
   }
 
   private final RetryingManagerConnection retryingManagerConnection;
@@ -98,7 +95,7 @@ public final class Rollout {
    * this one has started. If the service does not exist meanwhile, its ID is empty.
    */
   public boolean isDeferred() {
-    return kind == Kind.AWAITS_COPIES || kind == Kind.AWAITS_FEATURE_LEVEL;
+    return kind == Kind.AWAITS_COPIES;
   }
 
   /**
@@ -132,8 +129,7 @@ public final class Rollout {
    * @return the completed tasks
    * @throws WaitTimeoutException if the timeout expires; the message gives the state and the last
    *     error of each task that has not completed
-   * @throws RolloutFailedException if a task fails and the restart policy does not replace it, or
-   *     the feature level defers the job
+   * @throws RolloutFailedException if a task fails and the restart policy does not replace it
    * @throws NotFoundException if the service is removed
    * @throws IllegalStateException if the service is not a job
    */
@@ -142,18 +138,13 @@ public final class Rollout {
     if (!ServiceMode.parse(service.getSpec()).isJob()) {
       throw new IllegalStateException("service " + name() + " is not a job: use awaitRunning");
     }
-    if (kind == Kind.AWAITS_FEATURE_LEVEL) {
-      throw failed(
-          "the job cannot run before all managers are upgraded: upgrade Swarm in one release, and"
-              + " add or change the job in the next");
-    }
     return isDeferred()
         ? tasksIn(TaskState.COMPLETE)
         : await(timeout, ServiceProgressRequest.Goal.RUNNING, "complete");
   }
 
   /**
-   * Returns how this version's rollout ended, or OPEN if it has not or the leader cannot tell.
+   * Returns how this version's rollout ended, or OPEN if it has not.
    *
    * @throws NotFoundException if the service was removed
    */
@@ -165,7 +156,6 @@ public final class Rollout {
         ServiceProgressRequest.newBuilder().setServiceId(id()).setRollout(rollout()).build();
     return new DeployCalls(retryingManagerConnection)
         .progress(request)
-        .orElse(ServiceProgress.getDefaultInstance())
         .getRollout()
         .getOutcome();
   }
@@ -193,7 +183,6 @@ public final class Rollout {
             .setExpectsRollback(ServiceConvergence.isRollback(service.getUpdateStatus()))
             .setListTasks(true)
             .build();
-    PolledService polled = new PolledService();
     AtomicReference<ServiceProgress> last =
         new AtomicReference<>(ServiceProgress.getDefaultInstance());
     try {
@@ -201,10 +190,7 @@ public final class Rollout {
           retryingManagerConnection,
           timeout,
           "service " + name() + " to " + verb,
-          poll ->
-              obstacle(
-                  last.updateAndGet(progress ->
-                      follow(poll, request).orElseGet(() -> compute(poll, polled, request)))));
+          poll -> obstacle(last.updateAndGet(_ -> follow(poll, request))));
     } catch (WaitTimeoutException e) {
       throw last.get().getRollbackCause().isEmpty()
           ? e
@@ -226,19 +212,15 @@ public final class Rollout {
   }
 
   /** A wait continues with a newer version, unless this rollout was aborted or rolled back. */
-  private Optional<ServiceProgress> follow(
-      RetryingManagerConnection poll, ServiceProgressRequest current) {
+  private ServiceProgress follow(RetryingManagerConnection poll, ServiceProgressRequest current) {
     DeployCalls calls = new DeployCalls(poll);
-    return calls
-        .progress(current.toBuilder().setRollout(rollout()).build())
-        .flatMap(own -> {
-          ServiceRollout.Outcome outcome = own.getRollout().getOutcome();
-          boolean abandoned =
-              outcome == ServiceRollout.Outcome.ABORTED
-                  || (outcome == ServiceRollout.Outcome.FAILED
-                      && (!own.getRollbackCause().isEmpty() || isUndone(poll)));
-          return own.getReplaced() && !abandoned ? calls.progress(current) : Optional.of(own);
-        });
+    ServiceProgress own = calls.progress(current.toBuilder().setRollout(rollout()).build());
+    ServiceRollout.Outcome outcome = own.getRollout().getOutcome();
+    boolean abandoned =
+        outcome == ServiceRollout.Outcome.ABORTED
+            || (outcome == ServiceRollout.Outcome.FAILED
+                && (!own.getRollbackCause().isEmpty() || isUndone(poll)));
+    return own.getReplaced() && !abandoned ? calls.progress(current) : own;
   }
 
   /** Any later change, such as scaling, clears the status that shows a rollback. */
@@ -272,19 +254,6 @@ public final class Rollout {
   private RolloutFailedException failed(String why) {
     return new RolloutFailedException(
         "the rollout of service %s failed: %s".formatted(name(), why), null);
-  }
-
-  /** For a leader of an older version, as during an upgrade. */
-  private ServiceProgress compute(
-      RetryingManagerConnection poll, PolledService polled, ServiceProgressRequest request) {
-    Tasks tasks = new Tasks(poll);
-    var responses =
-        new PolledService.Poll(
-            tasks.matching(filters -> filters.addServiceIds(id())),
-            tasks.matching(filters -> filters.addServiceIds(id()).setUpToDate(true)),
-            new Nodes(poll).list(),
-            new Services(poll).byId(id()));
-    return polled.progress(request, responses, Instant.EPOCH); // this goal does not depend on time
   }
 
   private String name() {

@@ -5,8 +5,6 @@ import dev.swarm.core.PublicApi;
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.spec.LeaveVolumes;
-import dev.swarm.core.spec.MoveVolumes;
-import dev.swarm.core.spec.RouteOption;
 import dev.swarm.core.spec.SpecDigest;
 import dev.swarm.core.spec.TaskFiles;
 import dev.swarm.v1.Declaration;
@@ -18,7 +16,6 @@ import docker.swarmkit.v1.ConfigReference;
 import docker.swarmkit.v1.ControlGrpc.ControlBlockingStub;
 import docker.swarmkit.v1.CreateServiceRequest;
 import docker.swarmkit.v1.GetServiceRequest;
-import docker.swarmkit.v1.ListClustersRequest;
 import docker.swarmkit.v1.ListServicesRequest;
 import docker.swarmkit.v1.LogSelector;
 import docker.swarmkit.v1.RemoveServiceRequest;
@@ -96,21 +93,18 @@ public final class Services extends SwarmObjects<Service> {
    * secrets and configs run, or {@link Rollout#warnings} says what differs and why. So an unchanged
    * declaration rolls out a new value, and repeats its rollout or job if that has failed or was
    * rolled back before it completed. It never undoes an operator's update, pause, or rollback of
-   * canaries or of a completed rollout, and never runs a successful job again. Below feature level
-   * 9, any different spec is replaced.
+   * canaries or of a completed rollout, and never runs a successful job again.
    *
    * @throws AlreadyExistsException if another service uses a published port
    */
   public Rollout ensure(ServiceBuilder service) {
     Arguments.notNull("service", service);
-    ServiceSpec spec = service.build();
-    connection.copy().ifPresent(copy -> copy.cancel(spec.getAnnotations().getName()));
-    return declareByDigest(spec, Declaration.newBuilder().setStandalone(true));
+    return declareByDigest(service.build(), Declaration.newBuilder().setStandalone(true));
   }
 
   /**
    * Like {@link #ensure}, but sets only the fields that differ from the previous declaration, as
-   * {@link #declareChanges} does. Requires feature level 10, and the admin role.
+   * {@link #declareChanges} does. Requires the admin role.
    */
   public Rollout ensureChanges(ServiceBuilder service) {
     Arguments.notNull("service", service);
@@ -139,7 +133,7 @@ public final class Services extends SwarmObjects<Service> {
    * field; a list, such as the constraints, is one field.
    *
    * <p>If the swarm has not stored a previous declaration, a changed one replaces the whole spec.
-   * Requires feature level 10, and the admin role.
+   * Requires the admin role.
    */
   public Rollout declareChanges(ServiceBuilder service) {
     Arguments.notNull("service", service);
@@ -174,7 +168,7 @@ public final class Services extends SwarmObjects<Service> {
       throw new IllegalArgumentException(
           "a declaration's version must be positive, but is " + version);
     }
-    if (connection.copy().isPresent() && version != connection.applicationVersion()) {
+    if (connection.isVersionedCopy() && version != connection.applicationVersion()) {
       throw new IllegalArgumentException(
           "the declaration has version %d, but its node has version %d"
               .formatted(version, connection.applicationVersion()));
@@ -191,7 +185,7 @@ public final class Services extends SwarmObjects<Service> {
   }
 
   private Rollout warnIfAmbiguous(Rollout rollout, String suffix) {
-    if (connection.copy().isPresent()) {
+    if (connection.isVersionedCopy()) {
       rollout.warn(
           ("apply%1$s makes service %2$s part of build %3$d, so a rollback of the application can"
                + " remove it: call declare%1$s to confirm that, or ensure%1$s to keep the service")
@@ -206,7 +200,7 @@ public final class Services extends SwarmObjects<Service> {
   /**
    * Declares that this version of the application no longer has a service. The service is removed
    * once all live copies have this version, and returns after a rollback. It need not exist.
-   * Requires feature level 10, and the admin role.
+   * Requires the admin role.
    */
   public void retire(String name) {
     Arguments.notNull("name", name);
@@ -215,7 +209,7 @@ public final class Services extends SwarmObjects<Service> {
 
   private Rollout declare(ServiceSpec declared, long version) {
     String name = declared.getAnnotations().getName();
-    if (connection.copy().isPresent()) {
+    if (connection.isVersionedCopy()) {
       return new ServiceDeclarer(connection)
           .declare(name, VersionDeclaration.newBuilder().setSpec(declared));
     }
@@ -275,15 +269,7 @@ public final class Services extends SwarmObjects<Service> {
               return next.build();
             },
             (control, current, spec) ->
-                // An older leader would run a job again.
-                spec.equals(current.getSpec())
-                        && control
-                                .listClusters(ListClustersRequest.getDefaultInstance())
-                                .getClusters(0)
-                                .getFeatureLevel()
-                            < ClusterFeature.DECLARATIONS.level()
-                    ? current
-                    : write.update(control, request(current, spec).setDeclaration(declaration))));
+                 write.update(control, request(current, spec).setDeclaration(declaration))));
   }
 
   /**
@@ -398,7 +384,6 @@ public final class Services extends SwarmObjects<Service> {
   }
 
   private void remove(String nameOrId, RemoveServiceRequest.Builder request) {
-    connection.copy().ifPresent(copy -> copy.cancel(nameOrId));
     request.setApplicationVersion(connection.applicationVersion());
     removeOnce(nameOrId, (control, id) -> control.removeService(request.setServiceId(id).build()));
   }
@@ -481,19 +466,13 @@ public final class Services extends SwarmObjects<Service> {
   }
 
   private void requireSupport(ServiceSpec spec) {
-    if (MoveVolumes.isRequested(spec)) {
-      connection.require(ClusterFeature.VOLUME_MARKS, "move volumes in an update");
-    }
     if (LeaveVolumes.isRequested(spec.getAnnotations())) {
       connection.require(ClusterFeature.DATA_SAFETY, LeaveVolumes.OPERATION);
-    }
-    if (RouteOption.anyIn(spec)) {
-      connection.require(ClusterFeature.ROUTE_OPTIONS);
     }
   }
 
   /** Fills in missing secret and config IDs, because managers require both the name and the ID. */
-  ServiceSpec resolveReferences(ServiceSpec spec) {
+  private ServiceSpec resolveReferences(ServiceSpec spec) {
     if (!TaskFiles.any(spec.getTask())) {
       return spec;
     }

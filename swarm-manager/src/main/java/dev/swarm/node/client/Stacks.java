@@ -53,9 +53,8 @@ public final class Stacks {
    * The result of a rollback.
    *
    * @param restored the revision that was restored
-   * @param recorded the revision that describes the result. From feature level 7, the managers
-   *     store its outcome and {@link Stacks#latestDeploy} follows it; otherwise pass it to {@link
-   *     Stacks#finish}.
+   * @param recorded the revision that describes the result. The managers store its outcome, and
+   *     {@link Stacks#latestDeploy} follows it.
    * @param rollouts the restored services
    * @param warnings what was not restored, such as jobs and rotated secrets
    */
@@ -88,8 +87,7 @@ public final class Stacks {
    * warnings then also say what became of each mount.
    *
    * @param source a {@code ComposeFile}, or a stack from {@link Specs#stack}
-   * @throws dev.swarm.worker.api.InvalidRequestException if an object is invalid, or the swarm is
-   *     below feature level 7
+   * @throws dev.swarm.worker.api.InvalidRequestException if an object is invalid
    * @throws AlreadyExistsException if a name or a published port is in use outside the stack
    */
   public StackDeploy deploy(String stack, StackSource source, DeployOptions options) {

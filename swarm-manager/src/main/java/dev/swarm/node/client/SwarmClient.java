@@ -156,8 +156,7 @@ public final class SwarmClient implements AutoCloseable {
 
   /**
    * Returns a client whose writes of services, nodes and stacks throw {@link DataLossException} if
-   * they would separate a service from its data on a node. Below feature level 9, the client
-   * rejects all of these writes, unless it keeps no data.
+   * they would separate a service from its data on a node.
    *
    * <p>By default, from feature level 12, an update or a deploy that renames or removes a mount
    * with data throws. Any other loss, also by a rollback or a declaration, causes a warning.

@@ -4,7 +4,6 @@ import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.progress.Progresses;
 import dev.swarm.v1.PromoteStackRequest;
-import dev.swarm.v1.ServiceProgress;
 import dev.swarm.v1.ServiceProgressRequest;
 import dev.swarm.v1.UpdateActionRequest;
 import dev.swarm.v1.UpdateActionResponse;
@@ -46,16 +45,12 @@ public final class Updates {
             .setServiceId(new Services(connection).get(service).getId())
             .setGoal(ServiceProgressRequest.Goal.RUNNING)
             .build();
-    ServiceProgress unsupported =
-        ServiceProgress.newBuilder()
-            .setProgress(Progresses.failed("the leader is too old to run canaries"))
-            .build();
     var _ =
         ConditionPoller.await(
             connection,
             timeout,
             "the canaries of service " + service,
-            poll -> new DeployCalls(poll).progress(request).orElse(unsupported),
+            poll -> new DeployCalls(poll).progress(request),
             seen -> seen.getHeld() ? Progresses.done() : seen.getProgress(),
             why -> new RolloutFailedException(why, null));
   }

@@ -35,7 +35,7 @@ record VersionedUpdate<T, S>(
         return connection.call(
             control -> write.send(control, base, spec), () -> maybeApplied.set(true));
       } catch (ConflictException | AlreadyExistsException conflict) {
-        // From feature level 8, the leader reports that it has applied an earlier attempt.
+        // The leader reports that it has applied an earlier attempt.
         boolean applied = conflict instanceof AlreadyExistsException;
         if (applied && !maybeApplied.get()) {
           throw conflict;

@@ -28,7 +28,7 @@ class AlertsServiceTest {
     refusing.start();
     try (Manager manager = Manager.inMemory()) {
       manager
-          .when(state -> state.featureLevel() >= FeatureLevel.ALERTS)
+          .when(state -> state.featureLevel() >= FeatureLevel.MINIMUM)
           .toCompletableFuture()
           .join();
       Alerts alerts = SwarmClient.of(manager.localChannel()).alerts();

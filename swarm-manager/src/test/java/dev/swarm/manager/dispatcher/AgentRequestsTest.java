@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.StringValue;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.port.StreamReceiver;
@@ -65,6 +66,7 @@ class AgentRequestsTest {
     request
         .getDescriptionBuilder()
         .setHostname(hostname)
+        .setFeatureLevel(FeatureLevel.MINIMUM)
         .getEngineBuilder()
         .addPluginsBuilder()
         .setType(Node.RUNTIME_PLUGIN)
@@ -107,7 +109,9 @@ class AgentRequestsTest {
   @Test
   void dockerEngineAndOlderDaemonsFailImmediatelyAndReceiveNothing() {
     Agent docker = new Agent("docker", SessionRequest.getDefaultInstance(), NodeId.NONE);
-    Agent older = new Agent("older", daemon("older").build(), NodeId.NONE);
+    SessionRequest.Builder unsupported = daemon("older").setAcceptsRequests(true);
+    unsupported.getDescriptionBuilder().setFeatureLevel(FeatureLevel.MINIMUM - 1);
+    Agent older = new Agent("older", unsupported.build(), NodeId.NONE);
     Agent relayed =
         new Agent("relayed", daemon("relayed").setAcceptsRequests(true).build(), older.node);
 

@@ -501,7 +501,6 @@ class DispatcherTest {
     assertDownAfter(NODE, Duration.ofSeconds(2));
   }
 
-
   @Test
   void replyToDuplicateTaskStatusIsDelayedOnlyWhileManyNodesReconnect() {
     commit(List.of(hostname(OTHER)));

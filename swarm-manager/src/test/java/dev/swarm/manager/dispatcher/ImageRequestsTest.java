@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Message;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
@@ -54,6 +55,7 @@ final class ImageRequestsTest {
       request
           .getDescriptionBuilder()
           .setHostname(name)
+          .setFeatureLevel(FeatureLevel.MINIMUM)
           .getEngineBuilder()
           .addPluginsBuilder()
           .setType(Node.RUNTIME_PLUGIN)

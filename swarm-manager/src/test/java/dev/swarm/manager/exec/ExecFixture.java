@@ -3,6 +3,7 @@ package dev.swarm.manager.exec;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.swarm.core.loop.Controllers;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -163,6 +164,7 @@ final class ExecFixture {
     SessionRequest.Builder request = SessionRequest.newBuilder().setAcceptsRequests(true);
     request
         .getDescriptionBuilder()
+        .setFeatureLevel(FeatureLevel.MINIMUM)
         .getEngineBuilder()
         .addPluginsBuilder()
         .setType(Node.RUNTIME_PLUGIN)

@@ -54,7 +54,7 @@ class CopyReadinessTest {
   }
 
   @Test
-  void olderLeaderThatRefusesANewPeerDoesNotHoldUpTheDeploy() {
+  void daemonLeaderThatRefusesANewPeerDoesNotHoldUpTheDeploy() {
     PeerSurvey survey = survey(candidate("b"), manager("a", ""));
     update(survey, "a");
     assertTrue(readiness.mustVote());
@@ -66,7 +66,7 @@ class CopyReadinessTest {
   }
 
   @Test
-  void peerWaitsUnderAnOlderLeaderWhileItsFormerNodeVotes() {
+  void peerWaitsUnderADaemonLeaderWhileItsFormerNodeVotes() {
     PeerSurvey survey = survey(candidate("b"), manager("a", ""), manager("c", ""));
     for (int round = 0; round < 100; round++) {
       update(survey, "acx");

@@ -2,12 +2,10 @@ package dev.swarm.node.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.StringValue;
-import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.testkit.TestCluster;
 import dev.swarm.testkit.TestNode;
 import dev.swarm.v1.ServiceRollout;
@@ -16,21 +14,10 @@ import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.SimpleEngine;
 import dev.swarm.worker.engine.Unit;
 import dev.swarm.worker.runtime.VersionGuardEngine;
-import docker.swarmkit.v1.ListClustersResponse;
 import docker.swarmkit.v1.Task;
-import io.grpc.CallOptions;
-import io.grpc.Channel;
-import io.grpc.ClientCall;
-import io.grpc.ClientInterceptor;
-import io.grpc.ClientInterceptors;
-import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
-import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
-import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -46,7 +33,6 @@ class ApplicationCopyTest {
   private final Map<String, Integer> versions = new ConcurrentHashMap<>();
   private final List<String> prepared = new CopyOnWriteArrayList<>();
   private volatile boolean preparationHangs;
-  private volatile int featureLevel = FeatureLevel.PROJECT_STATE;
 
   @AutoClose private final TestCluster cluster = TestCluster.start(2, this::engine);
 
@@ -97,44 +83,8 @@ class ApplicationCopyTest {
         extra.awaitRunning(ImageEngine.TIMEOUT).stream().map(Task::getNodeId).toList());
   }
 
-  @Test
-  void lastDeclarationsAreSentOnceTheFeatureLevelAllows() {
-    featureLevel = FeatureLevel.PROJECT_STATE - 1;
-    Services services = services(1);
-    services.create(service("removed", "p0"));
-    services.apply(service("removed", "p1"));
-    services.apply(service("app", "p0"));
-    Rollout deferred = services.apply(service("app", "p1"));
-    services.remove("removed");
-    assertTrue(deferred.isDeferred());
-    assertTrue(deferred.warnings().getFirst().contains("feature level 10"));
-    assertEquals(List.of(), services.list());
-
-    featureLevel = FeatureLevel.PROJECT_STATE;
-    ConditionPoller.until(
-        new RetryingManagerConnection(cluster::channel, ImageEngine.TIMEOUT),
-        ImageEngine.TIMEOUT,
-        "the declaration",
-        poll -> services.find("app").isPresent() ? Optional.empty() : Optional.of("no service"));
-    assertEquals(
-        List.of("p1", "p1"), payloads(services.rollout("app").awaitRunning(ImageEngine.TIMEOUT)));
-    assertEquals(Optional.empty(), services.find("removed"));
-  }
-
-  @Test
-  void waitForAChangedJobFailsBelowTheFeatureLevel() {
-    featureLevel = FeatureLevel.PROJECT_STATE - 1;
-    Services services = services(1);
-    services.create(service("migrate", "m0").job(1, 1));
-    assertFalse(services.apply(service("migrate", "m0").job(1, 1)).isDeferred());
-    Rollout changed = services.apply(service("migrate", "m1").job(1, 1));
-    assertThrows(RolloutFailedException.class, () -> changed.awaitCompletion(ImageEngine.TIMEOUT));
-    services.remove("migrate");
-  }
-
   private Services services(int version) {
-    Channel channel = ClientInterceptors.intercept(cluster.channel(), new FeatureLevelOverride());
-    return SwarmClient.of(new ApplicationCopy(version, () -> channel)).services();
+    return SwarmClient.of(new ApplicationCopy(version, cluster::channel)).services();
   }
 
   private void restart(String node, int version) {
@@ -176,35 +126,6 @@ class ApplicationCopyTest {
     public CompletionStage<Unit> prepare(Task task, Dependencies dependencies) {
       prepared.add(payload(task) + " on version " + version);
       return preparationHangs ? new CompletableFuture<>() : super.prepare(task, dependencies);
-    }
-  }
-
-  private final class FeatureLevelOverride implements ClientInterceptor {
-    @Override
-    public <Q, R> ClientCall<Q, R> interceptCall(
-        MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
-      return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
-        @Override
-        public void start(Listener<R> listener, Metadata headers) {
-          super.start(
-              new SimpleForwardingClientCallListener<>(listener) {
-                @Override
-                public void onMessage(R message) {
-                  super.onMessage(override(method, message));
-                }
-              },
-              headers);
-        }
-      };
-    }
-
-    private <R> R override(MethodDescriptor<?, R> method, R message) {
-      if (!(message instanceof ListClustersResponse clusters)) {
-        return message;
-      }
-      ListClustersResponse.Builder changed = clusters.toBuilder();
-      changed.getClustersBuilder(0).setFeatureLevel(featureLevel);
-      return method.parseResponse(changed.build().toByteString().newInput());
     }
   }
 }
