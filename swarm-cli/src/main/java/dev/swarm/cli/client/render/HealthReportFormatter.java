@@ -152,7 +152,7 @@ public final class HealthReportFormatter {
 
   private static String seconds(long millis) {
     return millis < Duration.ofMinutes(1).toMillis()
-        ? String.format(Locale.ROOT, "%.1f s", millis / 1000.0)
+        ? BigDecimal.valueOf(millis, 3).setScale(1, RoundingMode.HALF_UP) + " s"
         : HumanReadableUnitFormatter.human(Duration.ofMillis(millis)).toLowerCase(Locale.ROOT);
   }
 

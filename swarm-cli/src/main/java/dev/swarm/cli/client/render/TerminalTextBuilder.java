@@ -2,10 +2,8 @@ package dev.swarm.cli.client.render;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.core.text.Printable;
-import java.util.Arrays;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /** Builds multi-line text for the terminal and sanitizes control characters in it. */
 final class TerminalTextBuilder {
@@ -52,7 +50,7 @@ final class TerminalTextBuilder {
 
   /** Makes control characters harmless to the terminal. Keeps tabs, which separate columns. */
   private static String safe(String text) {
-    return Arrays.stream(text.split("\t", -1)).map(Printable::of).collect(Collectors.joining("\t"));
+    return Printable.lines(text).replace("\n", "\\n");
   }
 
   @Override

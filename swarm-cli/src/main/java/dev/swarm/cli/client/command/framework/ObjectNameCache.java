@@ -1,7 +1,9 @@
 package dev.swarm.cli.client.command.framework;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.http.DaemonErrorException;
+import dev.swarm.cli.http.Json;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.json.ApiViews.Named;
 import dev.swarm.cli.json.ApiViews.TaskView;
@@ -9,9 +11,11 @@ import dev.swarm.cli.json.RecordJson;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -19,6 +23,11 @@ import java.util.stream.Stream;
  * ID itself if it is unknown, and throws {@link UncheckedIOException} if the daemon is unreachable.
  */
 public final class ObjectNameCache {
+  private static final int SINGLE_REQUESTS_MAX = 5;
+
+  /** Keeps a request's URL below 8 KiB. */
+  private static final int IDS_PER_LIST = 100;
+
   private final CommandContext commandContext;
   private final boolean resolve;
   private final Map<String, String> known = new HashMap<>();
@@ -35,7 +44,11 @@ public final class ObjectNameCache {
 
   /** Also sends {@code others} in that round trip. */
   public void prefetch(Iterable<JsonNode> tasks, List<RequestTarget> others) {
-    if (!resolve || !commandContext.api().endpoint().isRemote()) {
+    if (!resolve) {
+      return;
+    }
+    if (!commandContext.api().endpoint().isRemote()) {
+      listServices(tasks);
       return;
     }
     Map<String, RequestTarget> targets = new LinkedHashMap<>();
@@ -49,6 +62,30 @@ public final class ObjectNameCache {
       commandContext
           .api()
           .prefetch(Stream.concat(others.stream(), targets.values().stream()).toList());
+    } catch (IOException e) {
+      throw new UncheckedIOException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /** Many single requests cost the client more than a list. */
+  private void listServices(Iterable<JsonNode> tasks) {
+    Set<String> distinct = new HashSet<>();
+    tasks.forEach(task -> distinct.add(task.path("ServiceID").asText()));
+    distinct.remove("");
+    if (distinct.size() <= SINGLE_REQUESTS_MAX) {
+      return;
+    }
+    List<String> ids = List.copyOf(distinct);
+    try {
+      for (int from = 0; from < ids.size(); from += IDS_PER_LIST) {
+        ObjectNode filters = Json.object();
+        ids.subList(from, Math.min(ids.size(), from + IDS_PER_LIST))
+            .forEach(id -> CommandContext.filter(filters, "id", id));
+        RequestTarget target = CommandContext.filtered(RequestTarget.of("services"), filters);
+        for (JsonNode service : commandContext.api().get(target)) {
+          known.put(service.path("ID").asText(), service.path("Spec").path("Name").asText());
+        }
+      }
     } catch (IOException e) {
       throw new UncheckedIOException(String.valueOf(e.getMessage()), e);
     }
