@@ -59,9 +59,6 @@ public final class AlertControl {
   }
 
   private static Verdict<ReceiverInfo> add(ReceiverSpec spec, Snapshot draft, Instant now) {
-    if (!draft.has(ClusterFeature.ALERTS)) {
-      return Verdict.reject(Refuse.precondition(ClusterFeature.ALERTS.refusal()));
-    }
     AlertReceiver known = draft.table(StoredKinds.ALERT_RECEIVERS).get(spec.getName());
     if (known != null) {
       return known.info().getSpec().equals(spec)

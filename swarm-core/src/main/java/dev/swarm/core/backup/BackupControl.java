@@ -124,7 +124,7 @@ public record BackupControl(String requestId) {
                   .map(pause -> Refuse.precondition(pause.refusal("take a backup"))));
           BackupTargets.refuseIfInherited(BackupCatalog.isReadOnly(draft));
           forget(draft, request.getForgetVolumesList(), plan);
-          BackupSeries.beginRun(draft, plan, operation.getId());
+          BackupSeries.beginRun(plan, operation.getId());
           operation.getWorkBuilder().setRun(request);
         });
   }
@@ -224,8 +224,9 @@ public record BackupControl(String requestId) {
   public static <R> Decision<R> forking(Decision<R> force) {
     return (draft, context) -> {
       Verdict<R> verdict = force.decide(draft, context);
+      // A state that is too old to store a plan has no repository.
       if (!(verdict instanceof Verdict.Accepted<R> accepted)
-          || !draft.has(ClusterFeature.BACKUPS)) {
+          || draft.featureLevel() < StoredKinds.BACKUPS.featureLevel()) {
         return verdict;
       }
       List<Change> changes = new ArrayList<>(accepted.changes());
@@ -336,12 +337,6 @@ public record BackupControl(String requestId) {
   }
 
   private static Optional<String> obstacle(Snapshot draft, Kind kind) {
-    if (!draft.has(ClusterFeature.BACKUPS)) {
-      return Optional.of(ClusterFeature.BACKUPS.refusal());
-    }
-    if (kind == Kind.UPDATE && !draft.has(ClusterFeature.BACKUP_SETTINGS)) {
-      return Optional.of(ClusterFeature.BACKUP_SETTINGS.refusal() + ", or name the repository");
-    }
     if (SwarmRecovery.isUnfinished(draft) != (kind == Kind.RESTORE_SWARM)) {
       return Optional.of(
           kind == Kind.RESTORE_SWARM

@@ -272,7 +272,7 @@ public final class BackupGaps {
   /** Returns the nodes to ask for the data that only their engines know of. */
   public static List<NodeId> nodesToAsk(Snapshot state) {
     return state.nodes().stream()
-        .filter(node -> state.has(ClusterFeature.PATH_BACKUPS) && node.isReady())
+        .filter(Node::isReady)
         .map(Node::id)
         .filter(node ->
             PathCoverage.nodeObstacle(state, node).isEmpty()

@@ -87,7 +87,7 @@ public final class BackupHistory {
   /** Makes the plan's repository an earlier one, and removes the backups that are out of reach. */
   static List<Change> leave(Snapshot state, BackupPlan.Builder plan, BackupTarget next) {
     List<StoredBackup> stored = BackupCatalog.stored(state);
-    if (!plan.getEnabled() || !state.has(ClusterFeature.EARLIER_REPOSITORIES)) {
+    if (!plan.getEnabled() ) {
       return stored.stream().map(BackupCatalog::remove).toList();
     }
     BackupRepository left = BackupTargets.repository(state, plan.getTarget());

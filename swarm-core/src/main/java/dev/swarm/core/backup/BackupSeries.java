@@ -11,7 +11,7 @@ import java.util.List;
  *
  * <p>An upload that timed out can end after the next clean-up, so the tag of such a run stays in
  * use. That is safe only if no later run has the tag: a clone of the swarm would take that run's
- * backup for leftovers. From feature level 11, each run therefore has its own tag.
+ * backup for leftovers. Each run therefore has its own tag.
  */
 final class BackupSeries {
   /** Further runs share a tag until a clean-up succeeds. */
@@ -21,17 +21,17 @@ final class BackupSeries {
 
   private BackupSeries() {}
 
-  static void beginRun(Snapshot state, BackupPlan.Builder plan, String tag) {
+  static void beginRun( BackupPlan.Builder plan, String tag) {
     String previous = plan.getTarget().getSeries();
     if (previous.isEmpty()) {
       plan.getTargetBuilder().setSeries(tag);
-    } else if (canKeepTag(state, plan)) {
+    } else if (canKeepTag(plan)) {
       plan.addEarlierSeries(previous).getTargetBuilder().setSeries(tag);
     }
   }
 
-  private static boolean canKeepTag(Snapshot state, BackupPlan.Builder plan) {
-    return state.has(ClusterFeature.REPOSITORY_IDS) && plan.getEarlierSeriesCount() < TAGS_MAX;
+  private static boolean canKeepTag( BackupPlan.Builder plan) {
+    return plan.getEarlierSeriesCount() < TAGS_MAX;
   }
 
   /** Ends the present tag after a clean-up, and keeps it if a job of its run has failed. */
@@ -39,7 +39,7 @@ final class BackupSeries {
     List<String> tags = new ArrayList<>(plan.getEarlierSeriesList());
     boolean incomplete =
         BackupCatalog.running(state).filter(run -> !run.getWork().getGaps().isEmpty()).isPresent();
-    if (incomplete && canKeepTag(state, plan) && !plan.getTarget().getSeries().isEmpty()) {
+    if (incomplete && canKeepTag(plan) && !plan.getTarget().getSeries().isEmpty()) {
       tags.add(plan.getTarget().getSeries());
     }
     forgetAll(plan);

@@ -43,13 +43,6 @@ public record BackupSteps(String id, Phase phase) {
   private static final int NOTES_MAX = 100;
   private static final int MESSAGE_BYTES_MAX = 2000;
 
-  /**
-   * Below feature level 10, a new repository replaces the catalog, so the restores must come first.
-   */
-  private static final String LOST_NODE_REMEDY =
-      "; only the present repository has a backup of that data, so fix the cause, or restore a lost"
-          + " node's volumes with 'swarm volume restore', or give up the repository with 'swarm"
-          + " backup disable'";
 
   /** Returns a step's other changes. It may change the operation, which is stored afterwards. */
   interface Step {
@@ -165,12 +158,11 @@ public record BackupSteps(String id, Phase phase) {
 
   /** Gives each failed volume its last snapshot in the operation's repository. */
   public Decision<Snapshot> volumesSaved(List<VolumeBackup> results) {
-    return step(
-        (draft, context, operation) -> recordVolumes(draft, operation, results, context.now()));
+    return step((draft, context, operation) -> recordVolumes(draft, operation, results));
   }
 
   private List<Change> recordVolumes(
-      Snapshot draft, BackupOperation.Builder operation, List<VolumeBackup> results, Instant now) {
+      Snapshot draft, BackupOperation.Builder operation, List<VolumeBackup> results) {
     List<VolumeBackup> failed =
         results.stream().filter(volume -> !volume.getError().isEmpty()).toList();
     String gaps = summary(failed.stream().map(BackupSteps::describeFailure).toList());
@@ -178,12 +170,6 @@ public record BackupSteps(String id, Phase phase) {
     Map<String, List<VolumeBackup>> older = BackupCatalog.snapshots(draft);
     boolean sameRepository =
         RepositoryIdentity.isSame(plan.getTarget(), target(draft, operation.build()));
-    boolean forgetsEarlier = !draft.has(ClusterFeature.EARLIER_REPOSITORIES);
-    boolean replacesCatalog = forgetsEarlier && plan.getEnabled() && !sameRepository;
-    if (replacesCatalog
-        && failed.stream().anyMatch(volume -> BackupCatalog.lastOf(volume, older).isPresent())) {
-      return failure(draft, operation, gaps + LOST_NODE_REMEDY, now);
-    }
     BackupWork.Builder work = operation.setPhase(Phase.SAVING_STATE).getWorkBuilder().setGaps(gaps);
     for (VolumeBackup volume : results) {
       VolumeBackup.Builder saved = volume.toBuilder();
@@ -321,7 +307,7 @@ public record BackupSteps(String id, Phase phase) {
       if (!RepositoryIdentity.isSame(plan.getTarget(), target)) {
         changes.addAll(BackupHistory.leave(draft, plan, target));
         plan.clearDamage().clearExpiredSnapshots().clearEarlierSeries();
-        ReadBackRotation.begin(draft, plan, at);
+        ReadBackRotation.begin( plan, at);
       }
       plan.setEnabled(true).setTarget(target).clearCandidate();
       plan.setFailures(operation.getWork().getGaps().isEmpty() ? 0 : 1);

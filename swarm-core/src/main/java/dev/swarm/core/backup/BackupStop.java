@@ -56,12 +56,11 @@ public final class BackupStop {
   }
 
   private Optional<String> missingUpgrade(Snapshot state) {
-    int nodeLevel =
-        state.nodes().find(node).map(one -> one.description().getFeatureLevel()).orElse(0);
-    if (Math.min(state.featureLevel(), nodeLevel) < ClusterFeature.STOPPED_BACKUPS.level()) {
-      return Optional.of(VolumeBackupLabel.STOP_NEEDS_UPGRADE);
-    }
-    return Optional.empty();
+    return state
+        .nodes()
+        .find(node)
+        .filter(one -> !one.runsSupportedDaemon())
+        .map(one -> "node %s runs an older daemon; upgrade it".formatted(one.name()));
   }
 
   /** Changes nothing if there is an obstacle, such as an earlier leader's freeze. */

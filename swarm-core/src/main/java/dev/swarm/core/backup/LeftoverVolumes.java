@@ -93,7 +93,7 @@ public final class LeftoverVolumes {
 
   private static boolean canMoveAside(Node node) {
     return node.runsDaemon()
-        && node.description().getFeatureLevel() >= ClusterFeature.GROUP_RESTORES.level();
+        && node.runsSupportedDaemon();
   }
 
   private static Stream<String> names(Snapshot state, Node node) {

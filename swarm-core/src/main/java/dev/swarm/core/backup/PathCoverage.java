@@ -41,9 +41,6 @@ final class PathCoverage {
 
   /** Returns the copies in the order of their paths, including those on removed nodes. */
   static List<PathCopy> all(Snapshot state) {
-    if (!state.has(ClusterFeature.PATH_BACKUPS)) {
-      return List.of();
-    }
     return mergeNested(defaults(state).decided());
   }
 
@@ -212,7 +209,7 @@ final class PathCoverage {
 
   /** Returns the host path that has a volume's data. Only a plain volume can have a mark. */
   static Optional<String> boundPath(Snapshot state, NodeVolume copy) {
-    if (copy.mark().getDataId() != 0 || !state.has(ClusterFeature.PATH_BACKUPS)) {
+    if (copy.mark().getDataId() != 0 ) {
       return Optional.empty();
     }
     return Volumes.users(state, copy.name()).stream()
@@ -251,7 +248,7 @@ final class PathCoverage {
     if (obstacle.isPresent() || node == null) {
       return obstacle;
     }
-    if (node.description().getFeatureLevel() < ClusterFeature.PATH_BACKUPS.level()) {
+    if (!node.runsSupportedDaemon()) {
       return Optional.of("node %s runs an older daemon; upgrade it".formatted(node.name()));
     }
     return Optional.empty();

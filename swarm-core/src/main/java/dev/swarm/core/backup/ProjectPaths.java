@@ -21,9 +21,6 @@ final class ProjectPaths {
 
   /** Adds the project whose directory has a path to the path's backup. */
   static void describe(Snapshot state, PathCopy copy, VolumeBackup.Builder backup) {
-    if (!state.has(ClusterFeature.REPOSITORY_IDS)) {
-      return;
-    }
     copy.stacks().stream()
         .filter(
             stack -> PathCoverage.isInDirectory(state, List.of(stack), copy.path(), copy.node()))

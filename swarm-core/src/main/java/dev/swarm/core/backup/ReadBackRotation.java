@@ -79,10 +79,8 @@ final class ReadBackRotation {
   }
 
   /** Starts the first month of a new repository. */
-  static void begin(Snapshot state, BackupPlan.Builder plan, Instant at) {
-    if (storesTimes(state)) {
-      store(Collections.nCopies(BUCKETS, at), plan);
-    }
+  static void begin( BackupPlan.Builder plan, Instant at) {
+    store(Collections.nCopies(BUCKETS, at), plan);
   }
 
   /** Returns the next part, such as "2/7", or an empty string if no data is due. */
@@ -93,18 +91,12 @@ final class ReadBackRotation {
   /** Records that {@link #part} is intact, and returns whether this backup must read another. */
   boolean recordIntact(BackupPlan.Builder updated) {
     updated.setVerifications(plan.getVerifications() + 1);
-    if (!storesTimes(state)) {
-      return false;
-    }
     List<Instant> times = new ArrayList<>(readAt);
     choose().ifPresent(part -> part.buckets().forEach(bucket -> times.set(bucket, started)));
     store(times, updated);
     return times.stream().anyMatch(this::cannotWait);
   }
 
-  private static boolean storesTimes(Snapshot state) {
-    return state.has(ClusterFeature.READ_BACK_TIMES);
-  }
 
   private static void store(List<Instant> times, BackupPlan.Builder plan) {
     plan.clearVerifiedAt();
@@ -135,7 +127,7 @@ final class ReadBackRotation {
     return read.isBefore(started) && read.plus(MONTH).isBefore(nextBackup);
   }
 
-  /** Buckets with equal times take turns, which is the whole rotation below feature level 10. */
+  /** Buckets with equal times take turns. */
   private int oldestBucket() {
     Instant oldest = Collections.min(readAt);
     int bucket = Math.floorMod(plan.getVerifications(), BUCKETS);

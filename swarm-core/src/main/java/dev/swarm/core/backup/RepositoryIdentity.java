@@ -79,9 +79,6 @@ public final class RepositoryIdentity {
   public static Decision<Snapshot> opened(BackupSteps steps, String id) {
     return steps.step((draft, context, operation) -> {
       operation.setPhase(Phase.SAVING_VOLUMES);
-      if (!draft.has(ClusterFeature.REPOSITORY_IDS)) {
-        return List.of();
-      }
       BackupPlan.Builder plan = BackupCatalog.plan(draft).toBuilder();
       BackupTarget.Builder present = plan.getTargetBuilder();
       if (operation.getKind() != Kind.ENABLE) {

@@ -62,9 +62,6 @@ public record RepositoryMove(String id, Map<String, Boolean> listed, BackupJobSt
   }
 
   private static Optional<String> obstacle(Snapshot state) {
-    if (!state.has(ClusterFeature.REPOSITORY_IDS)) {
-      return Optional.of(ClusterFeature.REPOSITORY_IDS.refusal());
-    }
     if (!BackupCatalog.plan(state).getEnabled()) {
       return Optional.of(
           "backups are not enabled: run 'swarm backup enable' with the new address and the"

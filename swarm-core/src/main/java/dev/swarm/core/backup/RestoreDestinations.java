@@ -51,7 +51,7 @@ final class RestoreDestinations {
       throw cannotRestore(choice.name(), obstacle.get());
     }
     Node node = state.nodes().find(chosen.get()).orElseThrow();
-    if (node.description().getFeatureLevel() < ClusterFeature.BACKUPS.level()) {
+    if (!node.runsSupportedDaemon()) {
       throw cannotRestore(
           choice.name(),
           "node %s runs an older daemon; upgrade it, or choose another node"

@@ -23,12 +23,12 @@ final class RestoreRequests {
   static List<String> names(Snapshot state, BackupChooser chooser, RestoreVolumeRequest request)
       throws RejectedException {
     if (!request.getStack().isEmpty()) {
-      checkSeveral(state, request);
+      checkSeveral(request);
       return namesOfStack(chooser, request);
     }
     List<String> names = List.of(request.getName());
     if (request.getNamesCount() > 0) {
-      checkSeveral(state, request);
+      checkSeveral(request);
       names = request.getNamesList();
     }
     checkCount(names.size());
@@ -51,7 +51,7 @@ final class RestoreRequests {
     return names.stream().map(name -> PathCoverage.nameInBackups(state, name)).distinct().toList();
   }
 
-  private static void checkSeveral(Snapshot state, RestoreVolumeRequest request)
+  private static void checkSeveral(RestoreVolumeRequest request)
       throws RejectedException {
     boolean stackAndNames = !request.getStack().isEmpty() && request.getNamesCount() > 0;
     if (stackAndNames || !request.getName().isEmpty()) {
@@ -60,9 +60,6 @@ final class RestoreRequests {
     }
     if (!request.getNewName().isEmpty()) {
       throw new RejectedException(Refuse.invalid("--as takes only one volume"));
-    }
-    if (!state.has(ClusterFeature.GROUP_RESTORES)) {
-      throw new RejectedException(Refuse.precondition(ClusterFeature.GROUP_RESTORES.refusal()));
     }
   }
 

@@ -23,9 +23,6 @@ final class StackVolumes {
 
   /** Returns the stacks that write a volume or, if no service does, those that read it. */
   static List<String> stacksOf(Snapshot state, String name) {
-    if (!state.has(ClusterFeature.GROUP_RESTORES)) {
-      return List.of();
-    }
     List<VolumeUsers.User> users = Volumes.users(state, name);
     boolean written = users.stream().anyMatch(VolumeUsers.User::writes);
     return Stream.concat(

@@ -104,7 +104,7 @@ final class UnsavedMounts {
   private Optional<Gap> ofHostPath(Service service, Mount mount, HostPathMount path) {
     boolean untracked =
         HostData.isData(path)
-            ? path.isSharedBy(service.spec()) || !state.has(ClusterFeature.PATH_BACKUPS)
+            ? path.isSharedBy(service.spec()) 
             : path.path().contains("{{");
     if (!untracked) {
       return Optional.empty();

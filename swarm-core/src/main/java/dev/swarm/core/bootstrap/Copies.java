@@ -42,10 +42,10 @@ public final class Copies {
     return node.description().getEngine().getPluginsList().contains(PLUGIN);
   }
 
-  /** Whether this node makes each {@link VoterChange} while it leads. Version 0.3.0 does not. */
+  /** Whether this node makes each {@link VoterChange} while it leads. */
   public static boolean followsPeerList(Node node) {
     return isCopy(node)
-        && node.description().getFeatureLevel() >= ClusterFeature.PEER_LISTS.level();
+        && node.runsSupportedDaemon();
   }
 
   /**

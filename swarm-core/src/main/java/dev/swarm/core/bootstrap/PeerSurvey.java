@@ -21,7 +21,7 @@ public final class PeerSurvey {
   private final BootstrapMember self;
   private final Map<String, BootstrapMember> byName;
 
-  /** Includes an empty list if a peer reports none, as a daemon or a copy with version 0.3.0. */
+  /** Includes an empty list if a peer reports none, as a daemon does. */
   private final Set<Set<String>> lists;
 
   private final Optional<BootstrapMember> informant;

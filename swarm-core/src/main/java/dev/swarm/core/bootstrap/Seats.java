@@ -10,8 +10,7 @@ import java.util.List;
 
 /**
  * Records under which name of the peer list a node is a manager. A manager without a seat is an
- * operator's, and a change of the list does not demote it. A seat is a node label, so older
- * managers keep it at any feature level.
+ * operator's, and a change of the list does not demote it. A seat is a node label.
  */
 public final class Seats {
   /** Its value is empty for a former peer, which is promoted if it is listed again. */

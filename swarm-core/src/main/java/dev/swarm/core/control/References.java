@@ -28,31 +28,11 @@ public final class References {
 
   /** Checks that every secret, config and network of the service exists. */
   public static Optional<Rejection> check(ServiceSpec spec, Snapshot snapshot) {
-    return variablesSupported(spec.getTask(), snapshot)
-        .or(() -> supported(spec.getTask(), snapshot))
-        .or(() -> secrets(spec.getTask(), snapshot))
+    return secrets(spec.getTask(), snapshot)
         .or(() -> configs(spec.getTask(), snapshot))
         .or(() -> Checks.each(networks(spec).toList(), target -> network(target, snapshot)));
   }
 
-  private static Optional<Rejection> variablesSupported(TaskSpec task, Snapshot snapshot) {
-    return !snapshot.has(ClusterFeature.SECRET_VARIABLES) && !SecretVariables.in(task).isEmpty()
-        ? Optional.of(Refuse.precondition(ClusterFeature.SECRET_VARIABLES.refusal()))
-        : Checks.OK;
-  }
-
-  /** An older leader would neither send them to the task nor know that they are in use. */
-  private static Optional<Rejection> supported(TaskSpec task, Snapshot snapshot) {
-    return task.hasGeneric()
-            && TaskFiles.any(task)
-            && !snapshot.has(ClusterFeature.GENERIC_TASK_FILES)
-        ? Optional.of(
-            Refuse.precondition(
-                ClusterFeature.GENERIC_TASK_FILES.refusal(
-                    "give secrets or configs to runtime '%s'"
-                        .formatted(task.getGeneric().getKind()))))
-        : Checks.OK;
-  }
 
   private static Optional<Rejection> secrets(TaskSpec task, Snapshot snapshot) {
     return missing(

@@ -109,7 +109,7 @@ public record RetriedRequest(String id) {
   private <R> Verdict<R> withReceipt(Verdict<R> verdict, Snapshot draft) {
     if (!(verdict instanceof Verdict.Accepted<R> accepted)
         || accepted.changes().isEmpty()
-        || !draft.has(ClusterFeature.REQUEST_RECEIPTS)) {
+        ) {
       return verdict;
     }
     List<Change> changes = new ArrayList<>(accepted.changes());

@@ -4,6 +4,7 @@ import dev.swarm.core.constraint.Constraint;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.service.SchedulingWarnings;
 import dev.swarm.core.feature.internal.ClusterFeature;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.spec.ContainerOption;
@@ -58,12 +59,11 @@ final class ContainerOptionGate {
       if (option.in(labels).isEmpty()) {
         continue; // validation reports a malformed label
       }
-      if (cluster.featureLevel() < ClusterFeature.CONTAINER_OPTIONS.level()) {
+      if (cluster.featureLevel() < FeatureLevel.MINIMUM) {
         drop(
             option,
             entry -> true,
-            "it needs Swarm managers with feature level "
-                + ClusterFeature.CONTAINER_OPTIONS.level());
+            "it needs Swarm managers with feature level " + FeatureLevel.MINIMUM);
       } else {
         grant(option);
         defer(option);

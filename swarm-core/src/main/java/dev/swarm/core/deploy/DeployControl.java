@@ -70,7 +70,6 @@ public final class DeployControl {
 
   private static DryRun validate(StagedCluster trial, DeployRequest request)
       throws RejectedException {
-    requireLevel(trial.snapshot());
     DeployRequests.requirePlannable(request);
     return DryRun.of(trial.admit(request), trial);
   }
@@ -86,11 +85,6 @@ public final class DeployControl {
     return run;
   }
 
-  private static void requireLevel(Snapshot snapshot) throws RejectedException {
-    if (!snapshot.has(ClusterFeature.DEPLOYS)) {
-      throw new RejectedException(Refuse.unimplemented(ClusterFeature.DEPLOYS.refusal()));
-    }
-  }
 
   /** Whether a request needs {@link #uploads}. */
   public static boolean isLarge(DeployRequest request) {
@@ -199,7 +193,6 @@ public final class DeployControl {
   }
 
   static Deployment find(Snapshot snapshot, String stack, String id) throws RejectedException {
-    requireLevel(snapshot);
     Optional<Deployment> deploy = DeployHistory.find(snapshot, stack, id);
     if (deploy.isEmpty()) {
       throw new RejectedException(

@@ -174,7 +174,7 @@ public final class DeployRequests {
 
   /**
    * Returns the request of a client that waits only until the services are healthy. Neither the
-   * timeout nor a dependent service waits for a monitor period. Requires feature level 9.
+   * timeout nor a dependent service waits for a monitor period. 
    */
   public static DeployRequest untilHealthy(DeployRequest request) {
     DeployRequest.Builder result = request.toBuilder().setTimeoutUntilHealthy(true);

@@ -73,12 +73,6 @@ public final class DryRun {
    * @throws RejectedException if the request itself is invalid
    */
   public static DryRun of(DeployRequest request, StackCluster trial) throws RejectedException {
-    if (request.getSpec().getServicesList().stream()
-            .flatMap(service -> service.getAfterList().stream())
-            .anyMatch(after -> after.getGoal() == Goal.HEALTHY)
-        && trial.featureLevel() < ClusterFeature.HEALTHY_GOAL.level()) {
-      throw new RejectedException(Refuse.precondition(ClusterFeature.HEALTHY_GOAL.refusal()));
-    }
     DryRun run = new DryRun(DeployRequests.checked(request), trial);
     run.findSteps();
     return run;
@@ -116,7 +110,6 @@ public final class DryRun {
       DeployStep converge = DeploySteps.of(Kind.CONVERGE, request.getStack());
       run(
           request.getTimeoutUntilHealthy()
-                  && trial.featureLevel() >= ClusterFeature.HEALTHY_GOAL.level()
               ? converge.toBuilder().setGoal(Goal.HEALTHY).build()
               : converge);
     }

@@ -59,9 +59,7 @@ public final class HostPathPreparation {
   public static Optional<HostPathPreparation> of(
       Snapshot snapshot, DeployRequest request, Instant now, Permissions caller)
       throws RejectedException {
-    return !snapshot.has(ClusterFeature.HOST_PATHS)
-        ? Optional.empty()
-        : DeployControl.outcome(snapshot, request, now, caller)
+    return DeployControl.outcome(snapshot, request, now, caller)
             .map(planned -> new HostPathPreparation(planned, request.getStack()));
   }
 

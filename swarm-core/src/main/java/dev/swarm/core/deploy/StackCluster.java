@@ -26,6 +26,7 @@ import java.util.Optional;
  * managers that cannot run a deploy, the CLI implements it with one request per change.
  */
 public interface StackCluster {
+  /** Returns the swarm's feature level, which is below the minimum for Docker Engine managers. */
   int featureLevel();
 
   List<Node> nodes();

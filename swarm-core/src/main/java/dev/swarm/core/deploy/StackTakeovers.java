@@ -50,18 +50,8 @@ public final class StackTakeovers {
       try {
         DeployRequests.checkTimeout(request.getTimeout());
         RollBackStackResponse restored = staged.submit(StackRevisionControl.rollBack(request));
-        RollBackStackResponse reply =
-            !draft.has(ClusterFeature.DEPLOYS)
-                ? restored
-                : restored.toBuilder()
-                    .setDeployId(
-                        await(
-                            request,
-                            deployId.orElseGet(context.ids()::next),
-                            restored,
-                            staged,
-                            context))
-                    .build();
+        String id = await(request, deployId.orElseGet(context.ids()::next), restored, staged, context);
+        RollBackStackResponse reply = restored.toBuilder().setDeployId(id).build();
         return Verdict.accept(staged.changes(), snapshot -> reply);
       } catch (RejectedException e) {
         return Verdict.reject(e.rejection());

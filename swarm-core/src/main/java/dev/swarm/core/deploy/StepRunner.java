@@ -201,8 +201,7 @@ record StepRunner(
   }
 
   private boolean hasExited(Service service) {
-    return cluster.featureLevel() >= ClusterFeature.COMPOSE_PROJECTS.level()
-        && !service.isJob()
+    return !service.isJob()
         && cluster
             .progress(
                 ServiceProgressRequest.newBuilder().setServiceId(service.id().value()).build())

@@ -31,17 +31,14 @@ public final class Advice {
     Cluster swarm = state.cluster().get();
     ClusterSpec spec = swarm.object().getSpec();
     List<Problem> advice = new ArrayList<>();
-    if (state.has(ClusterFeature.ALERTS)) {
-      if (LastBackup.of(state).isEmpty()) {
+    if (LastBackup.of(state).isEmpty()) {
         advice.add(
             advice(
                 ProblemKind.NO_BACKUP,
                 "the swarm has no backup",
-                state.has(ClusterFeature.BACKUPS)
-                    ? "to back up its state and data every night, run 'swarm backup enable"
+                "to back up its state and data every night, run 'swarm backup enable"
                         + " REPOSITORY --recovery-file FILE'"
-                    : "to take one, run 'swarm backup --to DIRECTORY --key-file FILE', and schedule"
-                        + " that command"));
+                    ));
       }
       if (state.table(StoredKinds.ALERT_RECEIVERS).stream().allMatch(AlertReceiver::isHeartbeat)) {
         advice.add(
@@ -50,9 +47,7 @@ public final class Advice {
                 "problems cause no alerts",
                 "to add a receiver, run 'swarm alert add NAME URL'"));
       }
-    }
-    if (state.has(ClusterFeature.IMAGE_PRUNING)) {
-      if (ImagePrunePolicy.logLimit(spec.getAnnotations()).isEmpty()
+    if (ImagePrunePolicy.logLimit(spec.getAnnotations()).isEmpty()
           && spec.getTaskDefaults().getLogDriver().equals(Driver.getDefaultInstance())) {
         advice.add(
             advice(
@@ -67,7 +62,6 @@ public final class Advice {
                 "unused images can fill a node's disk",
                 "to turn on image clean-up, " + command(Setting.THRESHOLD)));
       }
-    }
     if (state.nodes().stream().filter(node -> node.role() == NodeRole.MANAGER).count() == 2) {
       advice.add(
           advice(

@@ -101,8 +101,7 @@ public final class DateHealthRules {
           "the Raft log is dated %s ahead of this manager's clock, which slows timers and distorts this report"
               .formatted(
                   DurationAndSizeFormatter.time(Duration.between(facts.at(), facts.lastEntryAt()))),
-          "correct the managers' clocks; the leader then moves the stored times back within 10 minutes, if the swarm has feature level %d (otherwise, upgrade the managers)"
-              .formatted(ClusterFeature.TIME_REWIND.level()));
+          "correct the managers' clocks; the leader then moves the stored times back within 10 minutes");
     }
     facts
         .rootCaUntil()

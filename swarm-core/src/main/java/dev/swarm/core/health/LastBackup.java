@@ -57,7 +57,6 @@ public final class LastBackup {
     return (draft, context) ->
         Verdict.accept(
             draft.cluster().stream()
-                .filter(cluster -> draft.has(ClusterFeature.ALERTS))
                 .<Change>map(cluster -> withBackup(cluster, context.now()))
                 .toList(),
             snapshot -> RecordBackupResponse.getDefaultInstance());

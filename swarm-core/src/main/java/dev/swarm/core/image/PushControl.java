@@ -51,9 +51,6 @@ public final class PushControl {
 
   /** Returns why no image can be pushed under this name. */
   public static Optional<Rejection> refusal(Snapshot state, String stack, String name) {
-    if (!state.has(ClusterFeature.PUSHED_IMAGES)) {
-      return Optional.of(Refuse.precondition(ClusterFeature.PUSHED_IMAGES.refusal()));
-    }
     String pushed = PushedReference.of(name);
     return Checks.refuseIf(
             !stack.matches("([a-zA-Z0-9][\\w-]{0,62})?"),

@@ -47,9 +47,6 @@ public record MaintenanceRules(Snapshot state, MaintenanceFacts facts, Instant n
       throw invalid("cannot start maintenance: select either all nodes or a list of nodes");
     }
     MaintenanceOptions options = merged(DEFAULTS, request.getOptions());
-    if (!state.has(ClusterFeature.HOST_MAINTENANCE)) {
-      throw refused(ClusterFeature.HOST_MAINTENANCE.refusal());
-    }
     if (isUnfinished(run())) {
       throw refused(
           "cannot start maintenance: an earlier run is unfinished at node %s; continue it with 'swarm node maintain --resume --run COMMAND' and that run's --local, --sudo or SSH flags, or end it with --abort"

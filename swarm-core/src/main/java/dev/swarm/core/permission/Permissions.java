@@ -136,7 +136,6 @@ public record Permissions(Optional<Principal> user) {
   /** A baseline records what others did before. */
   private Change signed(Change change, Snapshot draft) {
     return change instanceof Change.PutStackRevision(StackRevision revision)
-            && draft.has(ClusterFeature.DEPLOYS)
             && revision.getCause() != StackRevision.Cause.BASELINE
             && draft.stackRevisions().getOrDefault(revision.getStack(), List.of()).stream()
                 .noneMatch(stored -> stored.getNumber() == revision.getNumber())

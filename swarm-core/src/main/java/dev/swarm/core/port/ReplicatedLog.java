@@ -34,7 +34,6 @@ public interface ReplicatedLog extends AutoCloseable {
 
   /**
    * Like {@link #propose}, but a log that encrypts its entries uses a new key from this entry on.
-   * Needs feature level 11.
    */
   default CompletionStage<Void> proposeWithNewKey(byte[] entry) {
     return propose(entry);

@@ -24,8 +24,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Computes a service's progress from lists of tasks and nodes, for Docker Engine managers and older
- * leaders, which do not report it. It remembers what those lists lack: when a task started to run
+ * Computes a service's progress from lists of tasks and nodes, for Docker Engine managers,
+ * which do not report it. It remembers what those lists lack: when a task started to run
  * on the caller's clock, and the failed tasks that have left the history. Not thread-safe.
  */
 public final class PolledService {

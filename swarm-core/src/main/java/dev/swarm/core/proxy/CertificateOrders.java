@@ -169,7 +169,7 @@ public final class CertificateOrders {
         domain.clearFailingSince();
       } else if (before.getError().isEmpty()
           && before.getHandshakeError().isEmpty()
-          && draft.has(ClusterFeature.ROUTE_CHANGES)) {
+          ) {
         domain.setFailingSince(Durations.toWire(context.now()));
       }
       if (!domain.build().equals(before)) {
@@ -220,9 +220,8 @@ public final class CertificateOrders {
         (draft, context, domain) -> {
           if (domain.getOrdering()) {
             Instant now = context.now();
-            boolean probes = draft.has(ClusterFeature.DOMAIN_PROBES);
-            domain.setAwaitsProbe(probes);
-            retryLater(domain, why, probes ? now.plus(UNREACHABLE_RETRY_MIN) : now, now);
+            domain.setAwaitsProbe(true);
+            retryLater(domain, why, now.plus(UNREACHABLE_RETRY_MIN), now);
           }
           return List.of();
         });

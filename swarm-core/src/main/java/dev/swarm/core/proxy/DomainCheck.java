@@ -73,7 +73,7 @@ public record DomainCheck(
         domain,
         (draft, context, stored) -> {
           if (failing.compareTo(GRACE) >= 0 && stored.getHandshakeError().isEmpty()) {
-            record(draft, stored, EARLIER_REVISION, error);
+            record(stored, EARLIER_REVISION, error);
           }
           return List.of();
         });
@@ -83,17 +83,15 @@ public record DomainCheck(
     return CertificateOrders.step(
         domain,
         (draft, context, stored) -> {
-          record(draft, stored, checked, error);
+          record(stored, checked, error);
           return List.of();
         });
   }
 
-  private void record(Snapshot state, DomainRecord.Builder stored, String checked, String error) {
+  private void record( DomainRecord.Builder stored, String checked, String error) {
     if (stored.getFingerprint().equals(fingerprint)) {
       stored.setVerified(error.isEmpty()).setHandshakeError(CertificateOrders.shortened(error));
-      if (state.has(ClusterFeature.DOMAIN_PROBES)) {
-        stored.setCheckedRevision(checked);
-      }
+      stored.setCheckedRevision(checked);
     }
   }
 }

@@ -35,7 +35,7 @@ public final class ProxyCatalog {
       return stored;
     }
     String image =
-        DefaultImage.CADDY.settingFor(stored.getSettings().getImage(), state.featureLevel());
+        DefaultImage.CADDY.settingFor(stored.getSettings().getImage());
     return stored.toBuilder().setSettings(stored.getSettings().toBuilder().setImage(image)).build();
   }
 

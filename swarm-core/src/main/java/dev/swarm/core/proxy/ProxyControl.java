@@ -47,11 +47,6 @@ public final class ProxyControl {
     };
   }
 
-  private static void requireLevel(Snapshot state) throws RejectedException {
-    if (!state.has(ClusterFeature.PROXY)) {
-      throw new RejectedException(Refuse.precondition(ClusterFeature.PROXY.refusal()));
-    }
-  }
 
   /**
    * Keeps the stored settings that the request omits, also those of a disabled proxy. {@code fresh}
@@ -82,8 +77,7 @@ public final class ProxyControl {
   private static List<Change> start(
       Snapshot draft, Decision.Context context, ProxySettings requested, AcmeAccount fresh)
       throws RejectedException {
-    ProxySettings settings = ProxyOptions.complete(requested, draft.featureLevel());
-    requireLevel(draft);
+    ProxySettings settings = ProxyOptions.complete(requested);
     Refuse.ifPresent(
         OrchestrationPause.of(draft)
             .map(pause -> Refuse.precondition(pause.refusal("start the proxy"))));
@@ -96,8 +90,7 @@ public final class ProxyControl {
                 .clearError()
                 .setSettings(settings)
                 .setImageChosen(
-                    draft.has(ClusterFeature.DEFAULT_IMAGES)
-                        && !settings.getImage().equals(DefaultImage.SETTING))
+                    !settings.getImage().equals(DefaultImage.SETTING))
                 .setAccount(old.hasAccount() ? old.getAccount() : fresh)));
     if (!old.getSettings().equals(settings)) {
       // Other settings may be the remedy, and another CA has other limits.
@@ -142,7 +135,6 @@ public final class ProxyControl {
   private static List<Change> updateDomain(
       Snapshot draft, Decision.Context context, UpdateDomainRequest request)
       throws RejectedException {
-    requireLevel(draft);
     String name = request.getDomain().toLowerCase(Locale.ROOT);
     boolean supplies = !request.getCertificateSecret().isEmpty();
     DomainRecord.Builder domain =

@@ -24,20 +24,16 @@ final class ProxyOptions {
   private ProxyOptions() {}
 
   /** Returns the settings to store for a request. */
-  static ProxySettings complete(ProxySettings requested, int featureLevel)
+  static ProxySettings complete(ProxySettings requested)
       throws RejectedException {
-    ProxySettings.Builder settings =
+    ProxySettings settings =
         ProxySettings.newBuilder()
             .setAcmeDirectory(DIRECTORY)
             .setImage(DefaultImage.SETTING)
-            .mergeFrom(requested);
-    settings.setImage(DefaultImage.CADDY.stored(settings.getImage(), featureLevel));
-    check(settings.build());
-    if (featureLevel < ClusterFeature.PROXY_SETTINGS.level()
-        && (settings.getTrustedProxiesCount() > 0 || !settings.getHealthPath().isEmpty())) {
-      throw new RejectedException(Refuse.precondition(ClusterFeature.PROXY_SETTINGS.refusal()));
-    }
-    return settings.build();
+            .mergeFrom(requested)
+            .build();
+    check(settings);
+    return settings;
   }
 
   static ProxySettings updated(ProxySettings old, UpdateProxyRequest request)

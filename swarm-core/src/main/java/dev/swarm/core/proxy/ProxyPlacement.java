@@ -76,6 +76,6 @@ final class ProxyPlacement {
   /** A node that has only just joined has not described itself yet. */
   private static boolean lacksBackendNames(Node node) {
     return !node.description().getHostname().isEmpty()
-        && node.description().getFeatureLevel() < ClusterFeature.ROUTE_CHANGES.level();
+        && !node.runsSupportedDaemon();
   }
 }

@@ -40,15 +40,10 @@ final class ProxyServiceSpec {
     ContainerSpec.Builder container =
         spec.getTaskBuilder().clearNetworks().getContainerBuilder().clearConfigs().clearSecrets();
     List<String> command = container.getCommandList();
-    // An older leader would wait for draining tasks.
-    if (state.has(ClusterFeature.PROXY_DRAINS)
-        && (command.equals(PLAIN_COMMAND) || command.contains(ProxyDrain.SCRIPT_NAME))) {
+    if (command.equals(PLAIN_COMMAND) || command.contains(ProxyDrain.SCRIPT_NAME)) {
       container.clearCommand().addAllCommand(CaddyShutdown.COMMAND);
     }
-    // After a downgrade, a daemon would never release these attachments. A label replaces no task.
-    if (state.has(ClusterFeature.ROUTE_CHANGES)) {
-      spec.getAnnotationsBuilder().putLabels(DirectNetworks.LABEL, "");
-    }
+    spec.getAnnotationsBuilder().putLabels(DirectNetworks.LABEL, "");
     if (container.getDnsConfig().getOptionsCount() == 0) {
       // All requests wait while Caddy looks up a service's tasks.
       container.getDnsConfigBuilder().addOptions("timeout:1").addOptions("attempts:1");

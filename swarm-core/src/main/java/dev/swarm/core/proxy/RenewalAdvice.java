@@ -24,7 +24,7 @@ final class RenewalAdvice {
     if (!plan.getEnabled()
         || state.holdsStill()
         || Drill.isOn(state)
-        || !state.has(ClusterFeature.ROUTE_CHANGES)) {
+        ) {
       return List.of();
     }
     return Backend.domains(state).stream()

@@ -54,10 +54,6 @@ final class WildcardCertificates {
   static List<Change> supply(
       Snapshot state, DomainRecord.Builder wildcard, Decision.Context context)
       throws RejectedException {
-    if (!state.has(ClusterFeature.WILDCARD_CERTIFICATES)) {
-      throw new RejectedException(
-          Refuse.precondition(ClusterFeature.WILDCARD_CERTIFICATES.refusal()));
-    }
     List<Change> changes = new ArrayList<>();
     changes.add(SuppliedCertificates.copy(state, wildcard, context));
     changes.add(ProxyCatalog.put(wildcard));

@@ -29,8 +29,7 @@ import java.util.stream.Stream;
 
 /**
  * The rollouts of one service. An outcome is stored, and final, when the rolling update ends
- * without a failure or when the service changes again. Until then, and below feature level 8, it
- * follows from the tasks.
+ * without a failure or when the service changes again. Until then, it follows from the tasks.
  */
 public record Rollouts(Snapshot state, Service service, Instant now) {
   private static final int ENDED_MAX = 16;
@@ -140,7 +139,7 @@ public record Rollouts(Snapshot state, Service service, Instant now) {
     }
     RolloutHistory next =
         new RolloutHistory(old.id(), old.meta(), List.copyOf(ended), behindCanaries, resubmission);
-    return !state.has(ClusterFeature.ROLLOUTS) || next.equals(old)
+    return next.equals(old)
         ? Optional.empty()
         : Optional.of(new Change.Put<>(StoredKinds.ROLLOUTS, next));
   }

@@ -28,15 +28,16 @@ public enum DefaultImage {
     return setting.equals(SETTING) ? reference : setting;
   }
 
-  /** Returns a setting as it is stored. An older manager would pull an image named "default". */
   public String stored(String setting, int featureLevel) {
-    return setting.equals(SETTING) && featureLevel < ClusterFeature.DEFAULT_IMAGES.level()
-        ? atLevel9
-        : setting;
+    return setting;
   }
 
   /** Returns the setting for an image that may have been written down as the default. */
+  public String settingFor(String image) {
+    return image.equals(atLevel9) ? SETTING : image;
+  }
+
   public String settingFor(String image, int featureLevel) {
-    return image.equals(atLevel9) ? stored(SETTING, featureLevel) : image;
+    return settingFor(image);
   }
 }

@@ -7,7 +7,7 @@ import docker.swarmkit.v1.ServiceSpec;
 
 /**
  * The labels that make a service behave as under Docker Compose. They give no privileges, so they
- * avoid the prefix {@code dev.swarm}, which older managers deny to deployers.
+ * avoid the prefix {@code dev.swarm}, for which a deployer needs a grant.
  */
 public final class ProjectLabels {
   /** On each service of a project. */

@@ -16,8 +16,6 @@ import java.util.regex.Pattern;
 public final class SecretVariables {
   public static final String PREFIX = "env:";
 
-  /** The level of {@code ClusterFeature.SECRET_VARIABLES}, as earlier releases offered it. */
-  public static final int LEVEL = 7;
 
   /** The plugin that an engine advertises if it sets such variables. */
   public static final PluginDescription PLUGIN =

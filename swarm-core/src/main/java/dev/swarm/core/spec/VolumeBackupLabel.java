@@ -9,9 +9,6 @@ import java.util.Optional;
 public final class VolumeBackupLabel {
   public static final String KEY = "dev.swarm.volume.backup";
   public static final String OFF = "off";
-  public static final String STOP_NEEDS_UPGRADE =
-      ClusterFeature.STOPPED_BACKUPS.refusal("use the label " + KEY + "=stop")
-          + " and the volume's node";
   private static final Map<String, Mode> MODES =
       Map.of("stop", Mode.STOP, "pause", Mode.PAUSE, "live", Mode.LIVE, OFF, Mode.OFF);
 

@@ -69,9 +69,6 @@ public final class UserAccessControl {
               .toList(),
           UserAccessControl::get);
     }
-    if (!draft.has(ClusterFeature.USERS)) {
-      return Verdict.reject(Refuse.precondition(ClusterFeature.USERS.refusal()));
-    }
     UserAccess access =
         stored
             .map(old -> old.withSpec(spec))

@@ -133,7 +133,7 @@ public final class UserControl {
     Created created =
         new Created(
             info(user.withMeta(Meta.NONE.touched(0, now.toEpochMilli())), now), access.get());
-    return put(user, draft, created);
+    return put(user, created);
   }
 
   /**
@@ -176,16 +176,10 @@ public final class UserControl {
                         now.truncatedTo(ChronoUnit.MILLIS),
                         old.keyDigest(),
                         old.isExpired(end) ? old.until() : end)));
-    return put(user, draft, new Created(info(user, now), access.get()));
+    return put(user, new Created(info(user, now), access.get()));
   }
 
-  private static <R> Verdict<R> put(User user, Snapshot draft, R reply) {
-    if (!draft.has(ClusterFeature.USER_GRANTS)
-        && (user.renewal().isPresent()
-            || !Set.of(Grant.STACK, Grant.NETWORK)
-                .containsAll(UserSpecs.principal(user.spec()).grants().keySet()))) {
-      return Verdict.reject(Refuse.precondition(ClusterFeature.USER_GRANTS.refusal()));
-    }
+  private static <R> Verdict<R> put(User user,  R reply) {
     return Verdict.accept(List.of(new Change.Put<>(StoredKinds.USERS, user)), snapshot -> reply);
   }
 
@@ -233,7 +227,7 @@ public final class UserControl {
               .or(() -> UserSpecs.check(user.spec()));
       return wrong.isPresent()
           ? Verdict.reject(wrong.get())
-          : put(user, draft, info(user, context.now()));
+          : put(user, info(user, context.now()));
     };
   }
 

@@ -80,7 +80,7 @@ public final class AttachmentControl {
               }
               EncryptionSupport encryption = EncryptionSupport.of(draft);
               if (network.isEncrypted() && !encryption.includes(asking.get())) {
-                return Verdict.reject(Refuse.precondition(cannotEncrypt(network, encryption)));
+                return Verdict.reject(Refuse.precondition(cannotEncrypt(network)));
               }
               DataPathRule dataPath = DataPathRule.of(draft);
               if (!dataPath.admits(asking.get())) {
@@ -97,10 +97,9 @@ public final class AttachmentControl {
   /** Attaches a container to a node-local network, on which the engine allocates the address. */
   private static Verdict<AttachNetworkResponse> attachLocally(
       Node node, AttachNetworkRequest request, Network network, TaskId id) {
-    int level = node.description().getFeatureLevel();
-    // An older daemon would take a service's container for the attached one, and disconnect it.
-    if ((level > 0 || node.carriesOverlaysAsTold())
-        && level < ClusterFeature.LOCAL_NETWORK_ATTACHMENTS.level()) {
+    boolean hasDaemon = node.description().getFeatureLevel() > 0 || node.carriesOverlaysAsTold();
+    // An older daemon could take a service's container for the attached one, and disconnect it.
+    if (hasDaemon && !node.runsSupportedDaemon()) {
       return Verdict.reject(
           Refuse.precondition(
               "cannot attach to node-local network %s: upgrade the Swarm daemon on this node"
@@ -116,14 +115,9 @@ public final class AttachmentControl {
         : "address %s is not in any subnet of network %s".formatted(address, network.name());
   }
 
-  private static String cannotEncrypt(Network network, EncryptionSupport encryption) {
-    return "cannot attach to network %s: the network is encrypted, but this node cannot encrypt traffic%s"
-        .formatted(
-            network.name(),
-            switch (encryption) {
-              case CAPABLE_NODES -> "; run 'swarm doctor' for the reason";
-              case DOCKER_ONLY -> " until all managers are upgraded to feature level 6";
-            });
+  private static String cannotEncrypt(Network network) {
+    return "cannot attach to network %s: the network is encrypted, but this node cannot encrypt traffic; run 'swarm doctor' for the reason"
+        .formatted(network.name());
   }
 
   private static String outOfReach(Network network, Node node) {

@@ -73,7 +73,7 @@ public enum CertificateStanding {
 
   /**
    * Whether a certificate was issued between a backup and its restore, which demoted all managers.
-   * An external CA or an older leader does not put the generation in serial numbers.
+   * An external CA does not put the generation in serial numbers.
    */
   private static boolean isLostInRestore(Snapshot snapshot, @Nullable Node node, String serial) {
     int generation =
@@ -84,7 +84,6 @@ public enum CertificateStanding {
             .orElse(0);
     return generation != 0
         && Generations.of(snapshot) != 0
-        && snapshot.has(ClusterFeature.STORED_GENERATION)
         && !serial.isEmpty()
         && !CertificateAuthority.isOfGeneration(serial, generation)
         && (node == null

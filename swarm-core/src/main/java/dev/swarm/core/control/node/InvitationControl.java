@@ -76,9 +76,6 @@ public final class InvitationControl {
       return Verdict.reject(
           new Rejection(Rejection.Kind.UNAVAILABLE, "the cluster is not ready yet; try again"));
     }
-    if (!draft.has(ClusterFeature.INVITATIONS)) {
-      return Verdict.reject(Refuse.precondition(ClusterFeature.INVITATIONS.refusal()));
-    }
     List<Change> changes = new ArrayList<>();
     String current = digest(draft);
     inOrder(draft)

@@ -127,15 +127,14 @@ public final class NodeControl {
   /** Returns the drain that a node update begins. */
   private static Optional<Drain> newDrain(
       Snapshot draft, Node old, Node updated, boolean leavesData, Instant now) {
-    if (!updated.isDrained() || !draft.has(ClusterFeature.TASK_MOVES)) {
+    if (!updated.isDrained() ) {
       return Optional.empty();
     }
     if (leavesData) {
       return Optional.of(Drain.withoutData(now));
     }
     boolean movesData =
-        draft.has(ClusterFeature.VOLUME_MARKS)
-            && (!old.isDown() || draft.has(ClusterFeature.DATA_SAFETY))
+        (!old.isDown() || draft.has(ClusterFeature.DATA_SAFETY))
             && Volumes.hasData(draft, old.id());
     return old.isDrained() ? Optional.empty() : Optional.of(Drain.unpaced(now, movesData));
   }

@@ -104,9 +104,8 @@ public final class NodeDecisions {
 
   /** Marks a registering node Ready and stores its description. */
   public static Decision<Node> register(NodeId id, NodeDescription reported, String addr) {
-    NodeDescription whole = sanitized(reported);
+    NodeDescription description = sanitized(reported);
     return (draft, context) -> {
-      NodeDescription description = storable(whole, draft.featureLevel());
       Node known = draft.nodes().get(id);
       if (known == null && !draft.holdsStill()) {
         return Verdict.reject(Rejection.notFound(AgentLink.UNKNOWN_NODE));
@@ -197,12 +196,6 @@ public final class NodeDecisions {
     return changes;
   }
 
-  private static NodeDescription storable(NodeDescription reported, int featureLevel) {
-    return featureLevel >= ClusterFeature.VOLUMES.level()
-            || reported.getEngine().getVolumesCount() == 0
-        ? reported
-        : reported.toBuilder().setEngine(reported.getEngine().toBuilder().clearVolumes()).build();
-  }
 
   private static Node readyAs(Node node, String addr, Instant since) {
     String message = node.lacksItsEngine() ? WITHOUT_ENGINE : "";
@@ -245,7 +238,6 @@ public final class NodeDecisions {
     List<NodeId> failing = new ArrayList<>(ids);
     failing.addAll(suspects.keySet());
     if (suspects.isEmpty()
-        || !snapshot.has(ClusterFeature.SAFE_FAILOVER)
         || !MassDown.wouldForm(snapshot, failing, now)) {
       return Instant.EPOCH;
     }

@@ -101,7 +101,7 @@ public final class DataVersionControl {
     boolean created = action == Action.CREATED || action == Action.NEW_VERSION;
     if (build > recorded
         && (created || recorded != 0)
-        && staged.snapshot().has(ClusterFeature.DECLARED_VALUES)) {
+        ) {
       staged.add(
           type.setVersion(current, current.dataVersion().toBuilder().setApplicationVersion(build)));
     }
@@ -120,10 +120,7 @@ public final class DataVersionControl {
       asked = PayloadType.withData(asked, old.data());
     }
     Map<String, String> labels = asked.annotations().getLabelsMap();
-    // Below the feature level, a changed template driver is ignored, as in Docker.
-    boolean sameTemplating =
-        !hasVersions(staged.snapshot())
-            || old.templating().getName().equals(asked.templating().getName());
+    boolean sameTemplating = old.templating().getName().equals(asked.templating().getName());
     if (hasData(old, asked.data()) && sameTemplating && old.driver().equals(asked.driver())) {
       if (!old.annotations().getLabelsMap().equals(labels)) {
         reply.setAction(Action.LABELS_UPDATED);
@@ -132,9 +129,6 @@ public final class DataVersionControl {
       return Optional.empty();
     }
     String stack = StackMembers.stackOf(asked.annotations());
-    if (!hasVersions(staged.snapshot())) {
-      return Optional.of(belowFeatureLevel());
-    }
     if (!StackMembers.stackOf(old.annotations()).equals(stack)) {
       return Optional.of(
           Refuse.precondition(
@@ -176,9 +170,6 @@ public final class DataVersionControl {
     Optional<Payload<?>> old = type.current(staged.snapshot(), name);
     if (old.isEmpty()) {
       return Verdict.reject(Refuse.notFound(type.noun(), name));
-    }
-    if (!hasVersions(staged.snapshot())) {
-      return Verdict.reject(belowFeatureLevel());
     }
     RotateDataResponse.Builder reply = RotateDataResponse.newBuilder();
     if (!hasData(old.get(), data)) {
@@ -270,7 +261,7 @@ public final class DataVersionControl {
 
   private Optional<Rejection> create(Payload<?> asked, DataVersion.Builder version) {
     Optional<Rejection> refused = staged.run(PayloadType.create(asked));
-    if (refused.isEmpty() && hasVersions(staged.snapshot())) {
+    if (refused.isEmpty() ) {
       staged.add(type.setVersion(current(), version.setPrunable(true)));
     }
     return refused;
@@ -294,13 +285,4 @@ public final class DataVersionControl {
     return MessageDigest.isEqual(data.toByteArray(), object.data().toByteArray());
   }
 
-  private static boolean hasVersions(Snapshot snapshot) {
-    return snapshot.has(ClusterFeature.REVISIONS);
-  }
-
-  private Rejection belowFeatureLevel() {
-    return Refuse.precondition(
-        ClusterFeature.REVISIONS.refusal("change the content of %s %s".formatted(type.noun(), name))
-            + ", or use a new name");
-  }
 }

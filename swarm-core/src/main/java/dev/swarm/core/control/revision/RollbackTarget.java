@@ -123,11 +123,6 @@ final class RollbackTarget {
       spec = type.withReferences(spec, reference -> usable(type, reference, live));
     }
     if (live.isEmpty()) {
-      if (Storage.of(spec.getTask()) == Storage.LOCAL && !snapshot.has(ClusterFeature.VOLUMES)) {
-        warnings.add(
-            "service %s is created again, and may start on a node that lacks its %s: constrain it to the node with the data"
-                .formatted(spec.getAnnotations().getName(), Storage.describeLocal(spec.getTask())));
-      }
       steps.add(new Step(spec, live));
       return;
     }

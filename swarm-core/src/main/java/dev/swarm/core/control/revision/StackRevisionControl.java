@@ -143,7 +143,7 @@ public final class StackRevisionControl {
   public static Verdict<ListRevisionsResponse> list(
       Snapshot snapshot, ListRevisionsRequest request) {
     String stack = request.getStack();
-    return refusal(snapshot, stack)
+    return refusal(stack)
         .map(Verdict::<ListRevisionsResponse>reject)
         .orElseGet(() -> Verdict.accept(List.of(), _ -> list(snapshot, stack)));
   }
@@ -232,15 +232,12 @@ public final class StackRevisionControl {
 
   private static <R> Decision<R> staged(String stack, Function<StagedChanges, Verdict<R>> decide) {
     return (draft, context) ->
-        refusal(draft, stack)
+        refusal(stack)
             .map(Verdict::<R>reject)
             .orElseGet(() -> decide.apply(new StagedChanges(draft, context)));
   }
 
-  private static Optional<Rejection> refusal(Snapshot snapshot, String stack) {
-    if (!snapshot.has(ClusterFeature.REVISIONS)) {
-      return Optional.of(Refuse.unimplemented(ClusterFeature.REVISIONS.refusal()));
-    }
+  private static Optional<Rejection> refusal( String stack) {
     return Checks.refuseIf(stack.isBlank(), "the name of the stack is missing");
   }
 }

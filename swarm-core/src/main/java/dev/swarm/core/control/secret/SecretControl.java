@@ -52,16 +52,10 @@ public final class SecretControl {
   private SecretControl() {}
 
   public static Decision<CreateSecretResponse> create(CreateSecretRequest request) {
-    Decision<CreateSecretResponse> create =
-        CONTROL.create(
+    return CONTROL.create(
             request.hasSpec(),
             Secret.of(request.getSpec()),
             made -> CreateSecretResponse.newBuilder().setSecret(shown(made)).build());
-    // An older manager could become the leader, and would start tasks with an empty secret.
-    return (draft, context) ->
-        request.getSpec().hasDriver() && !draft.has(ClusterFeature.SECRET_DRIVERS)
-            ? Verdict.reject(Refuse.precondition(ClusterFeature.SECRET_DRIVERS.refusal()))
-            : create.decide(draft, context);
   }
 
   public static Decision<UpdateSecretResponse> update(UpdateSecretRequest request) {

@@ -26,16 +26,12 @@ final class AdmissionRules {
           RestrictionLabelAdmission::check,
           AdmissionRules::rollbackHasCopies,
           PushedImageResolver::admit,
-          AdmissionRules::instanceTemplates,
           ClusterVolumeAdmission::check,
           KeptAccess::apply,
           RotatedSecrets::keepCurrent,
           AdmissionRules::applyOnDisconnect,
           change -> References.check(change.spec(), change.state()),
-          change ->
-              MaintenanceLabelValidator.supported(change.oldId(), change.spec(), change.state()),
           change -> CanaryLabelValidator.check(change.oldId(), change.spec(), change.state()),
-          change -> ScheduleValidator.supported(change.oldId(), change.spec(), change.state()),
           change -> SchedulingLabelValidator.check(change.spec(), change.state()),
           DomainAdmission::check,
           AccessAdmission::check,
@@ -102,12 +98,6 @@ final class AdmissionRules {
                 .formatted(required)));
   }
 
-  private static Optional<Rejection> instanceTemplates(SpecChange change) {
-    return !change.state().has(ClusterFeature.TASK_INSTANCES)
-            && TaskContext.needsInstance(change.spec().getTask().getContainer())
-        ? Optional.of(Refuse.precondition(ClusterFeature.TASK_INSTANCES.refusal()))
-        : Checks.OK;
-  }
 
   /** Rejects changes to the service's name or mode. */
   private static Optional<Rejection> unchangeable(ServiceSpec old, ServiceSpec spec) {

@@ -29,16 +29,7 @@ final class CanaryLabelValidator {
   /** Rejects a problem that the stored spec does not have already. */
   static Optional<Rejection> check(ServiceId self, ServiceSpec spec, Snapshot draft) {
     var change = new SpecFieldChange<>(spec, draft.services().find(self).map(Service::spec));
-    return change
-        .check(CanaryLabelValidator::problem, problem -> problem.map(Refuse::invalid))
-        .or(() ->
-            change.check(
-                each -> CanaryPolicy.of(each).count(),
-                count ->
-                    count == 0 || draft.has(ClusterFeature.CANARIES)
-                        ? Checks.OK
-                        : Optional.of(
-                            Refuse.precondition(ClusterFeature.CANARIES.refusal("set " + COUNT)))));
+    return change.check(CanaryLabelValidator::problem, problem -> problem.map(Refuse::invalid));
   }
 
   private static Optional<String> problem(ServiceSpec spec) {

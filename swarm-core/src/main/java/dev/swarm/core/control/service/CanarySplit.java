@@ -48,8 +48,7 @@ record CanarySplit(Snapshot draft, Service old, Service made, Instant now) {
    */
   boolean applies(boolean restoring) {
     boolean inProgress = old.stable().isPresent();
-    return draft.has(ClusterFeature.CANARIES)
-        && CanaryPolicy.of(made.spec()).count() > 0
+    return CanaryPolicy.of(made.spec()).count() > 0
         && CanaryLabelValidator.unsuitable(made.spec()).isEmpty()
         && !made.template().runsLike(stable().template())
         && (keepsCanaries() || !restoring)

@@ -24,12 +24,6 @@ final class ClusterVolumeAdmission {
   private ClusterVolumeAdmission() {}
 
   static Optional<Rejection> check(SpecChange change) {
-    if (!change.state().has(ClusterFeature.CLUSTER_VOLUMES)) {
-      return ClusterVolume.isMountedBy(change.spec().getTask())
-          ? Optional.of(
-              Refuse.precondition(ClusterFeature.CLUSTER_VOLUMES.refusal("mount a cluster volume")))
-          : Checks.OK;
-    }
     if (change.origin() != Origin.REQUEST) {
       return Checks.OK;
     }

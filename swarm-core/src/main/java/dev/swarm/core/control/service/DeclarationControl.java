@@ -59,7 +59,7 @@ public final class DeclarationControl {
       throws RejectedException {
     String name = request.getName();
     VersionDeclaration declaration = request.getDeclaration();
-    Refuse.ifPresent(checkSupport(state, declaration.getVersion()));
+    Refuse.ifPresent(checkVersion(state, declaration.getVersion()));
     var reply = DeclareServiceResponse.newBuilder();
     DeclarationSet known = find(state, name).orElseGet(() -> first(state, name, declaration));
     if (request.getStandalone()) {
@@ -148,10 +148,7 @@ public final class DeclarationControl {
 
   /** Returns an activation's changes, and the one that stores its declarations. */
   static List<Change> changes(Snapshot state, Activation activation) throws RejectedException {
-    DeclarationSet set =
-        state.has(ClusterFeature.DECLARED_VALUES)
-            ? activation.set()
-            : activation.set().toBuilder().clearLastWithoutVersion().build();
+    DeclarationSet set = activation.set();
     Refuse.ifPresent(
         Checks.refuseIf(
             set.getSerializedSize() > SET_BYTES_MAX,
@@ -187,10 +184,7 @@ public final class DeclarationControl {
         true, DeclaredSpecs.withPlaceholderIds(declaration.getSpec()));
   }
 
-  private static Optional<Rejection> checkSupport(Snapshot state, long version) {
-    if (!state.has(ClusterFeature.VERSIONED_DECLARATIONS)) {
-      return Optional.of(Refuse.precondition(ClusterFeature.VERSIONED_DECLARATIONS.refusal()));
-    }
+  private static Optional<Rejection> checkVersion(Snapshot state, long version) {
     // A copy's manager can serve before its agent has registered.
     if (version != ApplicationVersion.NONE && !LiveCopies.anyHas(state, each -> each == version)) {
       return Optional.of(

@@ -67,7 +67,6 @@ final class Declarations {
     return declared.getDigest().isEmpty()
             || isOutdated(declared, stored)
             || next.equals(stored)
-            || !state.has(ClusterFeature.DECLARATIONS)
         ? List.of()
         : List.of(put(service, next));
   }
@@ -99,24 +98,21 @@ final class Declarations {
         && !known.getOverruled()
         && returns.getAsBoolean()
         && rollouts.isUnfinishedSince(last.meta().version())) {
-      return Optional.of(put(old.id(), rolledBack(state, known, old)));
+      return Optional.of(put(old.id(), rolledBack(known, old)));
     }
     List<String> declined =
         byOperator ? OutdatedValue.givenUp(state, old.spec(), change.spec()) : List.of();
-    if (state.has(ClusterFeature.DECLARED_VALUES) && (rejectsCanaries || !declined.isEmpty())) {
-      return Optional.of(put(old.id(), overruled(state, known, declined)));
-    }
-    // Stored again, the declaration is not older than the rollback, and so not undone by it.
-    return rejectsCanaries ? Optional.of(put(old.id(), known)) : Optional.empty();
+    return rejectsCanaries || !declined.isEmpty()
+        ? Optional.of(put(old.id(), overruled(state, known, declined)))
+        : Optional.empty();
   }
 
-  private static Declaration rolledBack(Snapshot state, Declaration known, Service old) {
-    Declaration.Builder next = known.toBuilder().clearDigest();
-    if (state.has(ClusterFeature.DECLARED_VALUES)) {
-      next.setRolledBackDigest(known.getDigest())
-          .setReplicas(old.spec().getReplicated().getReplicas());
-    }
-    return next.build();
+  private static Declaration rolledBack(Declaration known, Service old) {
+    return known.toBuilder()
+        .clearDigest()
+        .setRolledBackDigest(known.getDigest())
+        .setReplicas(old.spec().getReplicated().getReplicas())
+        .build();
   }
 
   private static Declaration afterScaling(Declaration rolledBack, Service old, SpecChange change) {

@@ -57,7 +57,7 @@ public final class DomainAdmission {
             !wasUnreachable && !isReachable(state, spec),
             "a service with a domain needs an overlay network and the endpoint mode vip: add one"
                 + " with --network")
-        .or(() -> same ? Checks.OK : syntax(entries).or(() -> wildcards(state, spec)))
+        .or(() -> same ? Checks.OK : syntax(entries))
         .or(() -> same && haveOneOwner(old.orElseThrow(), spec) ? Checks.OK : conflict(change));
   }
 
@@ -76,12 +76,6 @@ public final class DomainAdmission {
                                 HostPort.excerpt(entry), DomainRoute.LABEL, DomainRoute.SYNTAX))));
   }
 
-  private static Optional<Rejection> wildcards(Snapshot state, ServiceSpec spec) {
-    return Checks.refuseIf(
-        !state.has(ClusterFeature.ROUTE_CHANGES)
-            && DomainRoute.of(spec).stream().anyMatch(DomainRoute::isWildcard),
-        ClusterFeature.ROUTE_CHANGES.refusal("use a wildcard route"));
-  }
 
   private static boolean isReachable(Snapshot state, ServiceSpec spec) {
     return spec.getEndpoint().getMode() != EndpointSpec.ResolutionMode.DNSRR

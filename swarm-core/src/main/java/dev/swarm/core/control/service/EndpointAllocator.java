@@ -47,7 +47,6 @@ final class EndpointAllocator {
     List<PortConfig> wanted = HostAddresses.ports(spec);
     Refuse.ifPresent(
         withoutIngress(spec, draft)
-            .or(() -> HostAddressValidator.supported(wanted, draft))
             .or(() -> HostAddressValidator.notOnHostNetwork(spec, draft))
             .or(() -> taken.conflict(spec.getEndpoint())));
     return taken

@@ -120,15 +120,6 @@ final class HostAddressValidator {
         });
   }
 
-  /**
-   * Rejects ports bound to one host IP until all managers support that. Older managers would open
-   * the port on every address.
-   */
-  static Optional<Rejection> supported(List<PortConfig> ports, Snapshot snapshot) {
-    return !snapshot.has(ClusterFeature.HOST_ADDRESSES) && HostAddresses.anyIn(ports)
-        ? Optional.of(Refuse.precondition(ClusterFeature.HOST_ADDRESSES.refusal()))
-        : Checks.OK;
-  }
 
   /**
    * Rejects binding a published port to a specific host IP if the service uses the {@code host}

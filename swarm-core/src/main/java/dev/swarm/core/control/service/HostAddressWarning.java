@@ -27,7 +27,7 @@ public final class HostAddressWarning {
     List<String> unable =
         nodes.get().stream()
             .filter(node ->
-                node.description().getFeatureLevel() < ClusterFeature.HOST_ADDRESSES.level())
+                !node.runsSupportedDaemon())
             .map(Node::name)
             .sorted()
             .toList();

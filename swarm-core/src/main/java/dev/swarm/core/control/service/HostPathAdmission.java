@@ -22,17 +22,15 @@ final class HostPathAdmission {
   private HostPathAdmission() {}
 
   static Optional<Rejection> check(SpecChange change) {
-    if (!ProjectLabels.isProject(change.spec().getAnnotations())) {
-      return checkSharedPaths(change);
-    }
-    if (!HostPathMount.of(change.spec()).isEmpty()) {
+    if (ProjectLabels.isProject(change.spec().getAnnotations())
+        && !HostPathMount.of(change.spec()).isEmpty()) {
       Service service = change.trialService();
       if (change.origin().restores() && change.old().isPresent()) {
         HostPathRollback.keepConstraints(change, service);
       }
       warnOfDelay(change, service);
     }
-    return checkLabels(change);
+    return checkSharedPaths(change);
   }
 
   static Optional<Rejection> checkBackupLabel(SpecChange change) {
@@ -89,15 +87,6 @@ final class HostPathAdmission {
     }
   }
 
-  private static Optional<Rejection> checkLabels(SpecChange change) {
-    ServiceSpec old = change.old().map(Service::spec).orElse(ServiceSpec.getDefaultInstance());
-    if (!change.state().has(ClusterFeature.HOST_PATHS)
-        && change.spec().getAnnotations().containsLabels(ProjectLabels.NODE)
-        && !old.getAnnotations().containsLabels(ProjectLabels.NODE)) {
-      return Optional.of(Refuse.precondition(ClusterFeature.HOST_PATHS.refusal()));
-    }
-    return checkSharedPaths(change);
-  }
 
   private static Optional<Rejection> checkSharedPaths(SpecChange change) {
     ServiceSpec old = change.old().map(Service::spec).orElse(ServiceSpec.getDefaultInstance());

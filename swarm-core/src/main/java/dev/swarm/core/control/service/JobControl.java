@@ -42,7 +42,7 @@ public final class JobControl {
   public static Service changed(
       Optional<Service> before, Service job, Snapshot snapshot, Instant now) {
     if (before.filter(JobRuns::isScheduled).isPresent()
-        || (snapshot.has(ClusterFeature.SCHEDULES) && Schedule.of(job.spec()).isPresent())) {
+        || Schedule.of(job.spec()).isPresent()) {
       return new RunEditor(snapshot, job, now).edited(before);
     }
     if (before.filter(old -> continuesRun(old.spec(), job.spec())).isPresent()) {

@@ -63,26 +63,4 @@ final class MaintenanceLabelValidator {
         : Checks.refuseIf(true, REBALANCE + " must be " + AutoRebalance.VALUES);
   }
 
-  /** Rejects turning a setting on while a manager that would ignore it may become the leader. */
-  static Optional<Rejection> supported(ServiceId id, ServiceSpec spec, Snapshot snapshot) {
-    Predicate<Predicate<ServiceSpec>> turnsOn =
-        isSet ->
-            isSet.test(spec)
-                && snapshot.services().find(id).map(Service::spec).filter(isSet).isEmpty();
-    int level = snapshot.featureLevel();
-    if (level < ClusterFeature.SYSTEM_SERVICES.level() && turnsOn.test(SystemService::isSet)) {
-      return tooLow(SYSTEM, ClusterFeature.SYSTEM_SERVICES);
-    }
-    if (level < ClusterFeature.DECLARATIONS.level() && turnsOn.test(EmbeddedService::isSharded)) {
-      return tooLow(SHARDED, ClusterFeature.DECLARATIONS);
-    }
-    return level < ClusterFeature.TASK_MOVES.level()
-            && turnsOn.test(any -> AutoRebalance.delay(any).isPresent())
-        ? tooLow(REBALANCE, ClusterFeature.TASK_MOVES)
-        : Checks.OK;
-  }
-
-  private static Optional<Rejection> tooLow(String setting, ClusterFeature feature) {
-    return Optional.of(Refuse.precondition(feature.refusal("set " + setting)));
-  }
 }

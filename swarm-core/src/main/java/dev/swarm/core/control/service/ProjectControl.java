@@ -83,8 +83,7 @@ public final class ProjectControl {
     List<Change> changes = new ArrayList<>(List.of(new Change.RemoveService(service.id())));
     Annotations annotations = service.spec().getAnnotations();
     String stack = StackLabel.of(annotations);
-    if (snapshot.has(ClusterFeature.PROJECT_STATE)
-        && ProjectLabels.isProject(annotations)
+    if (ProjectLabels.isProject(annotations)
         && !stack.isEmpty()) {
       ProjectState.Builder next =
           without(find(snapshot, stack), image -> image.getService().equals(service.name()));
@@ -106,8 +105,7 @@ public final class ProjectControl {
   static Optional<Rejection> keepLeftTag(SpecChange change) {
     ServiceSpec old = change.old().map(Service::spec).orElse(change.spec());
     Annotations annotations = old.getAnnotations();
-    if (!change.state().has(ClusterFeature.PROJECT_STATE)
-        || !ProjectLabels.isProject(annotations)
+    if (!ProjectLabels.isProject(annotations)
         || tagOf(old).equals(tagOf(change.spec()))) {
       return Checks.OK;
     }
@@ -145,7 +143,7 @@ public final class ProjectControl {
       if (request.getForgetPaths() && !next.hasDirectory()) {
         next.clearCheckouts();
       }
-      if (request.hasCheckout() && draft.has(ClusterFeature.CHECKOUTS)) {
+      if (request.hasCheckout() ) {
         CheckoutRecords.add(next, request.getCheckout(), context.now());
       }
       List<Change> changes = new ArrayList<>(store(draft, next));
@@ -170,9 +168,6 @@ public final class ProjectControl {
   }
 
   private static Optional<Rejection> refusal(Snapshot snapshot, UpdateProjectRequest request) {
-    if (!snapshot.has(ClusterFeature.PROJECT_STATE)) {
-      return Optional.of(Refuse.unimplemented(ClusterFeature.PROJECT_STATE.refusal()));
-    }
     if (request.getStack().isEmpty() || request.getSerializedSize() > REQUEST_BYTES_MAX) {
       return Optional.of(
           Refuse.invalid(

@@ -42,15 +42,6 @@ public final class PushedImageResolver {
         .addAllPlatforms(ImagePlatforms.of(image.content().getPlatform()));
   }
 
-  /**
-   * @deprecated matches every node for a 32-bit ARM image; use {@link ImagePlatforms#of}
-   */
-  @Deprecated
-  public static Platform placementPlatform(Platform image) {
-    return image.getArchitecture().equals("arm")
-        ? image.toBuilder().clearArchitecture().build()
-        : image;
-  }
 
   /** Whether the spec has any version of the pushed image. */
   public static boolean uses(ServiceSpec spec, PushedImage image) {

@@ -33,32 +33,9 @@ public final class RouteOptionAdmission {
   /** Returns the options of each of the service's routes. */
   public static Map<DomainRoute, RouteOptions> options(Snapshot state, ServiceSpec spec)
       throws RouteOptionException {
-    // An older manager could become the leader, and would serve the route without its options.
-    for (String key : RouteOption.labels(spec).keySet()) {
-      Optional<ClusterFeature> missing =
-          RouteOption.of(key).map(RouteOptionAdmission::feature).filter(one -> !state.has(one));
-      if (missing.isPresent()) {
-        throw new RouteOptionException(missing.get().refusal("set the label " + key));
-      }
-    }
     return RouteOptionParser.parse(spec, id -> state.secrets().find(id).map(Secret::data));
   }
 
-  private static ClusterFeature feature(RouteOption option) {
-    return switch (option) {
-      case CORS_PREFLIGHT, FORWARD_AUTH, STICKY -> ClusterFeature.ROUTE_CHANGES;
-      case ACCESS_LOG,
-          ALLOW,
-          BASIC_AUTH,
-          COMPRESS,
-          HEADER,
-          OPEN,
-          PROTOCOL,
-          REDIRECT,
-          STRIP_PREFIX ->
-          ClusterFeature.ROUTE_OPTIONS;
-    };
-  }
 
   /**
    * Returns the service that a {@code forward-auth} label names. It must be one that the protected

@@ -60,14 +60,4 @@ final class ScheduleValidator {
     }
   }
 
-  /** Managers of a lower level would run the job at each update, and never on its schedule. */
-  static Optional<Rejection> supported(ServiceId self, ServiceSpec spec, Snapshot snapshot) {
-    if (snapshot.has(ClusterFeature.SCHEDULES) || labels(spec).isEmpty()) {
-      return Checks.OK;
-    }
-    return new SpecFieldChange<>(spec, snapshot.services().find(self).map(Service::spec))
-        .check(
-            ScheduleValidator::labels,
-            _ -> Optional.of(Refuse.precondition(ClusterFeature.SCHEDULES.refusal())));
-  }
 }

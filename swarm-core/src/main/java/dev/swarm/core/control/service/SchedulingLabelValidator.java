@@ -35,14 +35,13 @@ final class SchedulingLabelValidator {
                 SchedulingLabelValidator::refuse));
   }
 
-  /** Validates the added or changed settings against the cluster's services and feature level. */
+  /** Validates the added or changed settings against the cluster's services. */
   static Optional<Rejection> check(ServiceSpec requested, Snapshot snapshot) {
     SpecFieldChange<ServiceSpec> spec =
         new SpecFieldChange<>(
             requested,
             snapshot.serviceNamed(requested.getAnnotations().getName()).map(Service::spec));
-    return supported(spec, snapshot.featureLevel())
-        .or(() -> socketMistake(spec))
+    return socketMistake(spec)
         .or(() ->
             spec.check(
                 service -> PlacementRules.of(service.getAnnotations()),
@@ -82,50 +81,6 @@ final class SchedulingLabelValidator {
                             .formatted(option.label()))));
   }
 
-  /** Managers of a lower level would ignore the labels, and cannot parse the constraint. */
-  private static Optional<Rejection> supported(SpecFieldChange<ServiceSpec> spec, int level) {
-    return Checks.each(RULE_LABELS, label -> needs(spec, label, ClusterFeature.PLACEMENT, level))
-        .or(() ->
-            Checks.each(
-                OPTIONS,
-                option -> needs(spec, option.label(), ClusterFeature.CONTAINER_OPTIONS, level)))
-        .or(() ->
-            spec.check(
-                ReadOnlySocket::isSet,
-                set ->
-                    set
-                        ? needs(
-                            "the label " + ReadOnlySocket.LABEL,
-                            ClusterFeature.READ_ONLY_SOCKET,
-                            level)
-                        : Checks.OK))
-        .or(() ->
-            spec.checkEach(
-                service -> service.getTask().getPlacement().getConstraintsList(),
-                text -> supportsConstraint(text, level)));
-  }
-
-  private static Optional<Rejection> supportsConstraint(String text, int level) {
-    String lower = text.strip().toLowerCase(Locale.ROOT);
-    if (lower.startsWith(ApplicationVersion.KEY)) {
-      return needs("the constraint " + text, ClusterFeature.VERSIONED_DECLARATIONS, level);
-    }
-    return lower.startsWith(Constraint.ENGINE_VERSION)
-        ? needs("the constraint " + text, ClusterFeature.PLACEMENT, level)
-        : Checks.OK;
-  }
-
-  private static Optional<Rejection> needs(
-      SpecFieldChange<ServiceSpec> spec, String label, ClusterFeature needed, int level) {
-    return value(spec, label)
-        .check(text -> text.isEmpty() ? Checks.OK : needs("the label " + label, needed, level));
-  }
-
-  private static Optional<Rejection> needs(String setting, ClusterFeature needed, int level) {
-    return needed.isIn(level)
-        ? Checks.OK
-        : Optional.of(Refuse.precondition(needed.refusal("use " + setting)));
-  }
 
   private static SpecFieldChange<String> value(SpecFieldChange<ServiceSpec> spec, String label) {
     return spec.at(service -> service.getAnnotations().getLabelsOrDefault(label, ""));

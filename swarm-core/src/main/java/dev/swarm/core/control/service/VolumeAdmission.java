@@ -88,9 +88,6 @@ final class VolumeAdmission {
     if (change.movesVolumes() && change.leavesVolumes()) {
       return Optional.of(Refuse.invalid(LeaveVolumes.CONFLICT));
     }
-    if (change.movesVolumes() && !change.state().has(ClusterFeature.VOLUME_MARKS)) {
-      return Optional.of(Refuse.precondition(ClusterFeature.VOLUME_MARKS.refusal()));
-    }
     List<Mount> old =
         change.old().map(service -> VolumeNames.local(service.template())).orElse(List.of());
     for (Mount mount : change.spec().getTask().getContainer().getMountsList()) {
@@ -102,11 +99,6 @@ final class VolumeAdmission {
             Refuse.invalid(
                 "the label %s of volume %s must be pause, stop, live or off"
                     .formatted(VolumeBackupLabel.KEY, mount.getSource())));
-      }
-      if (VolumeBackupLabel.of(labels).equals(Optional.of(VolumeBackup.Mode.STOP))
-          && !change.state().has(ClusterFeature.STOPPED_BACKUPS)
-          && !old.contains(mount)) {
-        return Optional.of(Refuse.precondition(VolumeBackupLabel.STOP_NEEDS_UPGRADE));
       }
       if (!labels.containsKey(VolumeKind.LABEL)
           || VolumeKind.PER_NODE.isChosenBy(mount)
@@ -167,13 +159,11 @@ final class VolumeAdmission {
     if (change.origin() != SpecChange.Origin.ROTATION) {
       warnings.stream().limit(WARNINGS_MAX).forEach(change::warn);
     }
-    if (trial.featureLevel() >= ClusterFeature.VOLUME_MARKS.level()) {
-      homes.stream()
+    homes.stream()
           .flatMap(List::stream)
           .flatMap(home -> copy(home).stream())
           .distinct()
           .forEach(this::store);
-    }
     return Checks.OK;
   }
 

@@ -54,8 +54,7 @@ public final class InventoryControl {
         return Verdict.reject(Refuse.invalid("the node reported too many volumes"));
       }
       boolean stored =
-          draft.has(ClusterFeature.VOLUME_MARKS)
-              && draft.nodes().contains(node)
+          draft.nodes().contains(node)
               && !RestoredNodes.isNew(draft, node);
       return Verdict.accept(
           stored ? changes(draft, node, inventory, context) : List.of(), snapshot -> stored);

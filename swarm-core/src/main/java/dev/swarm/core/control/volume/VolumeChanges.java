@@ -101,15 +101,14 @@ public final class VolumeChanges {
                         .find(next.node())
                         .filter(node -> !VolumeUsers.admits(service, node)))
                 .isEmpty());
-    return current(snapshot, next)
+    return current(next)
         .withServices(old.services())
         .withLoss(old.dataLeftOn(), old.outdated())
         .withDepartures(apart);
   }
 
-  private static NodeVolume current(Snapshot snapshot, NodeVolume copy) {
-    NodeVolume current = copy.resolved().withState(State.CURRENT);
-    return snapshot.has(ClusterFeature.VOLUME_MARKS) ? current.gathering() : current;
+  private static NodeVolume current(NodeVolume copy) {
+    return copy.resolved().withState(State.CURRENT).gathering();
   }
 
   static List<Change> superseded(Snapshot snapshot, NodeVolume source, NodeVolume destination) {
@@ -147,7 +146,7 @@ public final class VolumeChanges {
   /** Returns the copy as the current one, with whatever its node has. */
   private static NodeVolume accepted(Snapshot snapshot, NodeVolume copy) {
     boolean stale = copy.state() == State.MISSING && copy.mark().getSent() == 0;
-    return current(snapshot, stale ? copy.withMark(VolumeMarks.NONE) : copy);
+    return current(stale ? copy.withMark(VolumeMarks.NONE) : copy);
   }
 
   /** The copy no longer exists, so its writers may start on any node. */
@@ -224,10 +223,6 @@ public final class VolumeChanges {
    * @param keep the node to which the tasks return; empty to accept the copies that they use
    */
   public static Verdict<String> resolve(Snapshot snapshot, String name, Optional<Node> keep) {
-    Optional<Rejection> tooOld = refusalOfLevel(snapshot);
-    if (tooOld.isPresent()) {
-      return Verdict.reject(tooOld.get());
-    }
     List<NodeVolume> copies = Volumes.named(snapshot, name);
     // An install that has left no data has no recorded copy.
     List<Change> abandoned =

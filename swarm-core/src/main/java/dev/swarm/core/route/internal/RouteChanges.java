@@ -80,7 +80,7 @@ public final class RouteChanges {
 
   /** Returns what to store together with an update from {@code old} to {@code updated}. */
   public static Optional<Change> record(Snapshot state, Service old, Service updated) {
-    if (!state.has(ClusterFeature.ROUTE_CHANGES) || DomainRoute.of(old.spec()).isEmpty()) {
+    if (DomainRoute.of(old.spec()).isEmpty()) {
       return Optional.empty();
     }
     RouteChange before = of(state, old.id());

@@ -76,10 +76,6 @@ public final class ClusterVolumeControl {
 
   private static Optional<Rejection> admit(Snapshot state, VolumeSpec spec) {
     String name = spec.getAnnotations().getName();
-    if (!state.has(ClusterFeature.CLUSTER_VOLUMES)) {
-      return Optional.of(
-          Refuse.precondition(ClusterFeature.CLUSTER_VOLUMES.refusal("create a cluster volume")));
-    }
     if (state.holdsStill()) {
       return refuseWhilePaused(state, "create a cluster volume");
     }
