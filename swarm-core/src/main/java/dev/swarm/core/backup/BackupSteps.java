@@ -185,9 +185,6 @@ public record BackupSteps(String id, Phase phase) {
                     EmptiedData.describe(volume.getName(), volume.getNodeName()),
                     EmptiedData.remedy(volume.getName())));
       }
-      if (forgetsEarlier && volume.getMode() == Mode.STOP) {
-        saved.setMode(Mode.PAUSE);
-      }
       work.addSaved(saved);
     }
     // An earlier leader may have stopped the tasks of a group that has changed since.

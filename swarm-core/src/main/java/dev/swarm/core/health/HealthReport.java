@@ -27,19 +27,12 @@ public record HealthReport(Status status, Quorum quorum, List<String> problems, 
    * @param needed how many managers form a majority
    */
   public record Quorum(int managers, int answering, int needed) {
-    static Quorum of(List<ManagerHealth> managers) {
-      long answering = managers.stream().filter(one -> one.answer().isPresent()).count();
-      return new Quorum(managers.size(), Math.toIntExact(answering), managers.size() / 2 + 1);
-    }
 
     /** Returns how many more managers can fail without losing the quorum. */
     public int spare() {
       return Math.max(0, answering - needed);
     }
 
-    boolean isThere() {
-      return managers > 0 && answering >= needed;
-    }
   }
 
   public HealthReport {

@@ -73,8 +73,8 @@ public final class HealthRules {
       RaftObservations raft,
       Map<NodeId, HostReport> hosts,
       Optional<Diagnosis> previous) {
-    Quorum quorum = Quorum.of(facts.managers());
-    boolean changes = quorum.isThere() && facts.managers().stream().anyMatch(ManagerHealth::serves);
+    Quorum quorum = QuorumHealthRules.quorum(facts.managers());
+    boolean changes = QuorumHealthRules.isReached(quorum) && facts.managers().stream().anyMatch(ManagerHealth::serves);
     ProblemOrigins origins = new ProblemOrigins(facts, state, previous);
     ProblemList problems = new ProblemList(origins);
     if (changes) {

@@ -19,6 +19,15 @@ final class QuorumHealthRules {
 
   private QuorumHealthRules() {}
 
+  static Quorum quorum(List<ManagerHealth> managers) {
+    long answering = managers.stream().filter(one -> one.answer().isPresent()).count();
+    return new Quorum(managers.size(), Math.toIntExact(answering), managers.size() / 2 + 1);
+  }
+
+  static boolean isReached(Quorum quorum) {
+    return quorum.answering() >= quorum.needed();
+  }
+
   static void check(
       HealthFacts facts,
       Quorum quorum,
@@ -38,7 +47,7 @@ final class QuorumHealthRules {
           "manager %s no longer accepts this node as a manager"
               .formatted(names(raft.refusingVoters(), state)),
           "wait until this node has its new role, and check the health on that manager");
-    } else if (!quorum.isThere()) {
+    } else if (!isReached(quorum)) {
       List<String> unresponsive =
           facts.managers().stream()
               .filter(manager -> manager.answer().isEmpty())

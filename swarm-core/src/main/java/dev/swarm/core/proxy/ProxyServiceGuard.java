@@ -1,7 +1,7 @@
 package dev.swarm.core.proxy;
 
 import dev.swarm.core.control.Refuse;
-import dev.swarm.core.control.service.ServiceControl;
+import dev.swarm.core.control.service.DeclarationControl;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Verdict;
@@ -23,9 +23,9 @@ public final class ProxyServiceGuard {
 
   private ProxyServiceGuard() {}
 
-  /** Decides like {@link ServiceControl#update}. */
+  /** Decides like {@link DeclarationControl#updateService}. */
   public static Decision<UpdateServiceResponse> update(UpdateServiceRequest request) {
-    Decision<UpdateServiceResponse> update = ServiceControl.update(request);
+    Decision<UpdateServiceResponse> update = DeclarationControl.updateService(request);
     return (draft, context) -> {
       Verdict<UpdateServiceResponse> verdict = update.decide(draft, context);
       Service proxy = ProxyCatalog.service(draft).orElse(null);
@@ -41,11 +41,11 @@ public final class ProxyServiceGuard {
     };
   }
 
-  /** Decides like {@link ServiceControl#remove}. Scripts remove all services, so it only warns. */
+  /** Decides like {@link DeclarationControl#removeService}. Scripts remove all services, so it only warns. */
   public static Decision<RemoveServiceResponse> remove(RemoveServiceRequest request) {
     return (draft, context) -> {
       Verdict<RemoveServiceResponse> verdict =
-          ServiceControl.remove(request).decide(draft, context);
+          DeclarationControl.removeService(request).decide(draft, context);
       boolean isProxy =
           ProxyCatalog.service(draft)
               .filter(proxy -> proxy.id().value().equals(request.getServiceId()))

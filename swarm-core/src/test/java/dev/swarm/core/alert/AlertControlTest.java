@@ -22,7 +22,7 @@ class AlertControlTest {
 
   @BeforeEach
   void init() {
-    cluster.cluster(FeatureLevel.ALERTS, 5);
+    cluster.cluster(FeatureLevel.MINIMUM, 5);
   }
 
   private static ReceiverSpec spec(String name, String url) {

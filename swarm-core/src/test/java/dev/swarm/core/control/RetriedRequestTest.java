@@ -3,6 +3,7 @@ package dev.swarm.core.control;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.control.service.ServiceControl;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.RequestReceipt;
 import dev.swarm.core.stage.ClusterFixture;
@@ -29,14 +30,8 @@ class RetriedRequestTest {
   }
 
   @Test
-  void olderFeatureLevelStoresNoReceipt() {
-    cluster.cluster(7, 5);
-    assertTrue(afterARequest().isEmpty());
-  }
-
-  @Test
   void fullTableDropsItsOldestReceipts() {
-    cluster.cluster(8, 5);
+    cluster.cluster(FeatureLevel.MINIMUM, 5);
     cluster.apply(receipt("oldest"));
     cluster.apply(
         IntStream.range(1, RetriedRequest.RECEIPTS_MAX)

@@ -162,17 +162,10 @@ class SecretsAndConfigsTest {
   }
 
   @Test
-  void secretWithADriverNeedsItsFeatureLevelANameAndNoData() {
+  void secretWithADriverNeedsANameAndNoData() {
     CreateSecretRequest.Builder request = CreateSecretRequest.newBuilder();
     request.getSpecBuilder().getAnnotationsBuilder().setName("a");
     request.getSpecBuilder().getDriverBuilder().setName("vault");
-    var older =
-        docker.swarmkit.v1.Cluster.newBuilder()
-            .setFeatureLevel(ClusterFeature.SECRET_DRIVERS.level() - 1);
-    controlApiFixture.apply(new Change.PutCluster(new Cluster("c", Meta.NONE, older.build())));
-    assertEquals(
-        Kind.FAILED_PRECONDITION,
-        controlApiFixture.reject(SecretControl.create(request.build())).kind());
     controlApiFixture.cluster();
 
     CreateSecretRequest.Builder withData = request.clone();

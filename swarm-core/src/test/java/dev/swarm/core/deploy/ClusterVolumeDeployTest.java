@@ -16,6 +16,7 @@ import dev.swarm.core.control.volume.internal.ClusterVolumeControl;
 import dev.swarm.core.csi.internal.ClusterVolumes;
 import dev.swarm.core.csi.internal.Disks;
 import dev.swarm.core.feature.internal.ClusterFeature;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.permission.Permissions;
@@ -66,7 +67,7 @@ class ClusterVolumeDeployTest {
   ClusterVolumeDeployTest() {
     Node node = stack.cluster.node(new NodeId("n1"));
     var description =
-        node.description().toBuilder().setFeatureLevel(ClusterFeature.CLUSTER_VOLUMES.level());
+        node.description().toBuilder().setFeatureLevel(FeatureLevel.MINIMUM);
     description
         .addCsiInfoBuilder()
         .setPluginName("disks:latest")
@@ -180,7 +181,7 @@ class ClusterVolumeDeployTest {
 
   @Test
   void aVolumeFromBeforeFeatureLevel12KeepsItsPlainName() throws IOException {
-    stack.cluster.cluster(ClusterFeature.CLUSTER_VOLUMES.level(), 5);
+    stack.cluster.cluster(FeatureLevel.MINIMUM, 5);
     stack.start(request(FILE));
     stack.cluster.cluster(ClusterFeature.DATA_SAFETY.level(), 5);
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.TextFormat;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.wire.FromWire;
@@ -29,7 +30,7 @@ class ContainerOptionGateTest {
 
   private final List<Node> nodes = new ArrayList<>();
   private final List<String> warnings = new ArrayList<>();
-  private int level = 6;
+  private int level = FeatureLevel.MINIMUM;
   private RevisionSummary revision =
       revision(StackRevision.Cause.DEPLOY, StackRevision.Status.SUBMITTED);
 
@@ -176,8 +177,8 @@ class ContainerOptionGateTest {
   }
 
   @Test
-  void restrictionIsRejectedBelowItsFeatureLevel() {
-    level = 5;
+  void restrictionIsRejectedOnDockerEngineManagers() {
+    level = 0;
     Map<String, String> restriction = Map.of("dev.swarm.security-opt", "no-new-privileges=true");
 
     assertThrows(RejectedException.class, () -> create(restriction, ""));
@@ -196,10 +197,10 @@ class ContainerOptionGateTest {
   }
 
   @Test
-  void keysAreWarningsBelowTheirFeatureLevel() throws IOException, RejectedException {
-    level = 5;
+  void keysAreWarningsOnDockerEngineManagers() throws IOException, RejectedException {
+    level = 0;
 
     assertEquals(NONE, create(SHM, ""));
-    assertWarned("ignoring shm_size of service web: it needs Swarm managers with feature level 6");
+    assertWarned("ignoring shm_size of service web: it needs Swarm managers with feature level 11");
   }
 }

@@ -66,38 +66,6 @@ class DeployControlTest {
   }
 
   @Test
-  void clusterBelowTheFeatureLevelAnswersUnimplemented() {
-    stack.cluster.cluster(FeatureLevel.DEPLOYS - 1, 5);
-    DeployRequest.Builder request = stack.request(WEB);
-    assertEquals(Rejection.Kind.UNIMPLEMENTED, stack.rejection(request).orElseThrow().kind());
-    Snapshot state = stack.snapshot();
-    var status = GetDeployRequest.newBuilder().setStack(STACK).build();
-    for (Executable call :
-        List.<Executable>of(
-            () -> DeployControl.uploads(state, request.build(), state.at(), Permissions.ALL),
-            () -> DeployControl.preview(state, request.build(), state.at(), Permissions.ALL),
-            () -> DeployControl.status(state, status, state.at()))) {
-      assertEquals(
-          Rejection.Kind.UNIMPLEMENTED,
-          assertThrows(RejectedException.class, call).rejection().kind());
-    }
-    stack.cluster.accept(StackTakeovers.supersede(STACK));
-    stack.cluster.service(
-        WEB.toBuilder()
-            .setAnnotations(WEB.getAnnotations().toBuilder().putLabels(StackNamespace.LABEL, STACK))
-            .build());
-    stack.cluster.accept(
-        StackRevisionControl.record(
-            RecordRevisionRequest.newBuilder()
-                .setStack(STACK)
-                .setCause(StackRevision.Cause.DEPLOY)
-                .build()));
-    var rollback = RollBackStackRequest.newBuilder().setStack(STACK).setNumber(1).build();
-    assertEquals("", stack.cluster.accept(StackTakeovers.rollBack(rollback)).getDeployId());
-    assertTrue(stack.snapshot().table(StoredKinds.DEPLOYS).isEmpty());
-  }
-
-  @Test
   void portMovesToANewServiceAndBackInARollback() {
     stack.deploy(stack.request(meshPort(WEB, 8080)));
     stack.start(stack.guarded(meshPort(image(API, STUCK), 8080), WEB));
@@ -181,13 +149,10 @@ class DeployControlTest {
   }
 
   @Test
-  void anExitedServiceStartsAgainOnlyOnceAllManagersAreUpgraded() {
+  void anExitedServiceStartsAgainOnRequest() {
     ServiceSpec once = ServiceSpecFixtures.restart(WEB, RestartCondition.NONE, Duration.ZERO);
-    stack.cluster.cluster(FeatureLevel.COMPOSE_PROJECTS - 1, 5);
     stack.deploy(stack.request(once));
     stack.cluster.report(stack.cluster.tasks().getFirst().id(), TaskState.COMPLETE);
-    assertEquals(1, tasksAfterStartingExited(once));
-    stack.cluster.cluster(FeatureLevel.COMPOSE_PROJECTS, 5);
     assertEquals(2, tasksAfterStartingExited(once));
     assertEquals(2, tasksAfterStartingExited(once), "a running task stays");
   }

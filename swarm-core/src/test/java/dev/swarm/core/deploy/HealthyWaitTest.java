@@ -134,14 +134,4 @@ class HealthyWaitTest {
     assertFalse(onlyMonitors());
   }
 
-  @Test
-  void goalHealthyIsRejectedBelowItsFeatureLevel() {
-    stack.cluster.cluster(FeatureLevel.HEALTHY_GOAL - 1, 5);
-    assertTrue(
-        stack
-            .rejection(webAfterDb(Goal.HEALTHY))
-            .orElseThrow()
-            .message()
-            .contains("feature level 9"));
-  }
 }

@@ -75,6 +75,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -486,13 +487,10 @@ class ProjectHostPathsTest {
   }
 
   @Test
-  void projectOfALowerLevelKeepsItsNodes() {
-    cluster.cluster(FeatureLevel.PROJECT_STATE - 1, 5);
-    assertContains("feature level 10", refusal(adopted(WEB)));
-    up(WEB, READER);
+  void projectFromBeforeHostPathsWereRecordedKeepsItsNodes() {
+    upWithoutRecords(WEB, READER);
     List<Task> before = tasks("web");
     assertEquals(2, nodesOf("web").size());
-    cluster.cluster(FeatureLevel.PROJECT_STATE, 5);
     List.of(a, b, c).forEach(node -> put(node, PATH, PATH_DATA));
 
     up(with(WEB, spec -> spec.getTaskBuilder().setForceUpdate(1)), READER);
@@ -508,10 +506,9 @@ class ProjectHostPathsTest {
 
   @Test
   void taskFromBeforeHostPathsWereRecordedKeepsItsNode() {
-    cluster.cluster(FeatureLevel.VOLUMES, 0);
-    up(WORKER);
+    cluster.cluster(FeatureLevel.MINIMUM, 0);
+    upWithoutRecords(WORKER);
     NodeId home = tasks("worker").getFirst().node();
-    cluster.cluster(FeatureLevel.PROJECT_STATE, 0);
     survey();
     cluster.availability(home, Availability.DRAIN);
     assertWaits("worker", "--availability active");
@@ -563,12 +560,10 @@ class ProjectHostPathsTest {
   }
 
   @Test
-  void rollbackLeavesAWriterOnTheNodeThatItHadAtALowerLevel() {
-    cluster.cluster(FeatureLevel.PROJECT_STATE - 1, 5);
-    up(on(a, WEB), WORKER);
+  void rollbackLeavesAWriterOnTheNodeThatItHadBeforeHostPathsWereRecorded() {
+    upWithoutRecords(on(a, WEB), WORKER);
     NodeId home = tasks("worker").getFirst().node();
     assertNotEquals(a, home);
-    cluster.cluster(FeatureLevel.PROJECT_STATE, 5);
     up(on(a, WEB), on(home, WORKER));
 
     rollBack("worker");
@@ -743,5 +738,18 @@ class ProjectHostPathsTest {
 
   private static void assertContains(String expected, String actual) {
     assertTrue(actual.contains(expected), actual);
+  }
+
+  /** Leaves the state of an early release, which placed tasks regardless of their host paths. */
+  private void upWithoutRecords(ServiceSpec... specs) {
+    up(Stream.of(specs).map(spec -> label(spec, ProjectLabels.SHARED_PATHS, "/srv")).toArray(ServiceSpec[]::new));
+    for (Service shared : cluster.snapshot().services().stream().toList()) {
+      ServiceSpec.Builder spec = shared.spec().toBuilder();
+      spec.getAnnotationsBuilder().removeLabels(ProjectLabels.SHARED_PATHS);
+      cluster.apply(
+          new Change.PutService(
+              shared.withSpec(spec.build(), shared.endpoint(), shared.specVersion(), shared.previous())));
+    }
+    assertTrue(cluster.snapshot().table(StoredKinds.HOST_PATHS).isEmpty());
   }
 }

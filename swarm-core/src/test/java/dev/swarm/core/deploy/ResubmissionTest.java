@@ -244,16 +244,4 @@ class ResubmissionTest {
     assertEquals("v1", imageAfterRollback(DOCKER));
   }
 
-  @Test
-  void olderFeatureLevelKeepsTheStatusSoThatNoClientRollsBack() {
-    stack.cluster.cluster(FeatureLevel.PROJECT_STATE, 5);
-    deploy("v1", "v2");
-    long before = version();
-
-    resubmit(DOCKER);
-
-    assertTrue(version() > before);
-    assertEquals(UpdateState.COMPLETED, seenBy(DOCKER).getUpdateStatus().getState());
-    assertEquals(seenBy(SWARM), seenBy(DOCKER));
-  }
 }

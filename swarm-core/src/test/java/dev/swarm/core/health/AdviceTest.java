@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.swarm.core.model.AlertReceiver;
 import dev.swarm.core.model.Cluster;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Invitation;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Node;
@@ -31,6 +32,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 class AdviceTest {
   private final ClusterFixture cluster = new ClusterFixture();
 
+  AdviceTest() {
+    cluster.cluster(FeatureLevel.MINIMUM, 5);
+  }
+
+  private void dismiss(String... kinds) {
+    List.of(kinds).forEach(kind -> label(swarm -> AdviceLabels.dismiss(kind, true, swarm)));
+  }
+
   private void edit(Consumer<docker.swarmkit.v1.Cluster.Builder> edit) {
     Cluster swarm = cluster.snapshot().cluster().orElseThrow();
     var object = swarm.object().toBuilder();
@@ -48,24 +57,18 @@ class AdviceTest {
         .collect(Collectors.joining(" "));
   }
 
-  @ParameterizedTest
-  @CsvSource({
-    "6, ''",
-    "7, LogsUnlimited ImagePruningOff",
-    "8, NoBackup NoAlertReceiver LogsUnlimited ImagePruningOff"
-  })
-  void swarmGetsOnlyTheAdviceThatItCanFollowAndStaysHealthy(int level, String kinds) {
-    cluster.cluster(level, 5);
-    assertEquals(kinds, kinds());
+  @Test
+  void newSwarmGetsAdviceAndStaysHealthy() {
+    assertEquals("NoBackup NoAlertReceiver LogsUnlimited ImagePruningOff", kinds());
     assertEquals(HealthReport.Status.HEALTHY, Diagnoses.of(cluster).report().status());
   }
 
   @Test
   void unfinishedUpgradeIsAdvisedWhileItsPinHolds() {
-    cluster.cluster(6, 5);
-    edit(swarm -> swarm.setFeatureLevelMax(6));
+    dismiss("NoBackup", "NoAlertReceiver", "LogsUnlimited", "ImagePruningOff");
+    edit(swarm -> swarm.setFeatureLevelMax(11));
     assertEquals("", kinds());
-    label(swarm -> swarm.putLabels(UpgradePin.LABEL, new UpgradePin("0.2.0", 6, 0).labelValue()));
+    label(swarm -> swarm.putLabels(UpgradePin.LABEL, new UpgradePin("0.4.0", 11, 0).labelValue()));
     assertEquals("UpgradeUnfinished", kinds());
     edit(swarm -> swarm.setFeatureLevelMax(0));
     assertEquals("", kinds());
@@ -73,7 +76,6 @@ class AdviceTest {
 
   @Test
   void eachRemedyEndsItsAdvice() {
-    cluster.cluster(8, 5);
     edit(swarm -> swarm.getLastBackupAtBuilder().setSeconds(1));
     assertEquals("NoAlertReceiver LogsUnlimited ImagePruningOff", kinds());
     label(swarm -> Setting.THRESHOLD.apply("85", swarm));
@@ -93,12 +95,11 @@ class AdviceTest {
 
   @Test
   void dismissedAdviceIsHiddenUntilItIsRestored() {
-    cluster.cluster(7, 5);
+    dismiss("NoBackup", "NoAlertReceiver");
     label(swarm -> AdviceLabels.dismiss("LogsUnlimited", true, swarm));
     assertEquals("ImagePruningOff", kinds());
     label(swarm -> AdviceLabels.dismiss("LogsUnlimited", false, swarm));
     assertEquals("LogsUnlimited ImagePruningOff", kinds());
-    cluster.cluster(8, 5);
     AdviceLabels.KINDS.forEach(kind -> label(swarm -> AdviceLabels.dismiss(kind, true, swarm)));
     assertEquals("", kinds());
   }
@@ -114,7 +115,6 @@ class AdviceTest {
     "91, 90, JoinTokenExpiring"
   })
   void longLivedJoinTokenIsAProblemFromItsLastTwoWeeks(int age, int lifetime, String problems) {
-    cluster.cluster(8, 5);
     cluster.apply(
         new Change.Put<>(
             StoredKinds.INVITATIONS,
@@ -136,7 +136,7 @@ class AdviceTest {
 
   @Test
   void exactlyTwoManagersAreAdvisedAgainst() {
-    cluster.cluster(6, 5);
+    dismiss("NoBackup", "NoAlertReceiver", "LogsUnlimited", "ImagePruningOff");
     for (String expected : List.of("", "TwoManagers", "")) {
       Node node = cluster.node(cluster.node("m" + cluster.snapshot().nodes().size()));
       cluster.apply(new Change.PutNode(node.withRole(NodeRole.MANAGER)));
@@ -146,7 +146,7 @@ class AdviceTest {
 
   @Test
   void logOptionsOfTheSwarmCountWithoutADriver() {
-    cluster.cluster(7, 5);
+    dismiss("NoBackup", "NoAlertReceiver");
     edit(swarm ->
         swarm
             .getSpecBuilder()

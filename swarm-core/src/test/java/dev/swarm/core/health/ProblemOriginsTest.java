@@ -32,7 +32,7 @@ class ProblemOriginsTest {
 
   @BeforeEach
   void start() {
-    cluster.cluster(FeatureLevel.ALERTS, 5);
+    cluster.cluster(FeatureLevel.MINIMUM, 5);
     cluster.node("b");
     cluster.running(constraint(replicated("db", 1), "node.hostname==a"));
   }

@@ -146,7 +146,7 @@ class MixedPlatformsTest {
             node.withDescription(
                 node.description().toBuilder()
                     .setPlatform(linux(architecture))
-                    .setFeatureLevel(FeatureLevel.PUSHED_IMAGES)
+                    .setFeatureLevel(FeatureLevel.MINIMUM)
                     .build())));
     return node.id();
   }

@@ -6,6 +6,7 @@ import static dev.swarm.core.stage.ServiceSpecFixtures.with;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.swarm.core.model.DeployPart;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
@@ -118,7 +119,7 @@ class NeededImagesTest {
 
   @Test
   void restoredStateKeepsEveryImage() {
-    cluster.cluster(7, 5);
+    cluster.cluster(FeatureLevel.MINIMUM, 5);
     cluster.restore(cluster.snapshot(), new NodeId("m"));
     assertEquals("paused orchestration", keptFor(pulled("app:1")));
   }

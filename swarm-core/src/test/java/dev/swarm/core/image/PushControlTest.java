@@ -96,7 +96,7 @@ class PushControlTest {
         new Change.PutNode(
             old.withDescription(
                 old.description().toBuilder()
-                    .setFeatureLevel(FeatureLevel.PUSHED_IMAGES)
+                    .setFeatureLevel(FeatureLevel.MINIMUM)
                     .build())));
     cluster.run();
     assertEquals(Optional.of(digest(1)), read(1, digest(1)));
@@ -145,16 +145,6 @@ class PushControlTest {
             .orElseThrow()
             .message()
             .contains("it is for linux/arm64, but the nodes run linux/amd64"));
-  }
-
-  @Test
-  void aPushNeedsItsFeatureLevel() {
-    cluster.cluster(FeatureLevel.PUSHED_IMAGES - 1, 5);
-    assertTrue(
-        PushControl.refusal(cluster.snapshot(), "", "web")
-            .orElseThrow()
-            .message()
-            .contains("upgrade all managers"));
   }
 
   @ParameterizedTest

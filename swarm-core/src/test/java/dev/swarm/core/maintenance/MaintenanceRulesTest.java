@@ -427,8 +427,6 @@ final class MaintenanceRulesTest {
     assertRejected("node nope not found", () -> maintenance.start("nope"));
     cluster.state(W2, Node.State.DOWN);
     assertRejected("is down", maintenance::start);
-    cluster.cluster(FeatureLevel.INVITATIONS, 5);
-    assertRejected("feature level 6", () -> maintenance.start("w1"));
     maintenance.options.setTimeout(Durations.toWire(Duration.ZERO));
     assertRejected("timeout of maintenance must be", () -> maintenance.start("w1"));
   }

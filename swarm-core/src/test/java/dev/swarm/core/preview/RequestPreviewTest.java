@@ -141,7 +141,7 @@ class RequestPreviewTest {
 
   @Test
   void eachUpdateActionGetsItsOwnRejection() {
-    cluster.cluster(FeatureLevel.CANARIES, 5);
+    cluster.cluster(FeatureLevel.MINIMUM, 5);
     UpdateActionRequest request = UpdateActionRequest.newBuilder().setServiceId(db.value()).build();
     Map.of(
             "cannot promote", PreviewedOperation.newBuilder().setPromoteService(request),

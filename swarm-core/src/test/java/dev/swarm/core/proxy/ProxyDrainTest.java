@@ -203,7 +203,7 @@ class ProxyDrainTest {
 
   @Test
   void olderNodeKeepsARemovedNetworkUntilItsTaskStops() {
-    setNodeLevel(FeatureLevel.PROXY);
+    setNodeLevel(FeatureLevel.MINIMUM - 1);
     remove("shop");
     serve("shop", "10.70.0.0/24");
     assertFalse(isRolledOut("shop"));
@@ -309,22 +309,21 @@ class ProxyDrainTest {
 
   @Test
   void upgradeChangesOnlyTheCommandAndImageOfAStoredService() {
-    cluster.accept(ProxyControl.disable());
-    cluster.cluster(FeatureLevel.PROXY, 1);
-    enable();
-    editProxy(spec ->
-        spec.getTaskBuilder()
-            .getContainerBuilder()
-            .addEnv("GOGC=50")
-            .getStopGracePeriodBuilder()
-            .setSeconds(7));
-    var stored = service("swarm-proxy").spec().getTask().getContainer();
-    assertEquals(
-        "caddy run --config /etc/caddy/swarm.json", String.join(" ", stored.getCommandList()));
-    cluster.cluster(FeatureLevel.known(), 1);
+    ServiceSpec.Builder old = service("swarm-proxy").spec().toBuilder();
+    var stored = old.getTaskBuilder().getContainerBuilder();
+    stored
+        .setImage("caddy:2.11.2")
+        .clearCommand()
+        .addAllCommand(List.of("caddy", "run", "--config", "/etc/caddy/swarm.json"))
+        .addEnv("GOGC=50")
+        .getStopGracePeriodBuilder()
+        .setSeconds(7);
+    submit(old.build());
+
     settle();
+
     assertEquals(
-        stored.toBuilder()
+        stored
             .clearConfigs()
             .clearCommand()
             .addAllCommand(CaddyShutdown.COMMAND)
@@ -350,15 +349,15 @@ class ProxyDrainTest {
   }
 
   @Test
-  void level11AllowsDirectNetworksFromTheNextTaskOn() {
-    cluster.accept(ProxyControl.disable());
-    cluster.cluster(FeatureLevel.PROJECT_STATE, 1);
-    enable();
-    renew("shop");
+  void upgradeAllowsDirectNetworksFromTheNextTaskOn() {
+    ServiceSpec.Builder old = service("swarm-proxy").spec().toBuilder();
+    old.getAnnotationsBuilder().removeLabels(DirectNetworks.LABEL);
+    old.getTaskBuilder().setForceUpdate(1);
+    submit(old.build());
+    cluster.run();
     Task before = runningProxy();
-    assertEquals("", before.template().service().getLabelsOrThrow(ProxyCatalog.LABEL));
+    assertFalse(before.template().service().containsLabels(DirectNetworks.LABEL));
 
-    cluster.cluster(FeatureLevel.known(), 1);
     settle();
     assertEquals(before.id(), runningProxy().id());
 

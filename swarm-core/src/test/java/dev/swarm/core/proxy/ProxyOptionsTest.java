@@ -23,8 +23,8 @@ class ProxyOptionsTest {
 
   private final ClusterFixture cluster = new ClusterFixture();
 
-  private void startAt(int featureLevel) {
-    cluster.cluster(featureLevel, 5);
+  private void start() {
+    cluster.cluster(FeatureLevel.known(), 5);
     NetworkSpec.Builder ingress = NetworkSpec.newBuilder().setIngress(true);
     ingress.getAnnotationsBuilder().setName("ingress");
     cluster.network(ingress.build());
@@ -75,7 +75,7 @@ class ProxyOptionsTest {
 
   @Test
   void updateKeepsOmittedSettings() {
-    startAt(FeatureLevel.known());
+    start();
     update(settings().setHealthPath("/up").addTrustedProxies("192.0.2.1"));
 
     assertEquals(
@@ -89,7 +89,7 @@ class ProxyOptionsTest {
 
   @Test
   void repeatedEnableKeepsOmittedSettingsAlsoAfterADisable() {
-    startAt(FeatureLevel.known());
+    start();
     ProxySettings chosen = update(settings().setImage("caddy:3").addTrustedProxies("192.0.2.1"));
 
     assertEquals(chosen, enable(settings()).getSettings());
@@ -102,11 +102,12 @@ class ProxyOptionsTest {
 
   @Test
   void upgradeMovesTheDefaultImageButNotAChosenOne() {
-    startAt(FeatureLevel.PROXY);
-    assertEquals("caddy:2.11.2", ProxyCatalog.plan(cluster.snapshot()).getSettings().getImage());
-    assertRejected("feature level 10", settings().setHealthPath("/up"));
+    start();
+    // Feature level 9 stored the default image by its name.
+    var old = ProxyCatalog.plan(cluster.snapshot()).toBuilder();
+    old.getSettingsBuilder().setImage("caddy:2.11.2");
+    cluster.apply(ProxyCatalog.put(old));
 
-    cluster.cluster(FeatureLevel.known(), 5);
     assertEquals(DefaultImage.CADDY.reference(), image());
     assertEquals(DefaultImage.SETTING, enable(settings()).getSettings().getImage());
 
@@ -117,7 +118,7 @@ class ProxyOptionsTest {
 
   @Test
   void serviceUpdateCanPinTheImageButNotReplaceIt() {
-    startAt(FeatureLevel.known());
+    start();
     var spec = ProxyCatalog.service(cluster.snapshot()).orElseThrow().spec().toBuilder();
     String pinned = image() + "@sha256:" + "a".repeat(64);
     spec.getTaskBuilder().getContainerBuilder().setImage(pinned);
@@ -132,7 +133,7 @@ class ProxyOptionsTest {
 
   @Test
   void badSettingsAreRejected() {
-    startAt(FeatureLevel.known());
+    start();
 
     assertRejected("invalid trusted proxy", settings().addTrustedProxies("cdn.test"));
     assertRejected("as a trusted proxy", settings().setProxyProtocol(true));

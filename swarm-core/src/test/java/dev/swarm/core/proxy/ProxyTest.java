@@ -586,19 +586,6 @@ class ProxyTest {
   }
 
   @Test
-  void olderFeatureLevelStoresNothingNew() throws Exception {
-    cluster.cluster(FeatureLevel.PROXY, 5);
-    serve("shop");
-    assertEquals(Progresses.done(), progress(SHOP));
-    cluster.accept(CertificateOrders.started(SHOP));
-    cluster.accept(CertificateOrders.unreachable(SHOP, "no such host"));
-    assertEquals("", ProxyCatalog.domain(cluster.snapshot(), SHOP).getCheckedRevision());
-    assertFalse(ProxyCatalog.domain(cluster.snapshot(), SHOP).getAwaitsProbe());
-    Decision<ProxyStatus> wildcard = supply(WILDCARD, 1, cluster.now());
-    assertTrue(refusal(() -> cluster.accept(wildcard)).contains("feature level 10"));
-  }
-
-  @Test
   void unreachableDomainAlwaysHasAnOrderLeftButARateLimitEndsTheProbes() {
     cluster.submit(site("shop", "web", SHOP));
     for (int minute = 0; minute < 300; minute++) {

@@ -82,12 +82,6 @@ class RouteOptionsTest {
         "same option", () -> shop.serve("web", "a.test", "allow@A.test=::1", "allow@a.test=false"));
   }
 
-  @Test
-  void optionNeedsFeatureLevel10() {
-    shop.cluster.cluster(FeatureLevel.PROXY, 5);
-    assertRejected("feature level 10", () -> shop.serve("web", "a.test", "allow=::1"));
-  }
-
   @ParameterizedTest
   @ValueSource(strings = {"users", "shop_users", "htpasswd"})
   void hashesStayInASecretThatFollowsRotations(String name) {

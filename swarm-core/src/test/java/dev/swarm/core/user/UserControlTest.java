@@ -236,17 +236,6 @@ class UserControlTest {
   }
 
   @Test
-  void aSwarmAtLevelSixStoresNothing() {
-    var cluster = swarm.snapshot.cluster().orElseThrow();
-    ControlApiFixture older = new ControlApiFixture();
-    older.apply(
-        new Change.PutCluster(
-            cluster.withObject(cluster.object().toBuilder().setFeatureLevel(6).build())));
-    assertTrue(older.reject(access(builder -> {})).message().contains("requires feature level 7"));
-    assertFalse(older.query(older.decide(access(spec -> spec.setEnabled(false)))).getEnabled());
-  }
-
-  @Test
   void revertingAnAdoptionReportsTheUsers() {
     Snapshot docker = swarm.snapshot;
     createCi();
@@ -329,21 +318,6 @@ class UserControlTest {
           "cannot remove " + kind.noun() + " shop-eu", UserControl.update(update.build()));
     }
     assertInvalid("ulimits=memlock", request -> request.getSpecBuilder().addSettings("memlock"));
-  }
-
-  @Test
-  void aSwarmAtLevelSevenStoresNoRenewalAndNoNewGrant() {
-    var cluster = swarm.snapshot.cluster().orElseThrow();
-    swarm.snapshot = Snapshot.EMPTY;
-    swarm.apply(
-        new Change.PutCluster(
-            cluster.withObject(cluster.object().toBuilder().setFeatureLevel(7).build())));
-    createCi();
-    assertRejected("level 8", renew("key-2", builder -> {}));
-    assertRejected(
-        "level 8",
-        UserControl.update(
-            UpdateUserRequest.newBuilder().setName("ci").addAddSecrets("tls").build()));
   }
 
   @Test

@@ -6,10 +6,12 @@ import dev.swarm.core.control.NameRules;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.service.DeclarationActivator.Activation;
 import dev.swarm.core.control.service.internal.DeclaredSpecs;
+import dev.swarm.core.control.volume.DataGate;
 import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.DeclaredService;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Service;
+import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;
@@ -19,10 +21,18 @@ import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.wire.ToWire;
+import dev.swarm.v1.Declaration;
 import dev.swarm.v1.DeclarationSet;
 import dev.swarm.v1.DeclareServiceRequest;
 import dev.swarm.v1.DeclareServiceResponse;
 import dev.swarm.v1.VersionDeclaration;
+import docker.swarmkit.v1.CreateServiceRequest;
+import docker.swarmkit.v1.CreateServiceResponse;
+import docker.swarmkit.v1.RemoveServiceRequest;
+import docker.swarmkit.v1.RemoveServiceResponse;
+import docker.swarmkit.v1.UpdateServiceRequest.Rollback;
+import docker.swarmkit.v1.UpdateServiceRequest;
+import docker.swarmkit.v1.UpdateServiceResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -40,6 +50,36 @@ public final class DeclarationControl {
   private static final int SET_BYTES_MAX = 1 << 20;
 
   private DeclarationControl() {}
+
+  /** Like {@link ServiceControl#create}, for a request that may have a declaration. */
+  public static Decision<CreateServiceResponse> createService(CreateServiceRequest request) {
+    return DataGate.guard(request.getKeepData(), UnversionedDeclarations.create(request));
+  }
+
+  /** Like {@link ServiceControl#update}, for a request that may have a declaration. */
+  public static Decision<UpdateServiceResponse> updateService(UpdateServiceRequest request) {
+    Declaration declared = request.getDeclaration();
+    return Refuse.unless(
+        ServiceControl.check(request).or(() -> Declarations.check(declared)),
+        () ->
+            declared.getDigest().isEmpty() || request.getRollback() == Rollback.PREVIOUS
+                ? ServiceControl.update(request)
+                : DataGate.guard(request.getKeepData(), UnversionedDeclarations.update(request)));
+  }
+
+  /** Like {@link ServiceControl#remove}, for a request that may have an application's version. */
+  public static Decision<RemoveServiceResponse> removeService(RemoveServiceRequest request) {
+    return (draft, context) -> {
+      Verdict<RemoveServiceResponse> verdict = ServiceControl.remove(request).decide(draft, context);
+      if (!(verdict instanceof Verdict.Accepted<RemoveServiceResponse> accepted)) {
+        return verdict;
+      }
+      Service removed = draft.services().find(new ServiceId(request.getServiceId())).orElseThrow();
+      List<Change> changes = new ArrayList<>(accepted.changes());
+      removedBy(draft, removed, request.getApplicationVersion()).ifPresent(changes::add);
+      return Verdict.accept(changes, accepted.reply());
+    };
+  }
 
   public static Decision<DeclareServiceResponse> declare(DeclareServiceRequest request) {
     return Refuse.unless(
@@ -124,7 +164,7 @@ public final class DeclarationControl {
   }
 
   /** Returns the change that keeps older copies from declaring a removed service again. */
-  static Optional<Change> removedBy(Snapshot state, Service service, long version) {
+  private static Optional<Change> removedBy(Snapshot state, Service service, long version) {
     if (version <= ApplicationVersion.NONE || find(state, service.name()).isEmpty()) {
       return Optional.empty();
     }

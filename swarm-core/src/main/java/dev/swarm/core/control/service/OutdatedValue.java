@@ -25,34 +25,22 @@ record OutdatedValue(Payload<?> used, Payload<?> current) {
             TaskFiles.configs(declared.getTask()).stream()
                 .filter(config -> config.getConfigId().isEmpty())
                 .flatMap(config -> named(state.configs(), config.getConfigName()).stream()));
-    List<Payload<?>> used = usedBy(state, spec);
+    List<Payload<?>> used = PayloadVersions.usedBy(state, spec);
     return current
         .distinct()
         .flatMap(value ->
             used.stream()
-                .filter(version -> isSameObject(version, value) && !hasSameData(version, value))
+                .filter(version -> PayloadVersions.isSameObject(version, value) && !hasSameData(version, value))
                 .map(version -> new OutdatedValue(version, value)))
         .toList();
   }
 
-  /** Returns the IDs of the current versions that an update replaces with earlier ones. */
-  static List<String> givenUp(Snapshot state, ServiceSpec before, ServiceSpec after) {
-    List<Payload<?>> next = usedBy(state, after);
-    return usedBy(state, before).stream()
-        .filter(value -> !value.dataVersion().getSuperseded() && !next.contains(value))
-        .filter(value -> next.stream().anyMatch(version -> isSameObject(version, value)))
-        .map(Payload::id)
-        .toList();
-  }
+  
 
-  static boolean isCurrent(Snapshot state, String id) {
-    return Stream.<Payload<?>>concat(
-            state.secrets().find(id).stream(), state.configs().find(id).stream())
-        .anyMatch(value -> !value.dataVersion().getSuperseded());
-  }
+  
 
   boolean isCurrentIn(Snapshot state, ServiceSpec spec) {
-    return usedBy(state, spec).contains(current);
+    return PayloadVersions.usedBy(state, spec).contains(current);
   }
 
   /** Returns the spec with the current version instead of the used one. */
@@ -76,26 +64,14 @@ record OutdatedValue(Payload<?> used, Payload<?> current) {
             current.versionNumber());
   }
 
-  private static List<Payload<?>> usedBy(Snapshot state, ServiceSpec spec) {
-    return Stream.<Payload<?>>concat(
-            TaskFiles.secrets(spec.getTask()).stream()
-                .map(SecretReference::getSecretId)
-                .flatMap(id -> state.secrets().find(id).stream()),
-            TaskFiles.configs(spec.getTask()).stream()
-                .map(ConfigReference::getConfigId)
-                .flatMap(id -> state.configs().find(id).stream()))
-        .distinct()
-        .toList();
-  }
+  
 
   private static Optional<? extends Payload<?>> named(
       Table<String, ? extends Payload<?>> all, String name) {
     return all.stream().filter(each -> each.name().equals(name)).findAny();
   }
 
-  private static boolean isSameObject(Payload<?> one, Payload<?> other) {
-    return one.getClass() == other.getClass() && one.originalName().equals(other.originalName());
-  }
+  
 
   private static boolean hasSameData(Payload<?> one, Payload<?> other) {
     return MessageDigest.isEqual(one.data().toByteArray(), other.data().toByteArray())

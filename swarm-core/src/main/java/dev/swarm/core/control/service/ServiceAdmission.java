@@ -216,7 +216,7 @@ public final class ServiceAdmission {
             behindCanaries.filter(spec -> onTrial),
             Resubmissions.after(change, old, outcome.service()))
         .ifPresent(change::add);
-    Declarations.afterUpdate(rollouts, change, () -> !sameTasks && returns(old, outcome.service()))
+    StoredDeclarations.afterUpdate(rollouts, change, () -> !sameTasks && returns(old, outcome.service()))
         .ifPresent(change::add);
     return outcome.service();
   }

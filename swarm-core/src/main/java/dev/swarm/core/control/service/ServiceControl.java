@@ -31,9 +31,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** Handles requests to create, update, roll back and remove services. */
+/**
+ * Handles requests to create, update, roll back and remove services. It ignores a request's
+ * declaration and application version, which the declarations' handler evaluates.
+ */
 public final class ServiceControl {
   /** The size limit of a service spec. */
   public static final int SPEC_BYTES_MAX = ServiceSpecValidator.SPEC_BYTES_MAX;
@@ -44,6 +48,9 @@ public final class ServiceControl {
 
   /** Stores a new service with its ports allocated. The orchestrator creates its tasks. */
   public static Decision<CreateServiceResponse> create(CreateServiceRequest request) {
+    if (request.hasDeclaration()) {
+      return DeclarationControl.createService(request);
+    }
     return DataGate.guard(
         request.getKeepData(),
         create(request, Origin.REQUEST, RollbackAccess.ROLLBACK_ACCESS_REFUSE));
@@ -59,24 +66,21 @@ public final class ServiceControl {
     ServiceSpec spec = HostAddressValidator.withStoredAddresses(List.of(), request.getSpec());
     return Refuse.unless(
         ServiceSpecValidator.check(request.hasSpec(), spec)
-            .or(() -> Declarations.check(request.getDeclaration())),
+            ,
         () ->
             (draft, context) -> {
               SpecChange change = new SpecChange(draft, context, origin, Optional.empty(), spec);
               change.setRollbackAccess(access);
-              return create(spec, request.getDeclaration(), change);
+              return create(change, _ -> List.of());
             });
   }
 
-  private static Verdict<CreateServiceResponse> create(
-      ServiceSpec spec, Declaration declared, SpecChange change) {
-    var declaration = new UnversionedDeclarations(change.state(), change.context(), spec, declared);
-    if (declaration.isRetired()) {
-      return declaration.createLater();
-    }
+  /** Creates a service, and commits the changes that {@code related} returns for its ID with it. */
+  static Verdict<CreateServiceResponse> create(
+      SpecChange change, Function<ServiceId, List<Change>> related) {
     return admit(
         change,
-        declared,
+        related,
         (admitted, stored) ->
             CreateServiceResponse.newBuilder()
                 .setRollout(admitted.service().specVersion())
@@ -96,20 +100,32 @@ public final class ServiceControl {
   public static Decision<UpdateServiceResponse> update(
       UpdateServiceRequest request, Origin origin) {
     boolean rollback = request.getRollback() == Rollback.PREVIOUS;
-    Optional<Rejection> wrong =
-        Checks.refuseIf(
-                !request.hasServiceVersion(),
-                "the update request does not specify the service's current version")
-            .or(() ->
-                Checks.refuseIf(
-                    request.getRollback() == Rollback.UNRECOGNIZED,
-                    "the rollback option of a service update must be none or previous"))
-            .or(() -> Declarations.check(request.getDeclaration()));
     // Validation runs here, off the control loop. It is repeated against the stored spec only if it
     // fails, or if filling in host IPs changes the requested spec.
     boolean valid =
         rollback || ServiceSpecValidator.check(request.hasSpec(), request.getSpec()).isEmpty();
-    return Refuse.unless(wrong, () -> update(request, valid, origin));
+    return Refuse.unless(check(request), () -> update(request, valid, origin));
+  }
+
+  /** Checks an update request apart from its spec. */
+  static Optional<Rejection> check(UpdateServiceRequest request) {
+    return Checks.refuseIf(
+            !request.hasServiceVersion(),
+            "the update request does not specify the service's current version")
+        .or(() ->
+            Checks.refuseIf(
+                request.getRollback() == Rollback.UNRECOGNIZED,
+                "the rollback option of a service update must be none or previous"));
+  }
+
+  /** Rejects an update unless its service exists with the request's version. */
+  static Optional<Rejection> checkVersion(UpdateServiceRequest request, Optional<Service> found) {
+    if (found.isEmpty()) {
+      return Optional.of(Refuse.notFound(KIND, request.getServiceId()));
+    }
+    return found.get().meta().version() == request.getServiceVersion().getIndex()
+        ? Checks.OK
+        : Optional.of(Rejection.stale());
   }
 
   private static Decision<UpdateServiceResponse> update(
@@ -123,43 +139,29 @@ public final class ServiceControl {
               request.getSpec());
       boolean checked =
           valid && (request.getRollback() == Rollback.PREVIOUS || spec.equals(request.getSpec()));
-      boolean ignored =
-          found.isPresent()
-              && Declarations.keepsSpec(draft, found.get(), spec, request.getDeclaration());
       Optional<Rejection> wrong =
-          checked || ignored
-              ? Checks.OK
-              : ServiceSpecValidator.check(request.hasSpec(), spec, stored);
+          (checked ? Checks.OK : ServiceSpecValidator.check(request.hasSpec(), spec, stored))
+              .or(() -> checkVersion(request, found));
       return wrong.isPresent()
           ? Verdict.reject(wrong.get())
-          : update(request, spec, origin, draft, context);
+          : update(request, found.orElseThrow(), spec, origin, draft, context);
     };
   }
 
   private static Verdict<UpdateServiceResponse> update(
       UpdateServiceRequest request,
+      Service old,
       ServiceSpec spec,
       Origin origin,
       Snapshot draft,
       Decision.Context context) {
-    Optional<Service> found = draft.services().find(new ServiceId(request.getServiceId()));
-    if (found.isEmpty()) {
-      return Verdict.reject(Refuse.notFound(KIND, request.getServiceId()));
-    }
-    Service old = found.get();
-    if (old.meta().version() != request.getServiceVersion().getIndex()) {
-      return Verdict.reject(Rejection.stale());
-    }
+    Optional<Service> found = Optional.of(old);
     boolean rollback = request.getRollback() == Rollback.PREVIOUS;
     boolean keepsSpec =
         rollback && request.getDockerClient() && Resubmissions.of(draft, old).isPresent();
     if (rollback && !keepsSpec && old.previous().isEmpty()) {
       return Verdict.reject(
           Refuse.precondition("service %s does not have a previous spec".formatted(old.name())));
-    }
-    if (!rollback && !request.getDeclaration().getDigest().isEmpty()) {
-      return new UnversionedDeclarations(draft, context, spec, request.getDeclaration())
-          .update(old);
     }
     SpecChange change;
     if (keepsSpec) {
@@ -181,7 +183,7 @@ public final class ServiceControl {
     change.setRollbackAccess(request.getRollbackAccess());
     return admit(
         change,
-        Declaration.getDefaultInstance(),
+        _ -> List.of(),
         (admitted, stored) ->
             UpdateServiceResponse.newBuilder()
                 .setService(stored)
@@ -211,9 +213,7 @@ public final class ServiceControl {
       if (service.isSystem() && !request.getForce()) {
         return Verdict.reject(Refuse.precondition(SystemService.removalRefusal(service.name())));
       }
-      List<Change> changes = new ArrayList<>(ProjectControl.remove(draft, service));
-      DeclarationControl.removedBy(draft, service, request.getApplicationVersion())
-          .ifPresent(changes::add);
+      List<Change> changes = ProjectControl.remove(draft, service);
       List<String> warnings = ServiceWarnings.ofRemoval(draft, service);
       return Verdict.accept(
           changes, snapshot -> RemoveServiceResponse.newBuilder().addAllWarnings(warnings).build());
@@ -222,7 +222,7 @@ public final class ServiceControl {
 
   private static <R> Verdict<R> admit(
       SpecChange change,
-      Declaration declared,
+      Function<ServiceId, List<Change>> related,
       BiFunction<ServiceAdmission.Admitted, docker.swarmkit.v1.Service, R> reply) {
     try {
       ServiceAdmission.Admitted admitted = ServiceAdmission.admit(change);
@@ -232,7 +232,7 @@ public final class ServiceControl {
       return Verdict.accept(
           Stream.concat(
                   admitted.changes().stream(),
-                  Declarations.record(change.state(), made.id(), declared).stream())
+                  related.apply(made.id()).stream())
               .toList(),
           // A later request of the same batch may have removed it again.
           snapshot ->

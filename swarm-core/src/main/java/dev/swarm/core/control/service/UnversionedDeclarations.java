@@ -2,6 +2,7 @@ package dev.swarm.core.control.service;
 
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.model.Service;
+import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Verdict;
@@ -12,8 +13,10 @@ import dev.swarm.core.wire.ToWire;
 import dev.swarm.v1.Declaration;
 import dev.swarm.v1.DeclareServiceRequest;
 import dev.swarm.v1.DeclareServiceResponse;
+import docker.swarmkit.v1.CreateServiceRequest;
 import docker.swarmkit.v1.CreateServiceResponse;
 import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.UpdateServiceRequest;
 import docker.swarmkit.v1.UpdateServiceResponse;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,15 +26,33 @@ import java.util.Optional;
 record UnversionedDeclarations(
     Snapshot state, Decision.Context context, ServiceSpec spec, Declaration declared) {
 
+  static Decision<CreateServiceResponse> create(CreateServiceRequest request) {
+    Declaration declared = request.getDeclaration();
+    ServiceSpec spec = HostAddressValidator.withStoredAddresses(List.of(), request.getSpec());
+    return Refuse.unless(
+        ServiceSpecValidator.check(request.hasSpec(), spec).or(() -> Declarations.check(declared)),
+        () ->
+            (draft, context) -> new UnversionedDeclarations(draft, context, spec, declared).create());
+  }
+
+  private Verdict<CreateServiceResponse> create() {
+    if (isRetired()) {
+      return createLater();
+    }
+    return ServiceControl.create(
+        new SpecChange(state, context, SpecChange.Origin.REQUEST, Optional.empty(), spec),
+        service -> Declarations.record(state, service, declared));
+  }
+
   /** Whether a copy without a version declares a service that a live build has retired. */
-  boolean isRetired() {
+  private boolean isRetired() {
     return !declared.getDigest().isEmpty()
         && !declared.getStandalone()
         && DeclarationControl.isRetired(state, spec.getAnnotations().getName());
   }
 
   /** Keeps the declaration of a retired service for a rollback. */
-  Verdict<CreateServiceResponse> createLater() {
+  private Verdict<CreateServiceResponse> createLater() {
     try {
       var accepted = declareAsOldestBuild(spec.getAnnotations().getName());
       return Verdict.accept(
@@ -50,22 +71,42 @@ record UnversionedDeclarations(
     }
   }
 
-  Verdict<UpdateServiceResponse> update(Service old) {
-    try {
-      if (DeclarationControl.find(state, old.name()).isEmpty()) {
-        return redeclare(old);
+  static Decision<UpdateServiceResponse> update(UpdateServiceRequest request) {
+    // As for any update, the spec is validated off the control loop.
+    boolean valid = ServiceSpecValidator.check(request.hasSpec(), request.getSpec()).isEmpty();
+    return (draft, context) -> {
+      try {
+        Optional<Service> found = draft.services().find(new ServiceId(request.getServiceId()));
+        Refuse.ifPresent(ServiceControl.checkVersion(request, found));
+        Service old = found.orElseThrow();
+        ServiceSpec spec =
+            HostAddressValidator.withStoredAddresses(
+                old.spec().getEndpoint().getPortsList(), request.getSpec());
+        Declaration declared = request.getDeclaration();
+        boolean checked = valid && spec.equals(request.getSpec());
+        if (!checked && !Declarations.keepsSpec(draft, old, spec, declared)) {
+          Refuse.ifPresent(
+              ServiceSpecValidator.check(request.hasSpec(), spec, Optional.of(old.spec())));
+        }
+        return new UnversionedDeclarations(draft, context, spec, declared).update(old);
+      } catch (RejectedException e) {
+        return Verdict.reject(e.rejection());
       }
-      Refuse.ifPresent(ServiceSpecValidator.check(true, spec, Optional.of(old.spec())));
-      var accepted = declareAsOldestBuild(old.name());
-      return Verdict.accept(
-          accepted.changes(),
-          stored ->
-              reply(stored.services().find(old.id()).orElse(old))
-                  .addAllWarnings(accepted.reply().apply(stored).getWarningsList())
-                  .build());
-    } catch (RejectedException e) {
-      return Verdict.reject(e.rejection());
+    };
+  }
+
+  private Verdict<UpdateServiceResponse> update(Service old) throws RejectedException {
+    if (DeclarationControl.find(state, old.name()).isEmpty()) {
+      return redeclare(old);
     }
+    Refuse.ifPresent(ServiceSpecValidator.check(true, spec, Optional.of(old.spec())));
+    var accepted = declareAsOldestBuild(old.name());
+    return Verdict.accept(
+        accepted.changes(),
+        stored ->
+            reply(stored.services().find(old.id()).orElse(old))
+                .addAllWarnings(accepted.reply().apply(stored).getWarningsList())
+                .build());
   }
 
   private Verdict<UpdateServiceResponse> redeclare(Service old) throws RejectedException {

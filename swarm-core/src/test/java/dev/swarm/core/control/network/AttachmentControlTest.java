@@ -170,7 +170,7 @@ class AttachmentControlTest {
     Node current = controlApiFixture.snapshot.nodes().find(other).orElseThrow();
     controlApiFixture.apply(
         new Change.PutNode(
-            current.withDescription(current.description().toBuilder().setFeatureLevel(6).build())));
+            current.withDescription(current.description().toBuilder().setFeatureLevel(10).build())));
     assertEquals(
         "cannot attach to node-local network back: upgrade the Swarm daemon on this node",
         controlApiFixture.reject(AttachmentControl.attach(other, request("back"))).message());

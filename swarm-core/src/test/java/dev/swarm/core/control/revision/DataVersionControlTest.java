@@ -148,19 +148,6 @@ class DataVersionControlTest {
   }
 
   @Test
-  void belowTheFeatureLevelOnlyEditsAreRejected() {
-    stack.featureLevel(FeatureLevel.INVITATIONS);
-    assertEquals(Action.CREATED, stack.apply(SECRET, "db", "one").getAction());
-    assertEquals(0, stack.current(SECRET, "db").dataVersion().getNumber());
-    assertEquals(Action.UNCHANGED, stack.apply(SECRET, "db", "one").getAction());
-
-    var edit = DataVersionControl.apply(StackFixture.applyRequest(SECRET, "db", "two").build());
-    assertTrue(api.reject(edit).message().contains("feature level 6"));
-    var rotation = StackFixture.rotation(SECRET, "db", "two", false);
-    assertTrue(api.reject(rotation).message().contains("feature level 6"));
-  }
-
-  @Test
   void rotationUpdatesOnlyUsersAndKeepsTheirNameAndTarget() {
     createByHand("one");
     stack.put("web", stack.mount(SECRET, "db"));

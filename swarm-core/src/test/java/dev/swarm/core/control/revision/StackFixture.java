@@ -37,13 +37,6 @@ final class StackFixture {
     api.cluster();
   }
 
-  void featureLevel(int level) {
-    Cluster cluster = api.snapshot.cluster().orElseThrow();
-    api.apply(
-        new Change.PutCluster(
-            cluster.withObject(cluster.object().toBuilder().setFeatureLevel(level).build())));
-  }
-
   static ApplyDataRequest.Builder applyRequest(PayloadType type, String name, String data) {
     Annotations.Builder annotations =
         Annotations.newBuilder().setName(name).putLabels(StackLabel.KEY, STACK);

@@ -400,11 +400,4 @@ class StackRevisionControlTest {
     assertTrue(api.reject(record).message().contains("256 KiB"));
   }
 
-  @Test
-  void belowTheFeatureLevelRevisionsAreUnavailable() {
-    stack.put("web", builder -> {});
-    stack.featureLevel(FeatureLevel.INVITATIONS);
-    var record = StackRevisionControl.record(recordRequest(StackFixture.STACK));
-    assertEquals(Rejection.Kind.UNIMPLEMENTED, api.reject(record).kind());
-  }
 }

@@ -77,7 +77,7 @@ class DeclarationControlTest {
 
   @BeforeEach
   void startFirstVersion() {
-    cluster.cluster(FeatureLevel.PROJECT_STATE, 5);
+    cluster.cluster(FeatureLevel.MINIMUM, 5);
     COPIES.forEach(cluster::node);
     startAll(1);
     declare(1, shards("p1"));
@@ -267,7 +267,7 @@ class DeclarationControlTest {
   @ParameterizedTest
   @CsvSource({"true, 5", "true, 2", "false, 5", "false, 2"})
   void waitFailsAfterRepeatedCrashesButNotAfterRestartsOfTheCopies(boolean restarts, int history) {
-    cluster.cluster(FeatureLevel.PROJECT_STATE, history);
+    cluster.cluster(FeatureLevel.MINIMUM, history);
     deploy(2, shards("p2"));
     String error = restarts ? TaskReason.ENGINE_RESTARTED_SUFFIX : "boom";
     for (int round = 0; round < 5; round++) {
@@ -372,9 +372,7 @@ class DeclarationControlTest {
     assertRollsOut("p1");
     start("a", 0);
     cluster.accept(
-        ServiceControl.update(
-            ClusterFixture.updateOf(service())
-                .setSpec(shards("p0"))
+        DeclarationControl.updateService(ClusterFixture.updateOf(service()).setSpec(shards("p0"))
                 .setDeclaration(
                     Declaration.newBuilder().setDigest(SpecDigest.of(shards("p0").build())))
                 .build()));
@@ -385,7 +383,6 @@ class DeclarationControlTest {
 
   @Test
   void containerServiceIsRolledBackOnceNoNodeHasAVersion() {
-    cluster.cluster(ClusterFeature.DECLARED_VALUES.level(), 5);
     declare(1, web("web:1"));
     start("a", 0);
     assertTrue(declare(0, web("web:0")).getDeferred());
@@ -402,7 +399,6 @@ class DeclarationControlTest {
 
   @Test
   void containerServiceIsNotRolledBackToABuildWithoutAVersionThatHasGone() {
-    cluster.cluster(ClusterFeature.DECLARED_VALUES.level(), 5);
     declare(0, web("web:0"));
     declare(1, web("web:1"));
     startAll(0); // as if the copies had left, and only daemons remained
@@ -554,7 +550,7 @@ class DeclarationControlTest {
   }
 
   @Test
-  void newSecretAndOperatorsRollbacksNeedNoStateOfALaterFeatureLevel() {
+  void operatorsRollbacksOfASecretAndOfCanariesOutlastTheDeclaration() {
     String old = createSecret();
     ServiceSpec.Builder spec = shards("p1");
     addSecret(spec, "");
@@ -566,11 +562,7 @@ class DeclarationControlTest {
         .getAnnotationsBuilder()
         .setName("key");
     String current = cluster.accept(DataVersionControl.apply(value.build())).getId();
-    assertEquals(
-        0,
-        cluster
-            .snapshot()
-            .secrets()
+    assertEquals(1, cluster.snapshot().secrets()
             .find(current)
             .orElseThrow()
             .dataVersion()
@@ -590,14 +582,9 @@ class DeclarationControlTest {
     pass(25);
     assertEquals(Collections.nCopies(6, "p1"), payloads());
     assertEquals(UpdateState.ROLLBACK_COMPLETED, UpdateRules.state(service()));
-    assertEquals(
-        Declaration.newBuilder().setDigest(SpecDigest.of(canary.build())).build(),
-        cluster
-            .snapshot()
-            .table(StoredKinds.DECLARATIONS)
-            .find(service().id().value())
-            .orElseThrow()
-            .declaration());
+    Declaration stored = StoredDeclarations.stored(cluster.snapshot(), service().id());
+    assertEquals(SpecDigest.of(canary.build()), stored.getDigest());
+    assertTrue(stored.getOverruled());
   }
 
   @Test
@@ -762,7 +749,7 @@ class DeclarationControlTest {
 
   private void remove(int version) {
     cluster.accept(
-        ServiceControl.remove(
+        DeclarationControl.removeService(
             RemoveServiceRequest.newBuilder()
                 .setServiceId(service().id().value())
                 .setApplicationVersion(version)

@@ -31,7 +31,7 @@ class PublishedPortHostAddressTest {
   @BeforeEach
   void createCluster() {
     ClusterFixture clusterFixture = new ClusterFixture();
-    clusterFixture.cluster(FeatureLevel.HOST_ADDRESSES, 5);
+    clusterFixture.cluster(FeatureLevel.MINIMUM, 5);
     controlApiFixture.snapshot = clusterFixture.snapshot();
     controlApiFixture.addIngress();
   }
@@ -147,27 +147,18 @@ class PublishedPortHostAddressTest {
   }
 
   @Test
-  void hostAddressIsRejectedInClusterWithOlderManagers() {
-    ClusterFixture old = new ClusterFixture();
-    old.cluster(FeatureLevel.HOST_ADDRESSES - 1, 5);
-    controlApiFixture.snapshot = old.snapshot();
-    assertRefused("requires feature level 6", ports(hostPort(LOOPBACK)));
-    assertRefused("requires feature level 6", ports(hostPort("")).andThen(label(LOOPBACK)));
-  }
-
-  @Test
   void tasksRunOnlyOnNodesThatSupportHostAddresses() {
     ClusterFixture clusterFixture = new ClusterFixture();
-    clusterFixture.cluster(FeatureLevel.HOST_ADDRESSES, 5);
+    clusterFixture.cluster(FeatureLevel.MINIMUM, 5);
     clusterFixture.makeDockerEngineNode(clusterFixture.node("docker"));
-    node(clusterFixture, "released", FeatureLevel.HOST_ADDRESSES - 1);
+    node(clusterFixture, "released", FeatureLevel.MINIMUM - 1);
     ServiceId id = create(clusterFixture, "db", LOOPBACK);
     assertEquals(
         "no suitable node (publishing a port on a specific host IP is not supported on"
             + " 2 nodes (Docker Engine or an older Swarm version))",
         clusterFixture.only(clusterFixture.liveTasks(id)).status().err());
 
-    NodeId current = node(clusterFixture, "current", FeatureLevel.HOST_ADDRESSES);
+    NodeId current = node(clusterFixture, "current", FeatureLevel.MINIMUM);
     clusterFixture.settle();
     assertEquals(current, clusterFixture.only(clusterFixture.liveTasks(id)).node());
   }
@@ -175,8 +166,8 @@ class PublishedPortHostAddressTest {
   @Test
   void hostModePortsOnDifferentAddressesShareANode() {
     ClusterFixture clusterFixture = new ClusterFixture();
-    clusterFixture.cluster(FeatureLevel.HOST_ADDRESSES, 5);
-    node(clusterFixture, "a", FeatureLevel.HOST_ADDRESSES);
+    clusterFixture.cluster(FeatureLevel.MINIMUM, 5);
+    node(clusterFixture, "a", FeatureLevel.MINIMUM);
     assertTrue(isPlaced(clusterFixture, create(clusterFixture, "first", LOOPBACK)));
     assertTrue(isPlaced(clusterFixture, create(clusterFixture, "second", "::1")));
     assertFalse(isPlaced(clusterFixture, create(clusterFixture, "same", LOOPBACK)));

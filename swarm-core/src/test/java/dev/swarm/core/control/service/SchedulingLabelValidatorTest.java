@@ -57,16 +57,6 @@ class SchedulingLabelValidatorTest {
     assertRejected(reason, spec("web", setting, value));
   }
 
-  @ParameterizedTest
-  @CsvSource({"conflicts,db", "with,db", "shm-size,1g", "constraint,node.engine.version==28"})
-  void settingIsRejectedBelowItsFeatureLevel(String setting, String value) {
-    ClusterFixture cluster = new ClusterFixture();
-    cluster.cluster(FeatureLevel.INVITATIONS, 5);
-    api.snapshot = cluster.snapshot();
-
-    assertRejected("requires feature level 6", spec("web", setting, value));
-  }
-
   @Test
   void rulesThatNoPlacementSatisfiesAreRejected() {
     api.create(spec("a", "with", "b"));

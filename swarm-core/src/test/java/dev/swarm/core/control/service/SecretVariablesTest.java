@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.Any;
 import com.google.protobuf.ByteString;
 import dev.swarm.core.control.secret.SecretControl;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
@@ -34,7 +35,7 @@ class SecretVariablesTest {
   private final String secretId;
 
   SecretVariablesTest() {
-    cluster.cluster(6, 5);
+    cluster.cluster(FeatureLevel.MINIMUM, 5);
     CreateSecretRequest.Builder request = CreateSecretRequest.newBuilder();
     request
         .getSpecBuilder()
@@ -86,15 +87,7 @@ class SecretVariablesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"container", "process"})
-  void variablesNeedFeatureLevel7(String runtime) {
-    assertRejected(
-        spec(runtime, "env:KEY"), "as an environment variable: that requires feature level 7");
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"container", "process"})
   void duplicatesAndClashesAreRejected(String runtime) {
-    cluster.cluster(7, 5);
     assertRejected(spec(runtime, "env:KEY", "env:KEY"), "two secrets have the target 'env:KEY'");
     assertRejected(spec(runtime, "env:PLAIN"), "PLAIN is set both directly and from a secret");
     create(spec(runtime, "env:KEY", "env:_other2"));
@@ -104,13 +97,11 @@ class SecretVariablesTest {
   @ValueSource(
       strings = {"env:", "env:1A", "env:A=B", "env:A B", "env:a.b", "env:A\n", "env:\u00e4"})
   void invalidNamesAreRejected(String target) {
-    cluster.cluster(7, 5);
     assertRejected(spec("container", target), "does not name a valid environment variable");
   }
 
   @Test
   void aProcessStillGetsNoFiles() {
-    cluster.cluster(7, 5);
     assertRejected(spec("process", "env:KEY", "key"), "with the target env:VARIABLE");
   }
 
@@ -124,7 +115,6 @@ class SecretVariablesTest {
   @ParameterizedTest
   @ValueSource(strings = {"container", "process", "global"})
   void tasksWaitForANodeThatReportsSupport(String kind) {
-    cluster.cluster(7, 5);
     NodeId node = cluster.node("n1");
     cluster.runtimes(node, "container", "process");
     ServiceId id =

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.swarm.core.control.secret.SecretControl;
 import dev.swarm.core.feature.internal.ClusterFeature;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.spec.internal.PluginName;
@@ -46,7 +47,7 @@ class SecretDriverLeaderTest {
 
   @Test
   void leaderWithoutItsEngineYieldsOnlyIfThatHelps() {
-    cluster.cluster(ClusterFeature.SECRET_DRIVERS.level(), 5);
+    cluster.cluster(FeatureLevel.MINIMUM, 5);
     NodeId leader = manager("a", false, "vault:latest");
     manager("b", false, "vault:latest");
     NodeId healthy = manager("c", true, "vault:latest");
