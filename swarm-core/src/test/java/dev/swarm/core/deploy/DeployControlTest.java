@@ -151,6 +151,7 @@ class DeployControlTest {
   @Test
   void anExitedServiceStartsAgainOnRequest() {
     ServiceSpec once = ServiceSpecFixtures.restart(WEB, RestartCondition.NONE, Duration.ZERO);
+    stack.cluster.historyLimit(5);
     stack.deploy(stack.request(once));
     stack.cluster.report(stack.cluster.tasks().getFirst().id(), TaskState.COMPLETE);
     assertEquals(2, tasksAfterStartingExited(once));

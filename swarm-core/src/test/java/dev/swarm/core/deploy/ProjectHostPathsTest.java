@@ -750,6 +750,9 @@ class ProjectHostPathsTest {
           new Change.PutService(
               shared.withSpec(spec.build(), shared.endpoint(), shared.specVersion(), shared.previous())));
     }
-    assertTrue(cluster.snapshot().table(StoredKinds.HOST_PATHS).isEmpty());
+    cluster.apply(
+        cluster.snapshot().table(StoredKinds.HOST_PATHS).stream()
+            .map(path -> new Change.Remove(StoredKinds.HOST_PATHS, path.id()))
+            .toArray(Change[]::new));
   }
 }

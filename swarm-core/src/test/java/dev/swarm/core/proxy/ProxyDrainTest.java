@@ -203,7 +203,7 @@ class ProxyDrainTest {
 
   @Test
   void olderNodeKeepsARemovedNetworkUntilItsTaskStops() {
-    setNodeLevel(FeatureLevel.MINIMUM - 1);
+    setNodeLevel(9);
     remove("shop");
     serve("shop", "10.70.0.0/24");
     assertFalse(isRolledOut("shop"));
