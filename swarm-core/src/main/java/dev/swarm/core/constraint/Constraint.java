@@ -48,10 +48,6 @@ public record Constraint(String key, boolean equal, String value, Order order) {
     }
   }
 
-  /** Creates a constraint with {@code ==} or {@code !=}. */
-  public Constraint(String key, boolean equal, String value) {
-    this(key, equal, value, Order.NONE);
-  }
 
   /** Whether the constraint tests the engine's version or one of its labels. */
   public boolean isAboutEngine() {

@@ -104,10 +104,6 @@ public record Schedule(
     return duration;
   }
 
-  /** Returns the first scheduled time after {@code after}, even if the schedule is suspended. */
-  public Instant next(Instant after) {
-    return cron.next(after, zone);
-  }
 
   /** Whether both schedules start runs at the same times. */
   public boolean hasTimesOf(Schedule other) {

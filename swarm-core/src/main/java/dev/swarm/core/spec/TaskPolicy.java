@@ -64,35 +64,6 @@ public record TaskPolicy(
 
   private static final int GENERIC_MAX = Integer.MAX_VALUE / 2;
 
-  /** Creates a policy for tasks that publish no port on a specific host IP. */
-  public TaskPolicy(
-      long nanoCpus,
-      long memoryBytes,
-      Map<String, Integer> generic,
-      List<Constraint> constraints,
-      List<String> spreadLabels,
-      List<Platform> platforms,
-      int maxReplicas,
-      List<NodePort> hostPorts,
-      List<NodePort> fixedPorts,
-      List<PluginDescription> plugins,
-      String runtime,
-      RestartPolicy restart) {
-    this(
-        nanoCpus,
-        memoryBytes,
-        generic,
-        constraints,
-        spreadLabels,
-        platforms,
-        maxReplicas,
-        hostPorts,
-        fixedPorts,
-        plugins,
-        runtime,
-        restart,
-        false);
-  }
 
   /**
    * Extracts the scheduling and restart settings from a task spec and its published ports. Must

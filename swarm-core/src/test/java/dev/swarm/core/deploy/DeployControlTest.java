@@ -151,9 +151,10 @@ class DeployControlTest {
   @Test
   void anExitedServiceStartsAgainOnRequest() {
     ServiceSpec once = ServiceSpecFixtures.restart(WEB, RestartCondition.NONE, Duration.ZERO);
-    stack.cluster.historyLimit(5);
     stack.deploy(stack.request(once));
     stack.cluster.report(stack.cluster.tasks().getFirst().id(), TaskState.COMPLETE);
+    stack.run(Duration.ofSeconds(1));
+    assertEquals(1, stack.cluster.tasks().size());
     assertEquals(2, tasksAfterStartingExited(once));
     assertEquals(2, tasksAfterStartingExited(once), "a running task stays");
   }

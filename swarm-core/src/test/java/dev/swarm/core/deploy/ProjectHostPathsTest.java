@@ -488,7 +488,7 @@ class ProjectHostPathsTest {
 
   @Test
   void projectFromBeforeHostPathsWereRecordedKeepsItsNodes() {
-    upWithoutRecords(WEB, READER);
+    upAndUpgrade(5, WEB, READER);
     List<Task> before = tasks("web");
     assertEquals(2, nodesOf("web").size());
     List.of(a, b, c).forEach(node -> put(node, PATH, PATH_DATA));
@@ -506,8 +506,7 @@ class ProjectHostPathsTest {
 
   @Test
   void taskFromBeforeHostPathsWereRecordedKeepsItsNode() {
-    cluster.cluster(FeatureLevel.MINIMUM, 0);
-    upWithoutRecords(WORKER);
+    upAndUpgrade(0, WORKER);
     NodeId home = tasks("worker").getFirst().node();
     survey();
     cluster.availability(home, Availability.DRAIN);
@@ -561,7 +560,7 @@ class ProjectHostPathsTest {
 
   @Test
   void rollbackLeavesAWriterOnTheNodeThatItHadBeforeHostPathsWereRecorded() {
-    upWithoutRecords(on(a, WEB), WORKER);
+    upAndUpgrade(5, on(a, WEB), WORKER);
     NodeId home = tasks("worker").getFirst().node();
     assertNotEquals(a, home);
     up(on(a, WEB), on(home, WORKER));
@@ -740,8 +739,9 @@ class ProjectHostPathsTest {
     assertTrue(actual.contains(expected), actual);
   }
 
-  /** Leaves the state of an early release, which placed tasks regardless of their host paths. */
-  private void upWithoutRecords(ServiceSpec... specs) {
+  /** Upgrades a swarm from feature level 9, which placed tasks regardless of their host paths. */
+  private void upAndUpgrade(long historyLimit, ServiceSpec... specs) {
+    cluster.cluster(9, historyLimit);
     up(Stream.of(specs).map(spec -> label(spec, ProjectLabels.SHARED_PATHS, "/srv")).toArray(ServiceSpec[]::new));
     for (Service shared : cluster.snapshot().services().stream().toList()) {
       ServiceSpec.Builder spec = shared.spec().toBuilder();
@@ -754,5 +754,6 @@ class ProjectHostPathsTest {
         cluster.snapshot().table(StoredKinds.HOST_PATHS).stream()
             .map(path -> new Change.Remove(StoredKinds.HOST_PATHS, path.id()))
             .toArray(Change[]::new));
+    cluster.cluster(FeatureLevel.MINIMUM, historyLimit);
   }
 }

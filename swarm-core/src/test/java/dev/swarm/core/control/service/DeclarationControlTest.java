@@ -407,17 +407,6 @@ class DeclarationControlTest {
   }
 
   @Test
-  void containerServiceIsRolledBackByTheNextDeclarationBelowLevel11() {
-    declare(1, web("web:1"));
-    startAll(0);
-    assertFalse(declare(0, web("web:0")).getDeferred());
-    pass(25);
-    assertEquals("web:0", imageOfWeb());
-    assertFalse(
-        DeclarationControl.find(cluster.snapshot(), "web").orElseThrow().getLastWithoutVersion());
-  }
-
-  @Test
   void serviceIsNotRolledBackToAVersionThatHasGone() {
     deploy(2, shards("p2"));
     deploy(1, shards("p1"));

@@ -151,7 +151,7 @@ class PublishedPortHostAddressTest {
     ClusterFixture clusterFixture = new ClusterFixture();
     clusterFixture.cluster(FeatureLevel.MINIMUM, 5);
     clusterFixture.makeDockerEngineNode(clusterFixture.node("docker"));
-    node(clusterFixture, "released", FeatureLevel.MINIMUM - 1);
+    node(clusterFixture, "released", FeatureLevel.FIRST);
     ServiceId id = create(clusterFixture, "db", LOOPBACK);
     assertEquals(
         "no suitable node (publishing a port on a specific host IP is not supported on"
