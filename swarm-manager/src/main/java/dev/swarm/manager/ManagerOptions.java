@@ -6,7 +6,6 @@ import dev.swarm.core.pki.IdentityHolder;
 import dev.swarm.core.pki.Validity;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.manager.ca.ClusterBootstrap;
-import dev.swarm.manager.ca.Founding;
 import dev.swarm.manager.raft.storage.UnlockKey;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -67,25 +66,6 @@ public record ManagerOptions(
         Optional.empty());
   }
 
-  /**
-   * Returns on-disk options, with {@code advertise} as {@code host:port}.
-   *
-   * @deprecated pass a {@link HostPort}
-   */
-  @Deprecated
-  public static ManagerOptions onDisk(
-      IdentityHolder identity, Path directory, InetSocketAddress listen, String advertise) {
-    return onDisk(identity, directory, listen, HostPort.manager(advertise));
-  }
-
-  /**
-   * @deprecated pass a {@link ClusterBootstrap}
-   */
-  @Deprecated
-  public static ManagerOptions inMemory(IdentityHolder identity, Founding founding) {
-    return inMemory(identity, founding.toBootstrap());
-  }
-
   /** Returns options for a manager without disk or network, for workers in the same JVM. */
   public static ManagerOptions inMemory(IdentityHolder identity, ClusterBootstrap founding) {
     return new ManagerOptions(
@@ -105,14 +85,6 @@ public record ManagerOptions(
 
   public ManagerOptions withFounding(ClusterBootstrap cluster) {
     return with(mutableOptions -> mutableOptions.founding = Optional.of(cluster));
-  }
-
-  /**
-   * @deprecated pass a {@link ClusterBootstrap}
-   */
-  @Deprecated
-  public ManagerOptions withFounding(Founding cluster) {
-    return withFounding(cluster.toBootstrap());
   }
 
   /**
