@@ -285,7 +285,7 @@ public final class LostChanges {
 
   /** Docker's scheduler does not return a replica to the node that has its volume. */
   private static String volumeRisk(Service service) {
-    return !service.isGlobal() && Storage.of(service.spec().getTask()) == Storage.LOCAL
+    return !service.mode().isGlobal() && Storage.of(service.spec().getTask()) == Storage.LOCAL
         ? ", on any node that the constraints allow, even without the local volume's data"
         : "";
   }

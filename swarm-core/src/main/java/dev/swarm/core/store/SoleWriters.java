@@ -10,6 +10,7 @@ import dev.swarm.core.spec.HostData;
 import dev.swarm.core.spec.HostPathMount;
 import dev.swarm.core.spec.MultipleWriters;
 import dev.swarm.core.spec.RescheduleDelay;
+import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.core.spec.StoppedServices;
 import dev.swarm.core.spec.Storage;
 import dev.swarm.core.store.internal.TableIndex;
@@ -38,14 +39,13 @@ public final class SoleWriters {
 
   /** Whether the service runs one task at a time, or would after a start. */
   public static boolean isSingleReplica(Service service) {
-    if (service.mode().isGlobal()) {
-      return false;
-    }
-    if (service.isJob()) {
-      return Math.min(service.concurrent(), service.replicas()) <= 1;
-    }
-    return service.replicas() == 1
-        || (service.replicas() == 0 && StoppedServices.startedReplicas(service.spec()) <= 1);
+    return switch (service.mode()) {
+      case ServiceMode.Replicated(int replicas) ->
+          replicas == 1 || (replicas == 0 && StoppedServices.startedReplicas(service.spec()) <= 1);
+      case ServiceMode.ReplicatedJob(int completions, int concurrent) ->
+          Math.min(concurrent, completions) <= 1;
+      case ServiceMode.Global _, ServiceMode.GlobalJob _ -> false;
+    };
   }
 
   private static boolean appliesTo(Snapshot snapshot, Service service) {

@@ -9,6 +9,7 @@ import dev.swarm.core.model.TaskTemplate;
 import dev.swarm.core.spec.ImagePlatforms;
 import dev.swarm.core.spec.KeptMounts;
 import dev.swarm.core.spec.PlacementRules;
+import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.core.spec.TaskPolicy;
 import dev.swarm.core.spec.VolumeKind;
 import dev.swarm.core.store.internal.TableIndex;
@@ -59,9 +60,12 @@ public final class VolumeUsers {
       if (only.isPresent()) {
         return 1;
       }
-      return service.isJob()
-          ? Math.min(service.concurrent(), service.replicas())
-          : service.replicas();
+      return switch (service.mode()) {
+        case ServiceMode.Replicated(int replicas) -> replicas;
+        case ServiceMode.ReplicatedJob(int completions, int concurrent) ->
+            Math.min(concurrent, completions);
+        case ServiceMode.Global _, ServiceMode.GlobalJob _ -> 0;
+      };
     }
 
     public Stream<Slot> slots(Snapshot snapshot) {
