@@ -46,7 +46,6 @@ class ColdStartSimulationTest {
         """;
 
     assertTrue(tokenOffsetAfter(seed, "--unknown-outcomes --slow-disks", faults) > 0);
-    assertEquals(0, tokenOffsetAfter(seed, "--feature-level=10", faults));
   }
 
   @ParameterizedTest

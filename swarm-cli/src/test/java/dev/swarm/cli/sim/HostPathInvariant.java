@@ -1,6 +1,5 @@
 package dev.swarm.cli.sim;
 
-import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
@@ -101,9 +100,6 @@ final class HostPathInvariant implements InvariantChecker.Invariant {
     boolean wasThere = task.node().equals(taskNodes.put(task.id(), task.node()));
     for (String path : SimHostPaths.written(task.template().spec()).toList()) {
       assigned.computeIfAbsent(path, _ -> new HashSet<>()).add(task.node());
-      if (before.featureLevel() < FeatureLevel.PROJECT_STATE) {
-        continue;
-      }
       Writer writer = new Writer(service.name(), path);
       Set<NodeId> nodes = homes.getOrDefault(writer, Set.of());
       boolean restored =

@@ -56,7 +56,7 @@ record ProxyCommands(SimClient client) {
                 choose.random().oneIn(2)
                     ? "test"
                     : choose.of("bad.test", "late.test", "nat.test", "flaky.test", "test:81"))
-        + RouteOptionCommands.update(choose, state, site);
+        + RouteOptionCommands.update(choose, site);
   }
 
   static boolean handles(ScriptLine line) {

@@ -1,7 +1,6 @@
 package dev.swarm.cli.sim;
 
 import dev.swarm.core.model.Cause;
-import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
@@ -69,9 +68,7 @@ final class RescheduleInvariant implements InvariantChecker.Invariant {
         }
       }
     }
-    if (after.featureLevel() >= FeatureLevel.SAFE_FAILOVER) { // lower levels cannot store the hold
-      noteMassFailure(after);
-    }
+    noteMassFailure(after);
   }
 
   private void check(Snapshot before, Snapshot after, Task task, Instant since) {
@@ -114,9 +111,7 @@ final class RescheduleInvariant implements InvariantChecker.Invariant {
     if (!fenced && !replaced && !givesUp) {
       broken(task, waited, NO_REPLACEMENT);
     }
-    if (!fenced
-        && before.featureLevel() >= FeatureLevel.REVERSIBLE_FAILOVER
-        && onlyAStandInStarts(after, task)) {
+    if (!fenced && onlyAStandInStarts(after, task)) {
       broken(task, waited, "before its stand-in runs");
     }
   }

@@ -1,8 +1,6 @@
 package dev.swarm.cli.sim;
 
-import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.spec.RouteOption;
-import dev.swarm.core.store.Snapshot;
 
 /** Generates the commands that set a site's route options. */
 final class RouteOptionCommands {
@@ -12,8 +10,8 @@ final class RouteOptionCommands {
   private RouteOptionCommands() {}
 
   /** Returns the commands that follow the creation of {@code site}, or none. */
-  static String update(Choices choose, Snapshot state, String site) {
-    if (state.featureLevel() < FeatureLevel.PROJECT_STATE || choose.random().percent(50)) {
+  static String update(Choices choose, String site) {
+    if (choose.random().percent(50)) {
       return "";
     }
     if (choose.random().percent(30)) {

@@ -88,8 +88,8 @@ final class ScriptGenerator {
                     random.of(List.of(1, 2, 2, 3, 3, 3, 4, 5)),
                     random.of(List.of(0, 1, 2, 5))));
     if (features.contains(Feature.OLD_LEVEL)) {
-      line.append(" --feature-level=")
-          .append(FeatureLevel.FIRST + random.below(FeatureLevel.known() - FeatureLevel.FIRST));
+      int older = FeatureLevel.known() - FeatureLevel.MINIMUM;
+      line.append(" --feature-level=").append(FeatureLevel.MINIMUM + random.below(older));
     }
     if (features.contains(Feature.APPLICATIONS) && random.percent(40)) {
       line.append(" --version=0");

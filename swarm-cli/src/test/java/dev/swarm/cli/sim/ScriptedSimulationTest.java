@@ -212,7 +212,7 @@ class ScriptedSimulationTest {
   void requestsBesideTheRaiseOfTheFeatureLevelSucceed() {
     passes(
         """
-        cluster --feature-level=7 --slow-disks
+        cluster --feature-level=11 --slow-disks
         swarm service create --name=web web:0 serve
         swarm service create --name=api api:0 serve
         swarm service update --replicas=2 api &

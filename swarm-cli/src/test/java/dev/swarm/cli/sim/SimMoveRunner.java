@@ -1,7 +1,6 @@
 package dev.swarm.cli.sim;
 
 import dev.swarm.cli.sim.outcome.Container;
-import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.VolumeOperation;
 import dev.swarm.core.move.MoveSteps;
@@ -133,10 +132,7 @@ final class SimMoveRunner implements CommitListener {
       Snapshot state = process.control().snapshot();
       for (String name : move.volumes()) {
         VolumeMark mark = source.marks().marks().get(name);
-        VolumeMark sent =
-            mark == null || state.featureLevel() < FeatureLevel.VOLUME_MARKS
-                ? null
-                : VolumeMarks.sent(mark, state.index());
+        VolumeMark sent = mark == null ? null : VolumeMarks.sent(mark, state.index());
         source.setVolume(name, source.data().get(name), sent == null ? mark : sent);
         destination.setVolume(
             name, staged.get(name), sent == null ? null : VolumeMarks.received(sent));

@@ -2,7 +2,6 @@ package dev.swarm.cli.sim;
 
 import dev.swarm.core.backup.PathConflicts;
 import dev.swarm.core.control.Refuse;
-import dev.swarm.core.control.volume.VolumeChanges;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.move.VolumeControl;
 import dev.swarm.core.move.VolumeReport;
@@ -173,12 +172,7 @@ final class SimVolumesService extends VolumesGrpc.VolumesImplBase {
   }
 
   private <D, R> void submit(Decision<D> decision, Function<D, R> reply, StreamObserver<R> out) {
-    Decision<D> checked =
-        (draft, context) ->
-            VolumeChanges.refusalOfLevel(draft)
-                .map(Verdict::<D>reject)
-                .orElseGet(() -> decision.decide(draft, context));
-    Replies.answer(requests.submit(checked).thenApply(reply), out);
+    Replies.answer(requests.submit(decision).thenApply(reply), out);
   }
 
   private NodeId node(String name) {

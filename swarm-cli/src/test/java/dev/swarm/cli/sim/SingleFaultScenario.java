@@ -1,7 +1,6 @@
 package dev.swarm.cli.sim;
 
 import dev.swarm.cli.sim.outcome.WrittenData;
-import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
@@ -58,14 +57,7 @@ final class SingleFaultScenario {
         stopped.removeIf(id -> mayMoveWithin(id, 5));
         starve();
       }
-      case MASS_PARTITION -> {
-        // An older level cannot undo a failover, and the oldest ones cannot store the hold.
-        int level = simulation.invariants().newest().featureLevel();
-        if (level < FeatureLevel.REVERSIBLE_FAILOVER) {
-          stopped.removeIf(id -> mayMoveWithin(id, level < FeatureLevel.SAFE_FAILOVER ? 30 : 5));
-        }
-        partitionMany();
-      }
+      case MASS_PARTITION -> partitionMany();
       case POWER_LOSS -> {
         losePower();
         return;
@@ -206,13 +198,6 @@ final class SingleFaultScenario {
     boolean alone =
         !ConvergenceChecker.sharesVolume(now, service, task, node)
             && Mounts.localVolumes(task.template().spec()).noneMatch(Mount::getReadonly);
-    // Below feature level 7, the swarm has no setting that shortens the default for volumes.
-    if (now.featureLevel() < FeatureLevel.VOLUMES
-        && Mounts.Kind.of(task.template().spec()).isLocal()
-        && !service.spec().getAnnotations().containsLabels(Mounts.DELAY_LABEL)
-        && waited.toMinutes() < 5) {
-      return false;
-    }
     return alone
         && !waitsForOperator(now, service, task, node)
         && wanted.size() == 1

@@ -3,7 +3,6 @@ package dev.swarm.cli.sim;
 import dev.swarm.cli.sim.outcome.Assignment;
 import dev.swarm.cli.sim.outcome.Container;
 import dev.swarm.core.control.task.TaskControl;
-import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
@@ -84,9 +83,7 @@ final class VolumeAffinityInvariant implements InvariantChecker.Invariant {
   }
 
   void started(docker.swarmkit.v1.Task task, SimWorkerHost host) {
-    if (simulation.invariants().newest().featureLevel() >= FeatureLevel.VOLUMES) {
-      started.put(new TaskId(task.getId()), host.nodeId());
-    }
+    started.put(new TaskId(task.getId()), host.nodeId());
   }
 
   /** Notes a request that may give up a copy, choose another one, or dismiss a warning. */

@@ -7,7 +7,6 @@ import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.network.DataPathRule;
-import dev.swarm.core.network.EncryptionSupport;
 import dev.swarm.core.plan.Controller;
 import dev.swarm.core.plan.Key;
 import dev.swarm.core.plan.Plan;
@@ -58,7 +57,6 @@ public final class AttachmentController implements Controller<AttachmentsKey> {
       }
     }
     if (delta.networks().stream().anyMatch(AttachmentController::concernsAllNodes)
-        || EncryptionSupport.isExtendedBy(delta)
         || DataPathRule.isChangedBy(delta)) {
       now.nodes().stream()
           .sorted(Comparator.comparing(Node::id))

@@ -126,7 +126,7 @@ public final class NodeAttachments {
   private static Set<String> wanted(Snapshot snapshot, Node node) {
     Set<String> wanted = new TreeSet<>();
     TaskNetworks.ingress(snapshot)
-        .filter(ingress -> !ingress.isEncrypted() || EncryptionSupport.of(snapshot).includes(node))
+        .filter(ingress -> !ingress.isEncrypted() || EncryptionSupport.includes(node))
         .filter(ingress -> DataPathRule.of(snapshot).mayAttach(node))
         .map(Network::id)
         .ifPresent(wanted::add);

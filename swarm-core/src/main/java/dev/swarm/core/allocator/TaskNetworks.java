@@ -1,6 +1,5 @@
 package dev.swarm.core.allocator;
 
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Attachment;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Node;
@@ -34,7 +33,7 @@ public final class TaskNetworks {
           Optional.empty(),
           Optional.empty(),
           Optional.empty(),
-          Optional.empty(),
+          false,
           Optional.empty(),
           Set.of(),
           Set.of());
@@ -43,7 +42,7 @@ public final class TaskNetworks {
   private final Optional<Network> ingress;
   private final Optional<AddressBook> addressBook;
   private final Optional<NetworkReach> reach;
-  private final Optional<EncryptionSupport> encryption;
+  private final boolean encrypted;
   private final Optional<DataPathRule> dataPath;
   private final List<String> driversNeeded;
   private final Set<NodeId> heldBack;
@@ -64,7 +63,7 @@ public final class TaskNetworks {
       Optional<Network> ingress,
       Optional<AddressBook> addressBook,
       Optional<NetworkReach> reach,
-      Optional<EncryptionSupport> encryption,
+      boolean encrypted,
       Optional<DataPathRule> dataPath,
       Set<NodeId> heldBack,
       Set<NodeId> heldByName) {
@@ -72,7 +71,7 @@ public final class TaskNetworks {
     this.ingress = ingress;
     this.addressBook = addressBook;
     this.reach = reach;
-    this.encryption = encryption;
+    this.encrypted = encrypted;
     this.dataPath = dataPath;
     this.heldBack = heldBack;
     this.heldByName = heldByName;
@@ -104,7 +103,7 @@ public final class TaskNetworks {
         ingress,
         Optional.of(addressBook),
         spanning.isEmpty() ? Optional.empty() : Optional.of(NetworkReach.of(snapshot, spanning)),
-        encrypted ? Optional.of(EncryptionSupport.of(snapshot)) : Optional.empty(),
+        encrypted,
         spanning.isEmpty() && ingress.isEmpty()
             ? Optional.empty()
             : Optional.of(DataPathRule.of(snapshot)),
@@ -150,8 +149,7 @@ public final class TaskNetworks {
         && snapshot
             .nodes()
             .find(task.node())
-            .filter(
-                node -> node.description().getFeatureLevel() >= ClusterFeature.PROXY_DRAINS.level())
+            .filter(Node::runsSupportedDaemon)
             .isPresent();
   }
 
@@ -241,13 +239,8 @@ public final class TaskNetworks {
     return reach;
   }
 
-  /** Returns which nodes support the task's encrypted networks; empty if it has no such network. */
-  public Optional<EncryptionSupport> encryption() {
-    return encryption;
-  }
-
   public boolean canBeEncryptedOn(Node node) {
-    return encryption.isEmpty() || encryption.get().includes(node);
+    return !encrypted || EncryptionSupport.includes(node);
   }
 
   /** Returns the swarm's rule for overlay traffic; empty if the task has none, not even ingress. */

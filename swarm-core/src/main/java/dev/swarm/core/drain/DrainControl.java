@@ -14,7 +14,6 @@ import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Change;
-import dev.swarm.core.store.NodeNames;
 import dev.swarm.core.store.OrchestrationPause;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.DrainNodeRequest;
@@ -60,14 +59,6 @@ public final class DrainControl {
     if (!snapshot.nodes().contains(new NodeId(request.getNodeId()))) {
       return Optional.of(Refuse.notFound("node", request.getNodeId()));
     }
-    if (!snapshot.has(ClusterFeature.TASK_MOVES)) {
-      return Optional.of(
-          Refuse.precondition(
-              "%s, or use 'swarm node update --availability drain %s'"
-                  .formatted(
-                      ClusterFeature.TASK_MOVES.refusal("drain gracefully"),
-                      NodeNames.argument(snapshot, new NodeId(request.getNodeId())))));
-    }
     return OrchestrationPause.of(snapshot)
         .map(pause -> Refuse.precondition(pause.refusal("drain a node")))
         .or(() ->
@@ -80,7 +71,6 @@ public final class DrainControl {
   public static DrainNodeRequest completed(Snapshot snapshot, DrainNodeRequest request) {
     boolean moves =
         !DrainRisks.acceptsVolumes(request)
-            && snapshot.has(ClusterFeature.VOLUME_MARKS)
             && new VolumeDrain(snapshot, new NodeId(request.getNodeId())).isRequired();
     return moves ? request.toBuilder().setMoveVolumes(true).build() : request;
   }

@@ -62,11 +62,9 @@ public record VolumeControl(String name, NodeId node) {
       }
       VolumeGroup group = new VolumeGroup(draft, List.of(name), node);
       Optional<Rejection> refusal =
-          VolumeChanges.refusalOfLevel(draft)
-              .or(() ->
-                  busy(draft, group.volumes(), node, destination)
-                      .or(() -> group.obstacle(destination))
-                      .map(why -> refusal(draft, "move", why)));
+          busy(draft, group.volumes(), node, destination)
+              .or(() -> group.obstacle(destination))
+              .map(why -> refusal(draft, "move", why));
       if (refusal.isPresent()) {
         return Verdict.reject(refusal.get());
       }

@@ -1,7 +1,6 @@
 package dev.swarm.core.move;
 
 import dev.swarm.core.control.Refuse;
-import dev.swarm.core.control.volume.VolumeChanges;
 import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Drain;
@@ -35,11 +34,9 @@ import java.util.stream.Stream;
 public record VolumeDrain(Snapshot snapshot, NodeId node) {
   /** Returns why no drain of the node can move volumes. */
   public Optional<Rejection> refusal() {
-    return VolumeChanges.refusalOfLevel(snapshot)
-        .or(() ->
-            MoveObstacles.ofNode(snapshot, node)
-                .filter(_ -> !evicted().isEmpty())
-                .map(why -> Refuse.precondition("cannot move volumes: " + why)));
+    return MoveObstacles.ofNode(snapshot, node)
+        .filter(_ -> !evicted().isEmpty())
+        .map(why -> Refuse.precondition("cannot move volumes: " + why));
   }
 
   /** Returns the volumes that have data of an existing service which the drain evicts. */

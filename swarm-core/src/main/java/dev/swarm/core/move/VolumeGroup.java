@@ -4,7 +4,6 @@ import dev.swarm.core.allocator.AddressBook;
 import dev.swarm.core.allocator.TaskNetworks;
 import dev.swarm.core.control.volume.VolumeChanges;
 import dev.swarm.core.csi.internal.ClusterVolumePlacement;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.ClusterVolume;
 import dev.swarm.core.model.Node;
@@ -171,9 +170,7 @@ public final class VolumeGroup {
   }
 
   public static boolean canRestore(Node node) {
-    return node.runsDaemon()
-        && node.description().getFeatureLevel() >= ClusterFeature.BACKUPS.level()
-        && !node.lacksItsEngine();
+    return node.runsDaemon() && node.runsSupportedDaemon() && !node.lacksItsEngine();
   }
 
   /** Returns another node for the volumes: one that can run their tasks, or else any active one. */

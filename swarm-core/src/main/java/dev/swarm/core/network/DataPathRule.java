@@ -58,7 +58,7 @@ public final class DataPathRule {
   /** An engine outage also hides that a node can encrypt, and must not cut off its containers. */
   public boolean isIsolated(Node node) {
     return switch (setting) {
-      case ON -> node.carriesOverlays() && !EncryptionSupport.CAPABLE_NODES.includes(node);
+      case ON -> node.carriesOverlays() && !EncryptionSupport.includes(node);
       case PRIVATE_ONLY -> AddressScope.isPublic(node.dataPathAddress()) && usesOverlays(node);
       case OFF -> false;
     };

@@ -1,6 +1,5 @@
 package dev.swarm.core.orchestrator;
 
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Service;
@@ -34,8 +33,7 @@ final class EmbeddedSlots {
       Snapshot snapshot, Service service, int wanted, Instant now, Plan.Builder plan) {
     ServiceTasks tasks = snapshot.tasksOf(service.id());
     List<Slot> slots = tasks.slots().keys().stream().sorted().toList();
-    int shards =
-        !snapshot.has(ClusterFeature.DECLARATIONS) ? 0 : EmbeddedService.shards(service.spec());
+    int shards = EmbeddedService.shards(service.spec());
     List<Task> stale =
         slots.stream()
             .flatMap(slot -> snapshot.tasksIn(service.id(), slot).stream())

@@ -1,6 +1,5 @@
 package dev.swarm.core.orchestrator;
 
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Service;
@@ -40,11 +39,6 @@ final class Failover {
     this.service = service;
     this.now = now;
     this.plan = plan;
-  }
-
-  /** An older leader would let both tasks run permanently after the node's return. */
-  static boolean isReversible(Snapshot snapshot) {
-    return snapshot.has(ClusterFeature.REVERSIBLE_FAILOVER);
   }
 
   /**
@@ -89,7 +83,7 @@ final class Failover {
       return;
     }
     // A held task starts only after the original is marked for shutdown.
-    if (ReplacementPolicy.canTakeOver(next) || next.isHeld() || !isReversible(snapshot)) {
+    if (ReplacementPolicy.canTakeOver(next) || next.isHeld()) {
       stop(original, why);
     } else if (!service.template().isCurrent(next)) {
       // The update skips this slot, and the outdated task may never become healthy.

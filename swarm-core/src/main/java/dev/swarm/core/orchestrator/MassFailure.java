@@ -1,6 +1,5 @@
 package dev.swarm.core.orchestrator;
 
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.store.MassDown;
 import dev.swarm.core.store.Snapshot;
@@ -57,10 +56,7 @@ public final class MassFailure {
     boolean missing =
         status.holdUntil().isBefore(until)
             && status.holdUntil().isBefore(status.since().plus(GRACE));
-    return missing
-            && now.isBefore(until)
-            && failedTogether(snapshot, node)
-            && snapshot.has(ClusterFeature.SAFE_FAILOVER)
+    return missing && now.isBefore(until) && failedTogether(snapshot, node)
         ? Optional.of(node.withStatus(status.withHoldUntil(until)))
         : Optional.empty();
   }

@@ -127,22 +127,19 @@ final class Rescheduler {
     Command.Create create =
         SlotReconciler.replacement(
             snapshot, version, task, NodeId.NONE, shutdowns.getLast().cause(), now);
-    if (Failover.isReversible(snapshot)) {
-      Optional<Task> ended = endedStandIn(version, task);
-      if (ended.isPresent()) {
-        if (!isRetryDue(version, ended.get(), shutdowns)) {
-          return Optional.empty();
-        }
-        Attempt retry =
-            Attempt.after(true, RestartDelay.failuresAfter(ended.get(), now), create.cause());
-        create =
-            new Command.Create(service.id(), slot, NodeId.NONE, create.desired(), retry, false);
+    Optional<Task> ended = endedStandIn(version, task);
+    if (ended.isPresent()) {
+      if (!isRetryDue(version, ended.get(), shutdowns)) {
+        return Optional.empty();
       }
-      Task original = UpdateRules.serving(runnable);
-      // A held task has not started, so it has nothing to keep.
-      if (!original.isHeld()) {
-        shutdowns.remove(runnable.indexOf(original));
-      }
+      Attempt retry =
+          Attempt.after(true, RestartDelay.failuresAfter(ended.get(), now), create.cause());
+      create = new Command.Create(service.id(), slot, NodeId.NONE, create.desired(), retry, false);
+    }
+    Task original = UpdateRules.serving(runnable);
+    // A held task has not started, so it has nothing to keep.
+    if (!original.isHeld()) {
+      shutdowns.remove(runnable.indexOf(original));
     }
     moves.put(task.id(), new Move(shutdowns, create));
     return Optional.of(

@@ -75,7 +75,7 @@ public final class ScheduleController implements Controller<ScheduleKey> {
         wake.accept(new ScheduleKey(changed.latest().id()));
       }
     }
-    // A higher feature level lets the jobs store their zones' offsets.
+    // The cluster object has the generation, which a job compares to detect a restore.
     if (delta.massReceded() || !delta.clusters().isEmpty()) {
       all(now).forEach(wake);
     }

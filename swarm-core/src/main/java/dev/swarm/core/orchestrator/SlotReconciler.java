@@ -26,7 +26,6 @@ import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoppingTasks;
 import dev.swarm.core.store.TaskLimit;
 import dev.swarm.core.store.UpdateRules;
-import dev.swarm.core.store.VolumeNodes;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -339,8 +338,6 @@ public final class SlotReconciler {
     long surplus = limit < 0 ? 0 : tasks.size() - Math.max(limit, 0);
     Optional<Task> evidence = newestUpdateFailure(service, tasks);
     Optional<Task> word = decidingTask(service, tasks);
-    Optional<Task> volume =
-        surplus > 0 ? VolumeNodes.onlyEvidence(snapshot, serviceId, slot) : Optional.empty();
     // The newest task is kept regardless of the limit: it records whether the slot is finished.
     for (Task task : tasks.subList(0, Math.max(0, tasks.size() - 1))) {
       if (surplus <= 0) {
@@ -348,7 +345,6 @@ public final class SlotReconciler {
       }
       if (evidence.filter(kept -> kept == task).isPresent()
           || word.filter(kept -> kept == task).isPresent()
-          || volume.filter(kept -> kept == task).isPresent()
           || AccessLogHistory.keeps(task, tasks)
           || StoppingTasks.failedToStop(task, tasks.getLast())) {
         continue;

@@ -20,10 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/**
- * Requests {@linkplain Move moves} and reports their progress. Requests need {@link
- * dev.swarm.core.model.FeatureLevel#TASK_MOVES}.
- */
+/** Requests {@linkplain Move moves} and reports their progress. */
 public final class TaskMoves {
   private TaskMoves() {}
 

@@ -5,11 +5,9 @@ import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.TaskPhrase;
-import dev.swarm.core.spec.ImagePlatforms;
 import dev.swarm.core.spec.TaskPolicy;
 import dev.swarm.core.store.NodeTasks;
 import dev.swarm.core.store.Snapshot;
-import docker.swarmkit.v1.Platform;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -91,14 +89,6 @@ public final class Filters {
         .filter(filter -> !filter.selects(node, policy))
         .map(filter -> filter.unmet(node, policy))
         .findFirst();
-  }
-
-  /**
-   * @deprecated use {@link ImagePlatforms#allow}
-   */
-  @Deprecated
-  public static boolean matchesPlatform(Platform node, Platform wanted) {
-    return ImagePlatforms.allow(List.of(wanted), node);
   }
 
   /** Whether one of {@code nodes} could take a task of the service, ignoring its networks. */

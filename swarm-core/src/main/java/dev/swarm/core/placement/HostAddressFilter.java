@@ -1,6 +1,5 @@
 package dev.swarm.core.placement;
 
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Node;
 
 /**
@@ -15,7 +14,7 @@ final class HostAddressFilter implements Filter.OfNode {
 
   @Override
   public boolean admits(Node node, Needs needs) {
-    return node.description().getFeatureLevel() >= ClusterFeature.HOST_ADDRESSES.level();
+    return node.runsSupportedDaemon();
   }
 
   @Override

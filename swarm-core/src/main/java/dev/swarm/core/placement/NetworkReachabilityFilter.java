@@ -13,6 +13,10 @@ import java.util.stream.Stream;
  * networks, and can encrypt it if a network or the swarm requires that.
  */
 final class NetworkReachabilityFilter implements Filter.OfNode {
+  private static final String CANNOT_ENCRYPT =
+      "the task needs an encrypted network, but %d node%s cannot encrypt traffic: run"
+          + " 'swarm doctor' on each for the reason";
+
   @Override
   public boolean concerns(Needs needs) {
     return needs.networks().dataPath().isPresent();
@@ -35,12 +39,9 @@ final class NetworkReachabilityFilter implements Filter.OfNode {
   public String explain(int nodes, Supplier<Stream<Node>> which, Needs needs) {
     TaskNetworks networks = needs.networks();
     StringJoiner reasons = new StringJoiner("; ");
-    long incapable =
-        networks.encryption().isEmpty()
-            ? 0
-            : which.get().filter(node -> !networks.canBeEncryptedOn(node)).count();
+    long incapable = which.get().filter(node -> !networks.canBeEncryptedOn(node)).count();
     if (incapable > 0) {
-      reasons.add(format(networks.encryption().orElseThrow().refusal(), incapable));
+      reasons.add(format(CANNOT_ENCRYPT, incapable));
     }
     long isolated =
         which.get().filter(networks::canBeEncryptedOn).filter(networks::isIsolatedOn).count();

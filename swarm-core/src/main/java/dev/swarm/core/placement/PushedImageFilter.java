@@ -1,6 +1,5 @@
 package dev.swarm.core.placement;
 
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.spec.TaskPolicy;
 
@@ -13,7 +12,7 @@ final class PushedImageFilter implements Filter.OfNode {
 
   @Override
   public boolean admits(Node node, Needs needs) {
-    return node.description().getFeatureLevel() >= ClusterFeature.PUSHED_IMAGES.level();
+    return node.runsSupportedDaemon();
   }
 
   @Override

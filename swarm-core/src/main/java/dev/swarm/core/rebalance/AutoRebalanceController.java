@@ -130,7 +130,7 @@ public final class AutoRebalanceController implements Controller<RebalanceKey> {
       Snapshot snapshot, Service service, Duration delay, Instant now) {
     ReplicaLayout layout = ReplicaLayout.of(snapshot, service);
     if (layout.unsettled().isPresent()
-        || MoveRequests.unsupported(snapshot, "rebalance").isPresent()) {
+        || MoveRequests.refusal(snapshot, "rebalance").isPresent()) {
       return List.of();
     }
     Map<NodeId, Instant> failures = recentFailures(snapshot, service, now);

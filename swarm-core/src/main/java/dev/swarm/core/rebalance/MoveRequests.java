@@ -1,7 +1,6 @@
 package dev.swarm.core.rebalance;
 
 import dev.swarm.core.control.Refuse;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.FailureMessages;
 import dev.swarm.core.model.Move;
 import dev.swarm.core.model.NodeId;
@@ -34,10 +33,7 @@ public final class MoveRequests {
   private MoveRequests() {}
 
   /** Returns why the cluster cannot move tasks now, if it cannot. */
-  static Optional<Rejection> unsupported(Snapshot snapshot, String operation) {
-    if (!snapshot.has(ClusterFeature.TASK_MOVES)) {
-      return Optional.of(Refuse.precondition(ClusterFeature.TASK_MOVES.refusal(operation)));
-    }
+  static Optional<Rejection> refusal(Snapshot snapshot, String operation) {
     return OrchestrationPause.of(snapshot)
         .map(pause -> Refuse.precondition(pause.refusal(operation)));
   }

@@ -72,7 +72,7 @@ public final class Rebalancer {
   }
 
   private static Optional<Rejection> refusal(Snapshot snapshot) {
-    return MoveRequests.unsupported(snapshot, "rebalance");
+    return MoveRequests.refusal(snapshot, "rebalance");
   }
 
   private static Optional<Rejection> refusal(Snapshot snapshot, String id) {

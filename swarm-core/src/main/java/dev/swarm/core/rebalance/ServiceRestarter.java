@@ -43,13 +43,13 @@ public final class ServiceRestarter {
           request.hasCreatedUntil() ? Durations.toJava(request.getCreatedUntil()) : Instant.MAX;
       if (request.getExited() && !service.mode().isJob()) {
         return Refuse.unless(
-                MoveRequests.unsupported(draft, "start service " + service.name()),
+                MoveRequests.refusal(draft, "start service " + service.name()),
                 () -> startExited(service, node, until))
             .decide(draft, context);
       }
       List<Task> tasks = liveTasks(draft, service, node);
       Optional<Rejection> refused =
-          MoveRequests.unsupported(draft, "restart service " + service.name())
+          MoveRequests.refusal(draft, "restart service " + service.name())
               .or(() ->
                   obstacle(draft, service, node, tasks)
                       .map(why ->

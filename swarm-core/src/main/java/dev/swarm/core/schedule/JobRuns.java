@@ -1,10 +1,8 @@
 package dev.swarm.core.schedule;
 
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.Schedule;
-import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.core.store.Generations;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.JobRun;
@@ -31,11 +29,9 @@ public final class JobRuns {
         && service.spec().getAnnotations().containsLabels(Schedule.LABEL);
   }
 
-  /** Whether an update to {@code spec} runs a job. A lower feature level ignores a schedule. */
+  /** Whether an update to {@code spec} runs a job. */
   public static boolean runsOnChange(Snapshot snapshot, ServiceSpec spec) {
-    return !snapshot.has(ClusterFeature.SCHEDULES)
-        ? ServiceMode.parse(spec).isJob()
-        : Schedule.runsOnChange(spec);
+    return Schedule.runsOnChange(spec);
   }
 
   /** Returns the run that is pending or running. */

@@ -1,6 +1,5 @@
 package dev.swarm.core.schedule;
 
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.Schedule;
@@ -66,8 +65,7 @@ public final class RunEditor {
 
   /** Stores the leader's offsets for the schedule's zone, unless the job has newer ones. */
   public void offerOffsets(Schedule schedule, ZoneOffsets known) {
-    if (snapshot.has(ClusterFeature.ZONE_OFFSETS)
-        && ZoneTables.replaces(known, status.getZoneOffsets(), now)) {
+    if (ZoneTables.replaces(known, status.getZoneOffsets(), now)) {
       ScheduledTimes.changeOffsets(schedule, status, known);
     }
   }
@@ -159,9 +157,7 @@ public final class RunEditor {
 
   /** Ends the active run, if there is one. */
   public void end(State state, String message) {
-    if (snapshot.has(ClusterFeature.RUN_RETRIES)) {
-      editActive(run -> run.mergeFrom(RunAttempts.addTo(run.build(), snapshot, service)));
-    }
+    editActive(run -> run.mergeFrom(RunAttempts.addTo(run.build(), snapshot, service)));
     editActive(run -> run.setState(state).setMessage(message).setEndedAt(Durations.toWire(now)));
   }
 

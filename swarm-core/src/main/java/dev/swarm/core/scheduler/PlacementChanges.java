@@ -7,7 +7,6 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.network.DataPathRule;
-import dev.swarm.core.network.EncryptionSupport;
 import dev.swarm.core.placement.Filters;
 import dev.swarm.core.placement.PlacementRuleChanges;
 import dev.swarm.core.route.internal.RouteChanges;
@@ -79,7 +78,6 @@ public final class PlacementChanges {
     }
     boolean all =
         RouteChanges.anyIn(delta)
-            || EncryptionSupport.isExtendedBy(delta)
             || DataPathRule.isChangedBy(delta)
             || PlacementRuleChanges.affectsAllNodes(now, delta);
     if (!all && !volumesChanged && changedNodes.isEmpty()) {

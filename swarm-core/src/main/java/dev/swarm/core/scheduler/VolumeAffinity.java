@@ -721,8 +721,7 @@ final class VolumeAffinity {
     boolean takesAlong =
         !node.isDown()
             && volumesOn(task, node).stream().anyMatch(name -> rule.mustKeep(name, node.id()));
-    boolean movable =
-        node.isReady() && !node.lacksItsEngine() && snapshot.has(ClusterFeature.VOLUMES);
+    boolean movable = node.isReady() && !node.lacksItsEngine();
     String leave =
         snapshot.has(ClusterFeature.DATA_SAFETY)
             ? VolumeRemedy.leaveData(snapshot, service, node)

@@ -1,6 +1,5 @@
 package dev.swarm.core.scheduler;
 
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Drain;
 import dev.swarm.core.model.Node;
@@ -78,7 +77,6 @@ record VolumeTimeouts(Snapshot snapshot, Service service, VolumeRule rule, Insta
     boolean full =
         node.isReady()
             && !node.lacksItsEngine()
-            && snapshot.has(ClusterFeature.VOLUMES)
             && !homes.stream().allMatch(rule::isShared)
             && RescheduleDelay.configured(service.spec().getAnnotations()).isEmpty();
     if (node.isDown() ? reads && !others.isEmpty() : reads || full || !others.isEmpty()) {

@@ -2,7 +2,6 @@ package dev.swarm.core.update;
 
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.revision.StackMembers;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
@@ -79,9 +78,6 @@ public final class UpdateControl {
 
   private static Verdict<UpdateActionResponse> run(
       Snapshot draft, List<Service> services, Action action, Instant now) {
-    if (!draft.has(ClusterFeature.CANARIES)) {
-      return Verdict.reject(Refuse.precondition(ClusterFeature.CANARIES.refusal()));
-    }
     List<Change> changes = new ArrayList<>();
     UpdateActionResponse.Builder reply = UpdateActionResponse.newBuilder();
     try {

@@ -1,6 +1,5 @@
 package dev.swarm.core.volume;
 
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.BackupObject;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.NodeId;
@@ -132,7 +131,7 @@ public final class HeldPaths {
   public static List<Change> foundOn(Snapshot state, Service service, NodeId node) {
     List<HostPathMount> tied = HostPathMount.of(service.spec());
     return VolumeNodes.ofHostPaths(state, service.id(), new Slot.Replica(1)).stream()
-        .filter(home -> !home.equals(node) && state.has(ClusterFeature.HOST_PATHS))
+        .filter(home -> !home.equals(node))
         .flatMap(home ->
             HostData.mounts(service.spec().getTask())
                 .filter(mount -> mount.writes() && !isRecordedOn(state, mount.path(), node))

@@ -1,6 +1,5 @@
 package dev.swarm.core.volume;
 
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
@@ -54,7 +53,7 @@ public final class HostPathRule {
 
   private List<HostPathMount> mounts(TaskSpec task) {
     List<HostPathMount> all = HostPathMount.of(service.spec(), task);
-    return all.isEmpty() || !snapshot.has(ClusterFeature.HOST_PATHS)
+    return all.isEmpty()
         ? List.of()
         : all.stream().filter(mount -> !isSpecial(paths.get(mount.path()))).toList();
   }
@@ -94,8 +93,7 @@ public final class HostPathRule {
    */
   private Optional<Limit> machineLimit() {
     Annotations annotations = service.spec().getAnnotations();
-    if (!snapshot.has(ClusterFeature.CHECKOUTS)
-        || !annotations.containsLabels(ProjectLabels.ON_NODE)) {
+    if (!annotations.containsLabels(ProjectLabels.ON_NODE)) {
       return Optional.empty();
     }
     HostPathMount directory =

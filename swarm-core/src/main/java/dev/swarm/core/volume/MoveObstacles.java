@@ -21,11 +21,15 @@ public final class MoveObstacles {
     if (node == null || node.isDown()) {
       return Optional.of("node %s %s".formatted(name, node == null ? "was removed" : "is Down"));
     }
-    return node.runsDaemon()
+    if (!node.runsDaemon()) {
+      return Optional.of(
+          "node %s runs Docker Engine without the Swarm daemon, so it cannot transfer volumes"
+              .formatted(name));
+    }
+    return node.runsSupportedDaemon()
         ? Optional.empty()
         : Optional.of(
-            "node %s runs Docker Engine without the Swarm daemon, so it cannot transfer volumes"
-                .formatted(name));
+            "the daemon of node %s is too old to transfer volumes; upgrade it".formatted(name));
   }
 
   /** Returns why the copy cannot move to any node. */

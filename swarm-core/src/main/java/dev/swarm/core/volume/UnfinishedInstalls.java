@@ -1,6 +1,5 @@
 package dev.swarm.core.volume;
 
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.BackupObject;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Node;
@@ -81,8 +80,7 @@ public final class UnfinishedInstalls {
     VolumeRestore first = group.getFirst();
     Node node = state.nodes().get(new NodeId(first.getNodeId()));
     if (node == null
-        || Math.min(state.featureLevel(), node.description().getFeatureLevel())
-            < ClusterFeature.GROUP_RESTORES.level()
+        || !node.runsSupportedDaemon()
         || (group.size() == 1 && standsAlone(state, first.getName()))) {
       return group;
     }
@@ -103,9 +101,6 @@ public final class UnfinishedInstalls {
 
   /** Makes a node's records agree with its marks. */
   public static List<Change> reported(Snapshot state, NodeId node, VolumeInventory disk) {
-    if (!state.has(ClusterFeature.GROUP_RESTORES)) {
-      return List.of();
-    }
     Map<String, Long> attempts = new TreeMap<>();
     disk.getMarksMap()
         .forEach((name, mark) -> {

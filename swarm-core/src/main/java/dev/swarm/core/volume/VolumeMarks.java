@@ -1,6 +1,5 @@
 package dev.swarm.core.volume;
 
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.Task;
@@ -84,10 +83,7 @@ public final class VolumeMarks {
   public static List<VolumeClaim> claims(Snapshot snapshot, Task task) {
     List<Mount> mounts = VolumeNames.local(task.template());
     Node node = snapshot.nodes().get(task.node());
-    if (mounts.isEmpty()
-        || node == null
-        || !task.isRunnable()
-        || !snapshot.has(ClusterFeature.VOLUME_MARKS)) {
+    if (mounts.isEmpty() || node == null || !task.isRunnable()) {
       return List.of();
     }
     List<VolumeRule.Home> homes = new VolumeRule(snapshot).homes(task);

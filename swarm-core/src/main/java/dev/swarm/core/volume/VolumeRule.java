@@ -24,7 +24,6 @@ import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.SoleWriters;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.VolumeNames;
-import dev.swarm.core.store.VolumeNodes;
 import dev.swarm.core.store.VolumeUsers;
 import dev.swarm.core.store.internal.TableIndex;
 import docker.swarmkit.v1.Annotations;
@@ -256,14 +255,14 @@ public final class VolumeRule {
     return copy(home)
         .map(copy -> copy.departures().get(service.name()))
         .map(NodeVolume.Departure.WITHOUT_DATA::equals)
-        .orElseGet(() -> !needsConsent(service, home));
+        .orElseGet(() -> !needsConsent(home));
   }
 
   /**
    * Whether a task waits, if its constraints exclude the data's node and the operator has not
    * decided.
    */
-  public boolean needsConsent(Service service, Home home) {
+  public boolean needsConsent(Home home) {
     NodeVolume copy = copy(home).orElse(null);
     if (home.inherited() || isShared(home)) {
       return false;
@@ -271,13 +270,11 @@ public final class VolumeRule {
     if (copy == null) { // The first writer may have started before its node could report that.
       return snapshot.has(ClusterFeature.DATA_SAFETY);
     }
-    if (!copy.isLatest()) {
-      return false;
-    }
-    Node node = snapshot.nodes().find(home.node()).orElseThrow();
-    return snapshot.has(ClusterFeature.VOLUME_MARKS)
-        || Volumes.writers(snapshot, copy).stream()
-            .anyMatch(writer -> writer.lostOnlyItsName(service, node));
+    return copy.isLatest();
+  }
+
+  public boolean needsConsent(Service service, Home home) {
+    return needsConsent(home);
   }
 
   /** Whether a replica of the service mounts the volume. */
@@ -387,7 +384,7 @@ public final class VolumeRule {
     for (Mount mount : VolumeNames.local(task.template())) {
       String source = VolumeNames.of(mount, task.template(), task.slot(), null);
       // A service that constraints keep away from another's data has none to lose.
-      recorded(task, mount, source)
+      recorded(task, mount)
           .or(() -> joined(source).filter(home -> service == null || !isGivenUp(service, home)))
           .or(() -> starting(task, mount).map(node -> new Home(source, node, false)))
           .or(() ->
@@ -466,7 +463,7 @@ public final class VolumeRule {
     List<Home> homes = new ArrayList<>();
     for (Mount mount : VolumeNames.local(task.template())) {
       String source = VolumeNames.of(mount, task.template(), slot, null);
-      recorded(task, mount, source)
+      recorded(task, mount)
           .or(() -> joined(source))
           .or(() -> inherited(task, mount, source))
           .or(() ->
@@ -491,12 +488,9 @@ public final class VolumeRule {
         TaskStatus.of(TaskState.PENDING, snapshot.at(), ""));
   }
 
-  private Optional<Home> recorded(Task task, Mount mount, String source) {
-    return snapshot.has(ClusterFeature.VOLUMES)
-        ? writer(snapshot, task, mount).map(found -> new Home(found.volume(), found.node(), false))
-        : VolumeNodes.of(snapshot, task.serviceId(), task.slot())
-            .filter(id -> !mount.getReadonly())
-            .map(node -> new Home(source, node, false));
+  private Optional<Home> recorded(Task task, Mount mount) {
+    return writer(snapshot, task, mount)
+        .map(found -> new Home(found.volume(), found.node(), false));
   }
 
   private Optional<Home> joined(String name) {

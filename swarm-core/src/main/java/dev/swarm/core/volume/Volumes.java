@@ -26,10 +26,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/**
- * Looks up the recorded copies of named volumes. There are none below {@link
- * dev.swarm.core.model.FeatureLevel#VOLUMES}. A copy may be on a node that was removed.
- */
+/** Looks up the recorded copies of named volumes. A copy may be on a node that was removed. */
 public final class Volumes {
   private static final TableIndex<NodeVolume, Boolean> DEPARTING =
       TableIndex.where(copy -> copy.departures().containsValue(NodeVolume.Departure.WITH_DATA));

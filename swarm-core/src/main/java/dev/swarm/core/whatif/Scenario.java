@@ -1,9 +1,7 @@
 package dev.swarm.core.whatif;
 
 import dev.swarm.core.control.Refuse;
-import dev.swarm.core.control.node.NodeControl;
 import dev.swarm.core.control.node.NodeDecisions;
-import dev.swarm.core.control.node.Voters;
 import dev.swarm.core.deploy.DeployControl;
 import dev.swarm.core.drain.DrainControl;
 import dev.swarm.core.feature.internal.ClusterFeature;
@@ -20,10 +18,7 @@ import dev.swarm.v1.DrainNodeRequest;
 import dev.swarm.v1.RejectedObject;
 import dev.swarm.v1.StackPlan;
 import dev.swarm.v1.WhatIfRequest;
-import docker.swarmkit.v1.NodeSpec;
 import docker.swarmkit.v1.ServiceSpec;
-import docker.swarmkit.v1.UpdateNodeRequest;
-import docker.swarmkit.v1.Version;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -143,17 +138,8 @@ record Scenario(
   }
 
   private Decision<?> drain(Snapshot snapshot, Node node) {
-    if (snapshot.has(ClusterFeature.TASK_MOVES)) {
-      return DrainControl.start(
-          DrainControl.completed(snapshot, drain.toBuilder().setNodeId(node.id().value()).build()));
-    }
-    return NodeControl.update(
-        UpdateNodeRequest.newBuilder()
-            .setNodeId(node.id().value())
-            .setNodeVersion(Version.newBuilder().setIndex(node.meta().version()))
-            .setSpec(node.spec().toBuilder().setAvailability(NodeSpec.Availability.DRAIN))
-            .build(),
-        Voters.ALONE);
+    return DrainControl.start(
+        DrainControl.completed(snapshot, drain.toBuilder().setNodeId(node.id().value()).build()));
   }
 
   private static ServiceSpec scaled(Service service, long replicas) throws RejectedException {

@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.swarm.core.allocator.BootstrapKeyController.ClusterKey;
 import dev.swarm.core.model.Attachment;
 import dev.swarm.core.model.Cluster;
-import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Node;
@@ -264,25 +263,6 @@ class NetworkAllocationTest {
     clusterFixture.update(web, ServiceSpecFixtures.replicas(clusterFixture.service(web).spec(), 4));
     clusterFixture.settle();
     assertEquals(Set.of(capable, dockerEngine), nodes(web));
-  }
-
-  @Test
-  void encryptedNetworkReachesNonDockerNodesOnlyAfterAllManagersUpgrade() {
-    clusterFixture.cluster(FeatureLevel.INVITATIONS, 5);
-    NodeId capable = encrypting("capable");
-    NodeId idle = encrypting("idle");
-    clusterFixture.availability(idle, Availability.PAUSE);
-    Network ingress = encrypted(NetworkPlan.ingress());
-    ServiceId web = clusterFixture.service(on(encrypted(named("secret", "")), 2));
-    clusterFixture.settle();
-    String reason = waiting(web).getFirst().status().err();
-    assertTrue(reason.contains("until all managers are upgraded to feature level 6"), reason);
-    assertEquals(Set.of(), networksOf(idle));
-
-    clusterFixture.cluster(FeatureLevel.known(), 5);
-    clusterFixture.settle();
-    assertEquals(Set.of(capable), nodes(web));
-    assertEquals(Set.of(ingress.id()), networksOf(idle));
   }
 
   @Test

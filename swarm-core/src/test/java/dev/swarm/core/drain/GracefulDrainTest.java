@@ -20,7 +20,6 @@ import dev.swarm.core.control.node.NodeControl;
 import dev.swarm.core.control.node.Voters;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Drain;
-import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
@@ -140,20 +139,6 @@ class GracefulDrainTest {
     assertEquals(List.of(b, b), nodesOf(plain));
     assertEquals(List.of(b), nodesOf(fenced));
     assertEquals(List.of(b), nodesOf(agent));
-  }
-
-  @Test
-  void belowFeatureLevelSixOnlyTheImmediateDrainExists() {
-    cluster.cluster(FeatureLevel.INVITATIONS, 5);
-    ServiceId web = cluster.running(startFirst(replicated("web", 1)));
-    cluster.node("b");
-
-    String refusal =
-        DrainControl.check(cluster.snapshot(), request().build()).orElseThrow().message();
-    setAvailability(Availability.DRAIN);
-
-    assertTrue(refusal.contains("requires feature level 6"), refusal);
-    assertEquals(List.of(b), nodesOf(web));
   }
 
   @Test

@@ -26,6 +26,7 @@ import dev.swarm.core.model.VolumeOperation.Phase;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.stage.ClusterFixture;
+import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.volume.Volumes;
 import dev.swarm.v1.DrainNodeRequest;
@@ -270,11 +271,18 @@ class VolumeMoveTest {
   }
 
   @Test
-  void moveIsRefusedForAGlobalServiceAndBelowTheFeatureLevel() {
+  void moveIsRefusedForAGlobalService() {
     cluster.running(volume(global("agent"), "spool"));
     assertRefused(new VolumeControl("spool", source).move(target), "global service agent");
-    cluster.cluster(FeatureLevel.VOLUMES - 1, 5);
-    assertRefused(data.move(target), "feature level");
+  }
+
+  @Test
+  void moveIsRefusedToANodeWithAnOlderDaemon() {
+    Node node = cluster.node(target);
+    var older = node.description().toBuilder().setFeatureLevel(FeatureLevel.MINIMUM - 1);
+    cluster.apply(new Change.PutNode(node.withDescription(older.build())));
+
+    assertRefused(data.move(target), "too old to transfer volumes");
   }
 
   @Test

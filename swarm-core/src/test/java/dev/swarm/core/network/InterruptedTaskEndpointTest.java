@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.control.node.NodeDecisions;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Task;
@@ -34,7 +35,9 @@ class InterruptedTaskEndpointTest {
 
     cluster.accept(
         NodeDecisions.register(
-            node, docker.toBuilder().clearEngine().setFeatureLevel(7).build(), "192.0.2.1"));
+            node, 
+            docker.toBuilder().clearEngine().setFeatureLevel(FeatureLevel.MINIMUM).build(),
+            "192.0.2.1"));
     cluster.report(task.id(), TaskState.STARTING);
     assertFalse(serves(network, task));
     assertFalse(NetworkStateExtractor.hasSameNetworkState(task, cluster.task(task.id())));

@@ -122,15 +122,6 @@ class FailoverTest {
   }
 
   @Test
-  void originalIsShutDownImmediatelyWhileAnOlderManagerMayLead() {
-    cluster.cluster(FeatureLevel.REVERSIBLE_FAILOVER - 1, 5);
-    start(WEB);
-    state(DOWN);
-    assertFalse(cluster.task(original).isRunnable());
-    assertRunnable(newest());
-  }
-
-  @Test
   void standInStaysIfTheNodeReturnsFromAReboot() {
     register("first boot");
     start(WEB);
@@ -175,7 +166,7 @@ class FailoverTest {
 
   @Test
   void restoreKeepsTheStandInUntilTheNodeReturns() {
-    cluster.cluster(FeatureLevel.REVERSIBLE_FAILOVER, 5);
+    cluster.cluster(FeatureLevel.MINIMUM, 5);
     start(WEB);
     TaskId standIn = outage(WAIT);
     cluster.restore(cluster.snapshot(), new NodeId("new"));

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.control.node.NodeDecisions;
 import dev.swarm.core.model.Cause;
-import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
@@ -123,15 +122,5 @@ class MassFailureTest {
     Stream.of("d", "e", "f").forEach(clusterFixture::node);
     down(a, Map.of(b, APART));
     assertFalse(nodesInUse().contains(a));
-  }
-
-  @Test
-  void massFailureStoresNoReschedulingDeadlineUntilTheClusterIsUpgraded() {
-    clusterFixture.cluster(FeatureLevel.INVITATIONS, 5);
-    clusterFixture.accept(NodeDecisions.down(List.of(a), "heartbeat failure", Map.of(b, APART)));
-    down(b, Map.of());
-    assertEquals(before, clusterFixture.tasks());
-    assertEquals(Instant.EPOCH, clusterFixture.node(a).status().holdUntil());
-    assertEquals(Instant.EPOCH, clusterFixture.node(b).status().holdUntil());
   }
 }

@@ -1,8 +1,6 @@
 package dev.swarm.core.placement;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.control.service.ServiceControl;
 import dev.swarm.core.model.NodeId;
@@ -12,7 +10,6 @@ import dev.swarm.core.stage.ServiceSpecFixtures;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.template.TaskContext;
 import docker.swarmkit.v1.CreateServiceRequest;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -35,7 +32,6 @@ class InstanceTemplatesTest {
     "Attempt={{.Task.ID}}, false"
   })
   void taskWaitsForANodeThatRendersItsTemplates(String variable, boolean waits) {
-    cluster.cluster(8, 5);
     NodeId node = cluster.node("n1");
     ServiceId web = create(variable);
     assertEquals(waits, cluster.only(cluster.liveTasks(web)).node().isNone());
@@ -44,14 +40,5 @@ class InstanceTemplatesTest {
     cluster.apply(new Change.PutNode(cluster.node(node).withDescription(upgraded.build())));
     cluster.run();
     assertEquals(node, cluster.only(cluster.liveTasks(web)).node());
-  }
-
-  @Test
-  void templatesAreRejectedBelowFeatureLevel8() {
-    cluster.cluster(7, 5);
-    assertTrue(
-        assertThrows(AssertionError.class, () -> create("A={{.Task.RunID}}"))
-            .toString()
-            .contains("feature level 8"));
   }
 }

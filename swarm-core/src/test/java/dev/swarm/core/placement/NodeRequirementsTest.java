@@ -183,7 +183,7 @@ class NodeRequirementsTest {
     assertEquals(01777, sent.getMounts(0).getTmpfsOptions().getMode());
     assertTrue(sent.getPrivileges().getNoNewPrivileges());
 
-    describe(d -> d.setFeatureLevel(FeatureLevel.CONTAINER_OPTIONS));
+    describe(d -> d.setFeatureLevel(FeatureLevel.MINIMUM));
     assertSame(wire, ContainerOptionFallback.forNode(wire, cluster.node(node)));
   }
 }

@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.control.service.ServiceControl;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
@@ -43,7 +44,7 @@ class ReadOnlySocketTest {
   private final NodeId node = cluster.node("n1");
 
   ReadOnlySocketTest() {
-    cluster.cluster(7, 5);
+    cluster.cluster(FeatureLevel.MINIMUM, 5);
   }
 
   private static ServiceSpec containerLabel(ServiceSpec spec, String key, String value) {
@@ -99,10 +100,8 @@ class ReadOnlySocketTest {
 
   @ParameterizedTest
   @MethodSource("labelled")
-  void labelConflictsWithTheOptOutAndNeedsLevel7(ServiceSpec spec) {
+  void labelConflictsWithTheOptOut(ServiceSpec spec) {
     assertRejected(containerLabel(spec, "dev.swarm.task-socket", "False"), "conflicts with");
-    cluster.cluster(6, 5);
-    assertRejected(spec, "requires feature level 7");
   }
 
   @ParameterizedTest

@@ -163,8 +163,6 @@ class RebalancerTest {
     assertTrue(moves.rejection(moves.request(false, agent)).contains("replicated mode"));
     assertEquals(
         "service nope not found", moves.rejection(moves.request(true, new ServiceId("nope"))));
-    cluster.cluster(5, 5);
-    assertTrue(moves.rejection(moves.request(false)).contains("requires feature level 6"));
   }
 
   @Test

@@ -24,7 +24,6 @@ import dev.swarm.core.control.service.JobControl;
 import dev.swarm.core.control.service.ServiceControl;
 import dev.swarm.core.health.ServiceHealth;
 import dev.swarm.core.loop.Controllers;
-import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
@@ -41,6 +40,7 @@ import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.RescheduleDelay;
 import dev.swarm.core.spec.Schedule;
 import dev.swarm.core.stage.ClusterFixture;
+import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.JobRun;
 import dev.swarm.v1.JobRun.State;
@@ -374,14 +374,12 @@ class ScheduledJobsTest {
   }
 
   @Test
-  void scheduleNeedsAJobAndLevel7() {
+  void scheduleNeedsAJob() {
     assertTrue(
         rejection(creation(label(replicated("web", 1), Schedule.LABEL, "@daily")))
             .contains("only a job"));
     assertTrue(
         rejection(creation(label(PLAIN, Schedule.OVERLAP_LABEL, "skip"))).contains("no schedule"));
-    cluster.cluster(6, 5);
-    assertTrue(rejection(creation(HOURLY)).contains("feature level 7"));
     create(PLAIN);
     assertTrue(rejection(run("")).contains("not a scheduled job"));
   }
@@ -428,11 +426,12 @@ class ScheduledJobsTest {
   }
 
   @Test
-  void zoneOffsetsAreStoredFromTheirFeatureLevelOn() {
-    cluster.cluster(FeatureLevel.ZONE_OFFSETS - 1, 5);
+  void jobWithoutZoneOffsetsGetsThem() {
     createAtThreeInBerlin();
+    var job = service().job().orElseThrow().toBuilder();
+    job.getScheduleBuilder().clearZoneOffsets();
+    cluster.apply(new Change.PutService(service().withJob(job.build())));
     assertFalse(JobRuns.of(service()).orElseThrow().hasZoneOffsets());
-    cluster.cluster(FeatureLevel.ZONE_OFFSETS, 5);
     cluster.run();
     assertTrue(JobRuns.of(service()).orElseThrow().hasZoneOffsets());
     pass(Duration.ofDays(181));

@@ -13,14 +13,13 @@ import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.core.stage.ServiceSpecFixtures;
-import dev.swarm.core.store.Change;
 import docker.swarmkit.v1.NodeSpec.Availability;
 import docker.swarmkit.v1.ServiceSpec;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class VolumeAffinityTest {
   private static final ServiceSpec DB =
@@ -47,9 +46,9 @@ class VolumeAffinityTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"7,0", "7,5", "6,0", "6,1", "6,5", "5,0", "5,1", "5,5"})
-  void crashLoopingTaskStaysOnVolumeNodeWithAnyHistoryLimit(int level, int limit) {
-    clusterFixture.cluster(level, limit);
+  @ValueSource(ints = {0, 1, 5})
+  void crashLoopingTaskStaysOnVolumeNodeWithAnyHistoryLimit(int limit) {
+    clusterFixture.cluster(FeatureLevel.MINIMUM, limit);
     ServiceId id = start(DB);
     for (int i = 0; i < 8; i++) {
       crash(id);
@@ -62,31 +61,14 @@ class VolumeAffinityTest {
       assertEquals(home, current(id).node());
     }
     assertEquals(Math.max(1, limit), clusterFixture.tasks(id).size());
-    assertEquals(
-        level != FeatureLevel.SAFE_FAILOVER, clusterFixture.snapshot().volumeNodes().isEmpty());
     assertFalse(clusterFixture.apiTask(current(id).id()).getReason().contains("stayed behind"));
   }
 
   @Test
-  void locationAtLevel6SurvivesScaleToZeroUntilServiceIsRemoved() {
-    clusterFixture.cluster(FeatureLevel.SAFE_FAILOVER, 5);
-    ServiceId id = start(DB);
-    clusterFixture.update(id, ServiceSpecFixtures.replicas(DB, 0));
-    clusterFixture.run();
-    clusterFixture.failOver();
-    clusterFixture.update(id, DB);
-    clusterFixture.run();
-    assertEquals(home, current(id).node());
-    clusterFixture.apply(new Change.RemoveService(id));
-    clusterFixture.run();
-    assertTrue(clusterFixture.snapshot().volumeNodes().isEmpty());
-  }
-
-  @Test
   void replicaStartedBeforeUpgradeReturnsToVolumeNodeAfterScaleToZero() {
-    clusterFixture.cluster(FeatureLevel.INVITATIONS, 0);
+    clusterFixture.cluster(5, 0);
     ServiceId id = start(DB);
-    clusterFixture.cluster(FeatureLevel.SAFE_FAILOVER, 0);
+    clusterFixture.cluster(FeatureLevel.MINIMUM, 0);
     clusterFixture.update(id, ServiceSpecFixtures.replicas(DB, 0));
     clusterFixture.run();
     clusterFixture.update(id, DB);

@@ -74,7 +74,7 @@ class UpdateControlTest {
   private final Set<TaskId> original;
 
   UpdateControlTest() {
-    cluster.cluster(FeatureLevel.CANARIES, 5);
+    cluster.cluster(FeatureLevel.MINIMUM, 5);
     web = cluster.running(V1);
     request = UpdateActionRequest.newBuilder().setServiceId(web.value()).build();
     original = ids("v1");
@@ -338,15 +338,6 @@ class UpdateControlTest {
     }
     submit(V2);
     assertRejected("swarm service promote web", UpdateControl.resume(request));
-  }
-
-  @Test
-  void lowerFeatureLevelRejectsTheLabelAndIgnoresAStoredOne() {
-    cluster.cluster(FeatureLevel.CANARIES - 1, 5);
-    assertRejected("requires feature level 7", create(replicated("other", 1)));
-    assertRejected("requires feature level 7", UpdateControl.pause(request));
-    submit(V2);
-    assertEquals(List.of("v2", "v2", "v2"), images());
   }
 
   private static Decision<?> create(ServiceSpec spec) {

@@ -10,7 +10,6 @@ import dev.swarm.core.backup.BackupReport;
 import dev.swarm.core.backup.BackupTargets;
 import dev.swarm.core.backup.SwarmRecovery;
 import dev.swarm.core.backup.VolumeRestores;
-import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Snapshot;
@@ -122,17 +121,6 @@ class BackupHistoryTest extends BackupScenario {
     assertEquals(0, earlierRepositories());
     use(SECOND + 11, "secret", "password");
     assertEquals(List.of("", ""), locations());
-  }
-
-  @Test
-  void olderFeatureLevelStoresNoEarlierRepositoryAndRestoresOneVolumeAtATime() {
-    cluster.cluster(FeatureLevel.BACKUPS, 5);
-    changeRepository("other-secret");
-    assertEquals(List.of(""), locations());
-    assertEquals(0, earlierRepositories());
-    assertContains(
-        "upgrade all managers",
-        refusal(CONTROL.restoreVolume(RestoreVolumeRequest.newBuilder().setStack("shop").build())));
   }
 
   @Test

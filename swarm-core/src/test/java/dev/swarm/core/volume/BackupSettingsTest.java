@@ -8,7 +8,6 @@ import dev.swarm.core.backup.BackupCatalog;
 import dev.swarm.core.backup.BackupControl;
 import dev.swarm.core.backup.BackupSteps;
 import dev.swarm.core.control.node.ForceNewCluster;
-import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.progress.BackupProgress;
 import dev.swarm.core.spec.DefaultImage;
@@ -138,7 +137,5 @@ class BackupSettingsTest extends BackupScenario {
             CONTROL.enable(
                 request("").setRecoveryFile(recoveryFile.replace("bucket", "other")).build(),
                 FRESH)));
-    cluster.cluster(FeatureLevel.BACKUPS, 5);
-    assertContains("feature level 10", refusal(update(BackupSettingsTest::newKey)));
   }
 }

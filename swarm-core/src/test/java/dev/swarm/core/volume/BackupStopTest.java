@@ -8,13 +8,10 @@ import dev.swarm.core.backup.BackupControl;
 import dev.swarm.core.backup.BackupCoverage;
 import dev.swarm.core.backup.BackupStop;
 import dev.swarm.core.backup.BackupTargets;
-import dev.swarm.core.control.service.ServiceControl;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.v1.BackupOperation.Phase;
 import dev.swarm.v1.RestoreVolumeRequest;
 import dev.swarm.v1.RunBackupRequest;
-import dev.swarm.v1.VolumeBackup;
-import docker.swarmkit.v1.CreateServiceRequest;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -61,20 +58,9 @@ class BackupStopTest extends BackupScenario {
 
   @Test
   void olderNodeKeepsItsTasks() {
-    featureLevel(a, FeatureLevel.BACKUPS);
+    featureLevel(a, FeatureLevel.MINIMUM - 1);
     assertContains("upgrade", stop().obstacle(cluster.snapshot()).orElseThrow());
     assertRunOn(a, "db");
-  }
-
-  @Test
-  void swarmBelowTheFeatureLevelRejectsTheLabelAndStoresNoNewMode() {
-    cluster.cluster(FeatureLevel.BACKUPS, 5);
-    var spec = labelled(writing(replicated("second", 1), "more"), "stop");
-    assertContains(
-        "feature level 10",
-        refusal(ServiceControl.create(CreateServiceRequest.newBuilder().setSpec(spec).build())));
-    backUp();
-    assertEquals(VolumeBackup.Mode.PAUSE, status().getVolumes(0).getMode());
   }
 
   @Test

@@ -149,7 +149,7 @@ class DrillTest extends BackupScenario {
 
   @Test
   void drillAdmitsNoOlderManagerAndTakesNoBackups() throws RejectedException {
-    cluster.cluster(FeatureLevel.BACKUPS, 5);
+    cluster.cluster(FeatureLevel.MINIMUM, 5);
     backUpAndRestore(true);
     assertEquals(ClusterFeature.DATA_SAFETY.level(), cluster.snapshot().featureLevel());
     assertContains("drill", operation().getMessage());

@@ -6,11 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.backup.BackupControl;
 import dev.swarm.core.backup.BackupSteps;
-import dev.swarm.core.backup.VolumeRestores;
 import dev.swarm.core.control.node.ForceNewCluster;
-import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.plan.Decision;
-import dev.swarm.core.store.StoredKinds;
 import dev.swarm.v1.BackupJobStatus;
 import dev.swarm.v1.BackupOperation.Phase;
 import dev.swarm.v1.EnableBackupsResponse;
@@ -90,32 +87,6 @@ class ForkedBackupTest extends BackupScenario {
     assertEquals(Phase.FAILED, operation().getPhase());
     assertFalse(
         cluster.accept(enabling("bucket", "")).getRecoveryFile().contains("of-the-original"));
-  }
-
-  @Test
-  void lostManagersVolumeIsRestoredBeforeTheRepositoryChangesAtLevel9() {
-    cluster.cluster(FeatureLevel.BACKUPS, 5);
-    enable();
-    lose(a);
-    fork();
-    accept(enabling("second", ""));
-    save();
-    assertContains("swarm volume restore", operation().getMessage());
-    accept(CONTROL.restoreVolume(RestoreVolumeRequest.newBuilder().setName("data").build()));
-    fork(); // a restore only reads, so it continues
-    accept(VolumeRestores.freeze(steps()));
-    install();
-    assertEquals(Phase.DONE, operation().getPhase());
-    accept(enabling("second", ""));
-    save();
-    assertEquals(Phase.DONE, operation().getPhase());
-  }
-
-  @Test
-  void swarmBelowTheFeatureLevelStoresNothing() {
-    cluster.cluster(FeatureLevel.BACKUPS - 1, 5);
-    fork();
-    assertTrue(cluster.snapshot().table(StoredKinds.BACKUPS).isEmpty());
   }
 
   @Test

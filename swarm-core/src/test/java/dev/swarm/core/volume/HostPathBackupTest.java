@@ -24,7 +24,6 @@ import dev.swarm.core.control.service.ProjectControl;
 import dev.swarm.core.control.volume.HostPathSurvey;
 import dev.swarm.core.health.Diagnoses;
 import dev.swarm.core.model.BackupObject;
-import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -376,7 +375,7 @@ class HostPathBackupTest extends BackupScenario {
 
   @Test
   void settingsOfAnEarlierVersionSaveNoPathUntilTheOwnerOptsIn() {
-    cluster.cluster(FeatureLevel.PROJECT_STATE, 5);
+    cluster.cluster(10, 5);
     enable();
     BackupData.Builder old =
         BackupData.newBuilder().setPlan(BackupCatalog.plan(cluster.snapshot()));
@@ -597,7 +596,7 @@ class HostPathBackupTest extends BackupScenario {
 
   @Test
   void formerPathInABackupFromBeforeLevel11IsNamed() {
-    cluster.cluster(FeatureLevel.PROJECT_STATE, 5);
+    cluster.cluster(10, 5);
     assertEquals(List.of("files"), restoreStackAfterAMove());
     assertContains("--as NAME " + PATH, allNotes());
   }

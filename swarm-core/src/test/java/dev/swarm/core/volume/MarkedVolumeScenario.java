@@ -22,7 +22,7 @@ abstract class MarkedVolumeScenario extends VolumeScenario {
 
   @BeforeEach
   void reportFirstCopy() {
-    cluster.cluster(FeatureLevel.VOLUME_MARKS, 5);
+    cluster.cluster(FeatureLevel.MINIMUM, 5);
     report(a, WRITTEN);
   }
 

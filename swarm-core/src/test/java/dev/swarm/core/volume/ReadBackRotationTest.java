@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.swarm.core.backup.BackupCatalog;
 import dev.swarm.core.backup.BackupControl;
 import dev.swarm.core.backup.BackupSteps;
-import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.v1.BackupJobStatus;
 import dev.swarm.v1.BackupOperation.Phase;
 import dev.swarm.v1.EnableBackupsRequest;
@@ -174,13 +173,13 @@ class ReadBackRotationTest extends BackupScenario {
 
   @Test
   void olderFeatureLevelStoresNoTimesAndAnUpgradeContinuesItsRotation() {
-    cluster.cluster(FeatureLevel.BACKUPS, 5);
+    cluster.cluster(9, 5);
     enable(NIGHTLY, 2000);
     assertEquals(List.of("1/28"), runWhenDue(INTACT));
     assertEquals(List.of("2/28"), runWhenDue(INTACT));
     assertEquals(0, BackupCatalog.plan(cluster.snapshot()).getVerifiedAtCount());
 
-    cluster.cluster(FeatureLevel.PROJECT_STATE, 5);
+    cluster.cluster(10, 5);
     assertEquals(List.of("3/28"), runWhenDue(INTACT));
     assertEquals(List.of("4/28"), runWhenDue(INTACT));
   }

@@ -17,7 +17,6 @@ import dev.swarm.core.backup.PathConflicts;
 import dev.swarm.core.backup.RepositoryIdentity;
 import dev.swarm.core.control.node.Restoration;
 import dev.swarm.core.control.service.ServiceControl;
-import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.move.VolumeControl;
 import dev.swarm.core.plan.Decision;
@@ -26,7 +25,6 @@ import dev.swarm.core.spec.Durations;
 import dev.swarm.core.stage.ServiceSpecFixtures;
 import dev.swarm.core.store.Generations;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.store.StoredKinds;
 import dev.swarm.v1.BackupJob;
 import dev.swarm.v1.BackupJobStatus;
 import dev.swarm.v1.BackupOperation;
@@ -92,15 +90,6 @@ class RepositoryBackupTest extends BackupScenario {
                 () -> BackupTargets.parse(recoveryFile.replace("\"the-password\"", "the-password")))
             .toString()
             .contains("the-password"));
-  }
-
-  @Test
-  void swarmBelowTheFeatureLevelStoresNothing() {
-    cluster.cluster(FeatureLevel.BACKUPS - 1, 5);
-    assertContains(
-        "feature level 9", refusal(CONTROL.enable(request("s3:store/bucket").build(), FRESH)));
-    accept(BackupControl.disable());
-    assertTrue(cluster.snapshot().table(StoredKinds.BACKUPS).isEmpty());
   }
 
   @Test
@@ -395,16 +384,6 @@ class RepositoryBackupTest extends BackupScenario {
   private boolean isOwnTag(String tag) {
     BackupJob job = BackupSteps.job(cluster.snapshot(), operation());
     return job.getTag().equals(tag) || job.getEarlierTagsList().contains(tag);
-  }
-
-  @Test
-  void runsShareATagUntilTheCleanUpBelowLevel11() {
-    cluster.cluster(FeatureLevel.PROJECT_STATE, 5);
-    enable();
-    String first = tagOfNextRun(cluster.snapshot(), "first");
-    accept(steps().fail("the store is unreachable"));
-    assertEquals(first, tagOfNextRun(cluster.snapshot(), "retry"));
-    assertEquals(List.of(), BackupCatalog.plan(cluster.snapshot()).getEarlierSeriesList());
   }
 
   @ParameterizedTest

@@ -11,7 +11,6 @@ import dev.swarm.core.backup.RepositoryIdentity;
 import dev.swarm.core.backup.RepositoryMove;
 import dev.swarm.core.backup.VolumeRestores;
 import dev.swarm.core.control.node.ForceNewCluster;
-import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.v1.BackupJobStatus;
@@ -277,9 +276,5 @@ class RepositoryMoveTest extends BackupScenario {
     assertContains(
         "another repository",
         refusal(CONTROL.enable(moving().setRecoveryFile(foreign).build(), FRESH)));
-    cluster.cluster(FeatureLevel.PROJECT_STATE, 5);
-    assertContains("feature level 11", refusal(CONTROL.enable(moving().build(), FRESH)));
-    backUpIn("id");
-    assertEquals("", BackupCatalog.plan(cluster.snapshot()).getTarget().getRepositoryId());
   }
 }

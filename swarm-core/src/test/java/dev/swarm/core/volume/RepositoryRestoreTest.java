@@ -527,7 +527,7 @@ class RepositoryRestoreTest extends BackupScenario {
     cluster.state(b, Node.State.READY);
     node("x");
     node("y");
-    featureLevel(node("z"), FeatureLevel.BACKUPS);
+    featureLevel(node("z"), FeatureLevel.MINIMUM - 1);
     replaceNodes();
 
     assertEquals(
@@ -594,7 +594,7 @@ class RepositoryRestoreTest extends BackupScenario {
   @Test
   void olderNodeIsNotAskedToMarkAnUnfinishedRestore() {
     enableWithGroup();
-    featureLevel(a, FeatureLevel.BACKUPS);
+    featureLevel(a, FeatureLevel.MINIMUM - 1);
     accept(restore(""));
 
     List<VolumeRestore> restores = operation().getWork().getRestoresList();
@@ -746,8 +746,8 @@ class RepositoryRestoreTest extends BackupScenario {
   void volumeRestoreAvoidsNodesWithAnOlderDaemon() {
     enable();
     lose(a);
-    featureLevel(b, FeatureLevel.BACKUPS - 1);
-    featureLevel(c, FeatureLevel.BACKUPS - 1);
+    featureLevel(b, FeatureLevel.MINIMUM - 1);
+    featureLevel(c, FeatureLevel.MINIMUM - 1);
     assertContains("upgrade", refusal(restore("b")));
     assertContains("no node is available", refusal(restore("")));
     NodeId z = node("z");
@@ -759,7 +759,7 @@ class RepositoryRestoreTest extends BackupScenario {
   void wholeRestoreAvoidsNodesWithAnOlderDaemon() throws RejectedException {
     enable();
     loseAll(ContinueRestoreRequest.newBuilder().setNodes(2));
-    featureLevel(node("x"), FeatureLevel.BACKUPS - 1);
+    featureLevel(node("x"), FeatureLevel.MINIMUM - 1);
     NodeId y = node("y");
     replaceNodes();
     installAndResume();

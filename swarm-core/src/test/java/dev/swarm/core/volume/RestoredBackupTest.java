@@ -10,7 +10,6 @@ import dev.swarm.core.backup.BackupCatalog;
 import dev.swarm.core.backup.PathConflicts;
 import dev.swarm.core.backup.VolumeRestores;
 import dev.swarm.core.control.volume.VolumeChanges;
-import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.StackLabel;
@@ -100,7 +99,7 @@ class RestoredBackupTest extends BackupScenario {
   @ValueSource(booleans = {false, true})
   void everyRepetitionUsesTheBackupOfTheUnfinishedRestore(boolean olderLevel) {
     if (olderLevel) {
-      cluster.cluster(FeatureLevel.PROJECT_STATE, 5);
+      cluster.cluster(10, 5);
     }
     deploy(writing(DB, "wal"));
     backUpTwice();
@@ -132,7 +131,7 @@ class RestoredBackupTest extends BackupScenario {
 
   @Test
   void restoreWhoseBackupIsUnknownMustBeGivenOne() {
-    cluster.cluster(FeatureLevel.PROJECT_STATE, 5);
+    cluster.cluster(10, 5);
     deploy(writing(DB, "wal"));
     backUpTwice();
     failToInstall(named("data", "wal"));

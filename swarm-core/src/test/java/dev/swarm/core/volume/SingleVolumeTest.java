@@ -209,13 +209,13 @@ class SingleVolumeTest extends VolumeScenario {
 
   @Test
   void upgradeMovesNoReader() {
-    cluster.cluster(FeatureLevel.VOLUMES, 5);
+    cluster.cluster(7, 5);
     cluster.submit(reading(replicated("web", 3), "old"));
     cluster.submit(constraint(reading(replicated("apart", 1), "old"), "node.hostname==c"));
     cluster.submit(constraint(volume(replicated("app", 1), "old"), "node.hostname==b"));
     List<Task> before = cluster.tasks();
 
-    cluster.cluster(FeatureLevel.VOLUME_MARKS, 5);
+    cluster.cluster(FeatureLevel.MINIMUM, 5);
     cluster.failOver();
     pass(Duration.ofHours(1));
     assertEquals(before, cluster.tasks());

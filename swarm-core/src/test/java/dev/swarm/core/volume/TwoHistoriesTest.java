@@ -14,7 +14,6 @@ import dev.swarm.core.backup.SavedStateChooser;
 import dev.swarm.core.backup.SavedStateChooser.Listed;
 import dev.swarm.core.backup.SwarmRecovery;
 import dev.swarm.core.control.volume.VolumeChanges;
-import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Verdict;
@@ -166,7 +165,7 @@ class TwoHistoriesTest extends BackupScenario {
 
   private Manager start(boolean oldRelease) {
     if (oldRelease) {
-      cluster.cluster(FeatureLevel.PROJECT_STATE, 5);
+      cluster.cluster(10, 5);
     }
     cluster.apply(new Change.RemoveService(service("db").id()));
     VolumeChanges.removed(cluster.snapshot(), "data", a).forEach(cluster::apply);

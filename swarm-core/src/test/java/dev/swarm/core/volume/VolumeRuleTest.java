@@ -135,12 +135,12 @@ class VolumeRuleTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {FeatureLevel.INVITATIONS, FeatureLevel.SAFE_FAILOVER})
+  @ValueSource(ints = {5, 6})
   void locationSurvivesRemovalRightAfterTheUpgrade(int level) {
     cluster.cluster(level, 5);
     ServiceId id = start(DB);
     assertEquals(List.of(), Volumes.all(cluster.snapshot()));
-    cluster.cluster(FeatureLevel.VOLUMES, 5);
+    cluster.cluster(FeatureLevel.MINIMUM, 5);
     assertTrue(cluster.snapshot().volumeNodes().isEmpty());
     remove(id);
     assertRunsOn(home, cluster.service(DB));
@@ -223,7 +223,7 @@ class VolumeRuleTest {
 
   @Test
   void swarmDefaultAppliesToWaitingTasksWithLocalVolumesOnly() {
-    cluster.cluster(FeatureLevel.VOLUMES, 5);
+    cluster.cluster(FeatureLevel.MINIMUM, 5);
     ServiceId web = cluster.running(replicated("web", 1));
     ServiceId id = start(DB);
     setDefaultDelay("never");

@@ -79,7 +79,6 @@ public record DataCheck(RunHistory history) {
               case READER_CAME_FIRST -> cameFirstAndWasReplaced(reader, write);
               case REVERTED_UNNOTICED ->
                   wasRevertedUnnoticed(write) || wasClonedDuringItsRun(write, reader);
-              case OLD_LEVEL -> isBelowLevel8(write, reader);
               case RECORDS_LOST -> wasForgotten(write, reader);
               case LOST_WHILE_UNUSED -> history.wasLostWhileUnused(write);
             })
@@ -122,12 +121,6 @@ public record DataCheck(RunHistory history) {
             .noneMatch(outage ->
                 outage.overlaps(finished, finished)
                     && outage.from().compareTo(restore.ended().plus(REPORTED_WITHIN)) < 0);
-  }
-
-  private boolean isBelowLevel8(Write write, Container reader) {
-    return history.mayBeBelowLevel(8, write.by().created())
-        || history.mayBeBelowLevel(8, reader.created().minus(REPORTED_WITHIN))
-        || history.mayBeBelowLevel(8, reader.started());
   }
 
   /**

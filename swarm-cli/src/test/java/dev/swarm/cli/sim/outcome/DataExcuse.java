@@ -27,8 +27,6 @@ public enum DataExcuse {
    * snapshot.
    */
   REVERTED_UNNOTICED(0.3),
-  /** The swarm was below feature level 8. */
-  OLD_LEVEL(1),
   /** The managers lost their records, and the node could not report its volumes in time. */
   RECORDS_LOST(0.5),
   /** The last disk with the write lost it while no service mounted the volume. */

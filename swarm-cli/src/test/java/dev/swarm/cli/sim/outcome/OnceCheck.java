@@ -67,7 +67,6 @@ record OnceCheck(RunHistory history) {
             || isCancelledReplacement(first)
             || wasHandedOver(first)
             || missedDrain(first, outages.getLast())
-            || history.mayBeBelowLevel(8, outages.getLast().from())
             || history.containers().anyMatch(other -> supersedes(other, first, outages))
         ? Optional.empty()
         : Optional.of(

@@ -320,20 +320,6 @@ public final class RunHistory {
                 .findFirst());
   }
 
-  /** Whether the swarm began below a feature level, and has not certainly been upgraded. */
-  boolean mayBeBelowLevel(int wanted, Duration at) {
-    return operations()
-            .flatMap(one -> one.line().value("feature-level").stream())
-            .anyMatch(level -> Integer.parseInt(level) < wanted)
-        && operations()
-            .noneMatch(one ->
-                one.is("upgrade")
-                    && one.result() == Operation.Result.ACCEPTED
-                    && one.ended().compareTo(at) < 0
-                    && events(one.ended(), at)
-                        .noneMatch(later -> later.is("swarm restore", "swarm init")));
-  }
-
   /** Notes that a container's host runs Docker Engine without the Swarm daemon. */
   public void ranWithoutDaemon(Container container) {
     withoutDaemon.add(container);

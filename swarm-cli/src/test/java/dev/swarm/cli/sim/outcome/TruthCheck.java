@@ -301,16 +301,7 @@ record TruthCheck(RunHistory history) {
 
   private Optional<String> difference(Prediction predicted, Operation done, Duration until) {
     if (done.result() == Result.REFUSED) {
-      // Below feature level 6, what-if describes `node update`, because `node drain` does not
-      // exist.
-      boolean unsupported =
-          done.is("swarm node drain")
-              && history
-                  .operations()
-                  .flatMap(one -> one.line().value("feature-level").stream())
-                  .anyMatch(level -> Integer.parseInt(level) < 6);
       return Optional.of(done + " is refused")
-          .filter(_ -> !unsupported)
           .filter(_ -> predicted.getFits() && predicted.getVolumesLeftCount() == 0);
     }
     // A prediction assumes that tasks start, and that canaries are promoted.

@@ -1,7 +1,6 @@
 package dev.swarm.core.csi.internal;
 
 import dev.swarm.core.Sha256;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.ClusterVolume;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Node;
@@ -142,8 +141,7 @@ public final class ClusterVolumes {
 
   /** A Docker Engine node also reports its plugins, but would get no volumes. */
   private static Optional<NodeCSIInfo> plugin(Node node, VolumeSpec spec) {
-    if (node.description().getCsiInfoCount() == 0
-        || node.description().getFeatureLevel() < ClusterFeature.CLUSTER_VOLUMES.level()) {
+    if (node.description().getCsiInfoCount() == 0 || !node.runsSupportedDaemon()) {
       return Optional.empty();
     }
     String name = driverName(spec);
