@@ -98,7 +98,7 @@ class RequestCoverageTest {
               Feature.STACK_ROLLBACKS,
               Feature.SECRETS,
               Feature.VOLUMES,
-              Feature.OLD_LEVEL);
+              Feature.DOCKER_STACKS);
       case "Control" ->
           Set.of(
               Feature.DOCKER_STACKS,

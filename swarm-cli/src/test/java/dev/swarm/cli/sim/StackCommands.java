@@ -9,15 +9,20 @@ import dev.swarm.core.deploy.DeployRequests;
 import dev.swarm.core.permission.Permissions;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.spec.MoveVolumes;
+import dev.swarm.v1.ApplyDataRequest;
 import dev.swarm.v1.CancelDeployRequest;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.DeployStatus;
 import dev.swarm.v1.DeploysGrpc;
+import dev.swarm.v1.FinishRevisionRequest;
 import dev.swarm.v1.GetDeployRequest;
 import dev.swarm.v1.PromoteStackRequest;
+import dev.swarm.v1.RecordRevisionRequest;
 import dev.swarm.v1.RemoveRevisionsRequest;
 import dev.swarm.v1.RevisionsGrpc;
 import dev.swarm.v1.RollBackStackRequest;
+import dev.swarm.v1.ServiceProgressRequest;
+import dev.swarm.v1.StackRevision;
 import dev.swarm.v1.StackSpec;
 import dev.swarm.v1.UpdateProjectRequest;
 import dev.swarm.v1.UpdatesGrpc;
@@ -45,7 +50,10 @@ record StackCommands(SimClient client) {
     String stack = line.target();
     return switch (line.name()) {
       case "swarm stack deploy" -> deploy(request(line));
-      case "docker stack deploy" -> deployLikeDocker(request(line));
+      case "docker stack deploy" ->
+          line.variables().containsKey("RECORD_REVISION")
+              ? deployWithRevisions(request(line))
+              : deployLikeDocker(request(line));
       case "swarm stack plan" ->
           client
               .call(DeploysGrpc.getPlanDeployMethod(), request(line))
@@ -215,6 +223,53 @@ record StackCommands(SimClient client) {
         .thenCompose(
             _ -> SimClient.each(request.getSpec().getConfigsList(), objects::createOrUpdate))
         .thenCompose(_ -> applyServices(request));
+  }
+
+  /** Makes the calls of a program that deploys by itself, and records the revision. */
+  private CompletionStage<Result> deployWithRevisions(DeployRequest request) {
+    RecordRevisionRequest.Builder record =
+        RecordRevisionRequest.newBuilder().setStack(request.getStack());
+    return client
+        .call(RevisionsGrpc.getRecordRevisionMethod(), record.build())
+        .thenCompose(_ -> createNetworks(request))
+        .thenCompose(_ ->
+            SimClient.each(
+                request.getSpec().getSecretsList(),
+                secret ->
+                    client.submit(
+                        RevisionsGrpc.getApplyDataMethod(),
+                        ApplyDataRequest.newBuilder().setSecret(secret).build())))
+        .thenCompose(_ ->
+            SimClient.each(
+                request.getSpec().getConfigsList(),
+                config ->
+                    client.submit(
+                        RevisionsGrpc.getApplyDataMethod(),
+                        ApplyDataRequest.newBuilder().setConfig(config).build())))
+        .thenCompose(_ -> prune(request))
+        .thenCompose(_ -> applyServices(request))
+        .thenCompose(_ ->
+            client.call(
+                RevisionsGrpc.getRecordRevisionMethod(),
+                record.setCause(StackRevision.Cause.DEPLOY).build()))
+        .thenCompose(revision ->
+            members(request)
+                .thenCompose(all ->
+                    SimClient.each(
+                        all,
+                        one ->
+                            client.awaitService(
+                                ServiceProgressRequest.newBuilder().setServiceId(one.getId()))))
+                .thenCompose(result ->
+                    result == Result.UNKNOWN
+                        ? CompletableFuture.completedStage(result)
+                        : client.submit(
+                            RevisionsGrpc.getFinishRevisionMethod(),
+                            FinishRevisionRequest.newBuilder()
+                                .setStack(request.getStack())
+                                .setNumber(revision.getNumber())
+                                .setSucceeded(result == Result.SUCCEEDED)
+                                .build())));
   }
 
   private CompletionStage<List<Service>> members(DeployRequest request) {

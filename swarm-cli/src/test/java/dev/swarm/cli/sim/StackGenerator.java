@@ -78,8 +78,12 @@ final class StackGenerator {
                 + choose.maybe(Feature.VOLUMES, 30, "--move-volumes")
                 + choose.maybe(50, "--rollback-on-failure")
                 + choose.maybe(60, "--timeout=" + choose.seconds(2000, 30_000));
+    boolean records =
+        program.equals("docker")
+            && choose.has(Feature.STACK_ROLLBACKS)
+            && choose.setup().seed() % 8 == 0;
     return variables()
-        + " "
+        + (records ? " RECORD_REVISION=1 " : " ")
         + command
         + files.get(stack)
         + (large ? " --compose-file=large.yml" : "")
