@@ -88,6 +88,8 @@ enum InjectedBug {
   /** A new leader ignores the update parallelism in a drain that it takes over. */
   DRAIN_UNPACED_AFTER_ELECTION(DrainInvariant.TOO_PARALLEL),
 
+  /** The replacement of a task that ended, was evicted or is on a Down node begins no update. */
+  REPLACEMENT_WITHOUT_UPDATE(UpdateStartInvariant.NO_UPDATE),
   /** A replacement of an old task gets the canaries' version. */
   CANARY_SPLIT_IGNORED(CanaryInvariant.WRONG_VERSION),
   /** Old tasks are stopped before the promotion. */
@@ -229,6 +231,13 @@ enum InjectedBug {
           changed(sound, (now, key, plan) -> hasFailedTask(now, key) ? Plan.NOTHING : plan);
       case DRAIN_LOST_IN_ELECTION -> DrainBugInjector.forgettingDrains(sound);
       case DRAIN_UNPACED_AFTER_ELECTION -> DrainBugInjector.forgettingParallelism(sound);
+      case REPLACEMENT_WITHOUT_UPDATE ->
+          changed(
+              sound,
+              (_, key, plan) ->
+                  key instanceof SlotKey || key instanceof RescheduleKey
+                      ? without(plan, command -> command.cause() == Cause.Plain.UPDATE_GOES_ON)
+                      : plan);
       case CANARY_SPLIT_IGNORED -> changed(sound, CanaryBugInjector::ignoringSplit);
       case CANARY_STOPS_OLD_TASKS -> changed(sound, CanaryBugInjector::stoppingOldTasks);
       case CANARY_PROMOTES_ITSELF -> changed(sound, CanaryBugInjector::promotingAlways);

@@ -74,6 +74,7 @@ final class InvariantChecker {
                 new RescheduleInvariant(simulation),
                 volumes,
                 hostPaths,
+                new UpdateStartInvariant(simulation),
                 new CanaryInvariant(simulation),
                 new DeployInvariant(simulation),
                 new PushedImageInvariant(simulation),

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -41,15 +42,13 @@ final class EmbeddedSlots {
                 shardsOf(snapshot, task) != shards
                     || (shards > 0 && task.desired() == TaskState.REMOVE))
             .toList();
-    boolean reshards = stale.stream().anyMatch(Task::isRunnable);
-    if (reshards) {
-      RollingUpdater.beginIfDue(snapshot, service, now, plan);
-    }
-    Cause cause = reshards ? Cause.Plain.ASKED_FOR : new Cause.ScaledDown(wanted);
-    for (Slot slot : slots) {
-      if (reshards || isSurplus(service, slot, wanted)) {
-        ServiceReconciler.retire(snapshot, service, slot, cause, plan);
-      }
+    if (stale.stream().anyMatch(Task::isRunnable)) {
+      reshard(snapshot, service, slots, now, plan);
+    } else {
+      Cause cause = new Cause.ScaledDown(wanted);
+      slots.stream()
+          .filter(slot -> isSurplus(service, slot, wanted))
+          .forEach(slot -> ServiceReconciler.retire(snapshot, service, slot, cause, plan));
     }
     if (!plan.isEmpty()) {
       plan.more();
@@ -74,6 +73,22 @@ final class EmbeddedSlots {
       plan.wakeAt(stopped.equals(Instant.MAX) ? now.plus(FENCE_POLL) : stopped);
     }
     return !stopped.isAfter(now);
+  }
+
+  private static void reshard(
+      Snapshot snapshot, Service service, List<Slot> slots, Instant now, Plan.Builder plan) {
+    TaskReplacer replacer = new TaskReplacer(snapshot, service.id(), now, plan);
+    for (Slot slot : slots) {
+      if (plan.isFull()) {
+        return;
+      }
+      replacer.replace(
+          slot,
+          snapshot.tasksIn(service.id(), slot).stream()
+              .map(task -> TaskRemovalPlanner.nextStep(snapshot, task, Cause.Plain.ASKED_FOR))
+              .flatMap(Optional::stream)
+              .toList());
+    }
   }
 
   private static boolean isSurplus(Service service, Slot slot, int wanted) {

@@ -42,6 +42,7 @@ final class Rescheduler {
   private final Service service;
   private final Instant now;
   private final Plan.Builder plan = Plan.builder();
+  private final TaskReplacer replacer;
 
   /** The proposed replacements, by the ID of the task to replace. */
   private final Map<TaskId, Move> moves = new HashMap<>();
@@ -55,6 +56,7 @@ final class Rescheduler {
     this.snapshot = snapshot;
     this.service = service;
     this.now = now;
+    replacer = new TaskReplacer(snapshot, service.id(), now, plan);
   }
 
   static Plan reconcile(Snapshot snapshot, ServiceId id, Instant now) {
@@ -89,7 +91,6 @@ final class Rescheduler {
       }
     }
     if (!plan.isEmpty()) {
-      RollingUpdater.beginIfDue(snapshot, service, now, plan);
       plan.more();
     }
     return plan.build();
@@ -193,13 +194,14 @@ final class Rescheduler {
   }
 
   private void carryOut(Move move, Change.AssignTask assign) {
-    move.shutdowns().forEach(plan::add);
+    List<Command> commands = new ArrayList<>(move.shutdowns());
     Command.Placed.Follower claim = claims.get(assign.id());
-    plan.add(
+    commands.add(
         new Command.Draw(
             claim == null
                 ? new Command.Placed(move.create(), assign)
                 : new Command.Placed(move.create(), assign, claim),
             move.create().cause()));
+    replacer.replace(move.create().slot(), commands);
   }
 }

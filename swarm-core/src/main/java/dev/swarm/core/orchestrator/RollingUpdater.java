@@ -66,10 +66,7 @@ final class RollingUpdater {
     }
   }
 
-  /**
-   * Begins an update that is due. Every plan that may replace an outdated task must call this: with
-   * the last such task gone, no update would begin, and no failure action would apply.
-   */
+  /** Begins an update that is due. Other planners leave this to {@link TaskReplacer}. */
   static void beginIfDue(Snapshot snapshot, Service service, Instant now, Plan.Builder plan) {
     if (isDue(snapshot, service) && !service.mode().isJob()) {
       new RollingUpdater(snapshot, service, now, plan)

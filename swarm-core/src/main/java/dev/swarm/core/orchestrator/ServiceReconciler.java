@@ -94,7 +94,6 @@ public final class ServiceReconciler {
   private static void update(Snapshot snapshot, Service service, Instant now, Plan.Builder plan) {
     ServiceTasks tasks = snapshot.tasksOf(service.id());
     if (plan.isEmpty() && !tasks.moves().isEmpty()) {
-      RollingUpdater.beginIfDue(snapshot, service, now, plan);
       TaskMover.advance(snapshot, service, now, plan);
     }
     if (plan.isEmpty()) {

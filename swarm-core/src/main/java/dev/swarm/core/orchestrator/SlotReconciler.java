@@ -255,11 +255,8 @@ public final class SlotReconciler {
   }
 
   private void replace(Service service, Task old, NodeId node, Cause cause) {
-    if (old.isRunnable()) {
-      Service whole = snapshot.services().find(serviceId).orElseThrow();
-      RollingUpdater.beginIfDue(snapshot, whole, now, plan);
-    }
-    plan.add(replacement(snapshot, service, old, node, cause, now));
+    new TaskReplacer(snapshot, serviceId, now, plan)
+        .replace(slot, List.of(replacement(snapshot, service, old, node, cause, now)));
   }
 
   /** Builds the replacement for a task that was evicted or runs an old spec. */

@@ -46,6 +46,7 @@ final class TaskMover {
   private final MoveIndex moves;
   private final Instant now;
   private final Plan.Builder plan;
+  private final TaskReplacer replacer;
 
   /** The started moves that count towards the update parallelism. */
   private int busy;
@@ -58,6 +59,7 @@ final class TaskMover {
     this.service = service;
     this.now = now;
     this.plan = plan;
+    replacer = new TaskReplacer(snapshot, service.id(), now, plan);
     policy = policy(service);
     moves = snapshot.tasksOf(service.id()).moves();
   }
@@ -327,7 +329,7 @@ final class TaskMover {
   }
 
   private void create(MovingSlot moving, NodeId target, int failures) {
-    plan.add(
+    Command create =
         new Command.Create(
             service.id(),
             moving.slot(),
@@ -336,7 +338,8 @@ final class TaskMover {
                 ? ReplacementPolicy.whenPlanned(snapshot, service, moving.slot(), policy)
                 : TaskState.READY,
             Attempt.after(false, failures, moving.move().cause()),
-            false));
+            false);
+    replacer.replace(moving.slot(), List.of(create));
   }
 
   private void stop(MovingSlot moving, Task old) {

@@ -6,6 +6,7 @@ import dev.swarm.core.model.TaskState;
 import dev.swarm.core.plan.Command;
 import dev.swarm.core.plan.Plan;
 import dev.swarm.core.store.Snapshot;
+import java.util.Optional;
 
 /**
  * Removes a task without keeping it in the history: stops it, then deletes it once no agent runs
@@ -15,11 +16,17 @@ final class TaskRemovalPlanner {
   private TaskRemovalPlanner() {}
 
   static void add(Snapshot snapshot, Task task, Cause cause, Plan.Builder plan) {
+    nextStep(snapshot, task, cause).ifPresent(plan::add);
+  }
+
+  /** Returns nothing while the task is stopping. */
+  static Optional<Command> nextStep(Snapshot snapshot, Task task, Cause cause) {
     if (isGone(snapshot, task)) {
-      plan.add(Command.remove(task.id(), cause));
-    } else if (task.desired().isBefore(TaskState.REMOVE)) {
-      plan.add(Command.callOff(task.id(), TaskState.REMOVE, cause));
+      return Optional.of(Command.remove(task.id(), cause));
     }
+    return task.desired().isBefore(TaskState.REMOVE)
+        ? Optional.of(Command.callOff(task.id(), TaskState.REMOVE, cause))
+        : Optional.empty();
   }
 
   private static boolean isGone(Snapshot snapshot, Task task) {
