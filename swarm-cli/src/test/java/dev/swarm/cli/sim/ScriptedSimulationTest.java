@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.swarm.cli.sim.outcome.Operation;
 import dev.swarm.cli.sim.outcome.OutcomeRule;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.testing.TestSuite;
 import java.util.EnumSet;
 import java.util.List;
@@ -222,6 +223,22 @@ class ScriptedSimulationTest {
         """);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {FeatureLevel.FIRST, FeatureLevel.MINIMUM - 1})
+  void swarmBelowTheMinimumLevelWorksAfterItsLeaderRaisesIt(int level) {
+    passes(
+        """
+        cluster --managers=3 --feature-level=%d --slow-disks --unknown-outcomes
+        swarm service create --name=db --mount=target=/data,source=data db:0 serve
+        fault election managers
+        sleep 10s
+        swarm stack deploy --compose-file=web.yml shop
+        upgrade
+        swarm service update --force db
+        """
+            .formatted(level));
+  }
+
   @Test
   void gracefulShutdownRepeatsNoJobThatCompleted() {
     passes(
@@ -362,19 +379,6 @@ class ScriptedSimulationTest {
         fault power-off --for=60s host-0
         fault partition --for=120s host-0
         sleep 130s
-        """);
-  }
-
-  @Test
-  void rollbackKeepsAWriterWhereAnEarlierVersionPutItsData() {
-    passes(
-        """
-        cluster --workers=2 --feature-level=6
-        swarm stack deploy --compose-file=paths.yml shop
-        upgrade
-        PATH_NODE='node.labels.zone!=b' swarm stack deploy --compose-file=paths.yml shop
-        swarm stack rollback shop
-        swarm service update --force shop_thumbnails
         """);
   }
 

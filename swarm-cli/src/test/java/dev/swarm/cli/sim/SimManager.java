@@ -2,6 +2,7 @@ package dev.swarm.cli.sim;
 
 import dev.swarm.core.loop.Controllers;
 import dev.swarm.core.loop.Rules;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.port.Clock;
@@ -16,6 +17,7 @@ import dev.swarm.manager.dispatcher.Dispatcher;
 import dev.swarm.manager.loop.CommitListener;
 import dev.swarm.manager.loop.ControlLoop;
 import dev.swarm.manager.members.ColdStartDetector;
+import dev.swarm.manager.members.LevelKeeper;
 import dev.swarm.manager.members.RoleKeeper;
 import dev.swarm.manager.proxy.ProxyRunner;
 import dev.swarm.manager.volume.ClusterVolumeRunner;
@@ -252,6 +254,17 @@ final class SimManager {
         control.listen(keeper);
         keepers.add(keeper);
         roles = Optional.of(keeper);
+      }
+      if (simulation.setup().featureLevel() < FeatureLevel.MINIMUM) {
+        // Only the script's `upgrade` raises the level further.
+        control.listen(
+            new LevelKeeper(
+                log,
+                control,
+                loop(),
+                log.id(),
+                FeatureLevel.MINIMUM,
+                _ -> CompletableFuture.completedStage(FeatureLevel.MINIMUM)));
       }
       if (simulation.setup().detectsColdStarts()) {
         coldStart =

@@ -8,7 +8,12 @@ import dev.swarm.cli.remedy.Remedy;
 import dev.swarm.cli.remedy.Repairs;
 import dev.swarm.cli.sim.outcome.Operation;
 import dev.swarm.core.health.ProblemKind;
+import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.TaskReason;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.volume.Volumes;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -218,15 +223,37 @@ class VolumeRemedyTest extends SimRemedyScenario {
   @Repairs(ProblemKind.VOLUME_READER_MISPLACED)
   void restartMovesAReaderToTheData() {
     simulate(
-        "--feature-level=7",
+        "",
         () -> {
+          run(DATABASE.formatted(""));
+          NodeVolume copy = Volumes.named(state(), "data").getFirst();
+          apply(List.of(new Change.Put<>(StoredKinds.VOLUMES, fromEarlyRelease(copy))));
           run(
-              "swarm service create --name=web --replicas=2"
-                  + " --mount=target=/data,source=data,readonly web:0 serve\n"
-                  + DATABASE.formatted("")
-                  + "upgrade\nidle");
+              """
+              swarm node update --label-add=zone=b %1$s
+              swarm service create --name=web --constraint=node.labels.zone!=b \
+              --mount=target=/data,source=data,readonly web:0 serve
+              swarm node update --label-add=zone=a %1$s
+              idle
+              """
+                  .formatted(dataHost()));
           repair(Remedy::run);
         });
+  }
+
+  /** Returns a copy that leaves its readers running on other nodes. */
+  private static NodeVolume fromEarlyRelease(NodeVolume copy) {
+    return new NodeVolume(
+        copy.name(),
+        copy.node(),
+        copy.meta(),
+        copy.state(),
+        copy.services(),
+        copy.dataLeftOn(),
+        copy.outdated(),
+        copy.mark(),
+        copy.departures(),
+        /* gathers= */ false);
   }
 
   @Test

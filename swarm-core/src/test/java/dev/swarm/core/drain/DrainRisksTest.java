@@ -14,6 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.move.Daemons;
 import dev.swarm.core.move.VolumeControl;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.spec.PlacementRules;
@@ -62,21 +63,21 @@ class DrainRisksTest {
 
   @Test
   void drainWithoutFlagsIsRefusedOnlyIfAVolumeCannotMove() {
-    cluster.runtimes(a, "container");
+    Daemons.install(cluster, a);
     cluster.running(volume(replicated("db", 1), "pgdata"));
     NodeId b = cluster.node("b");
     assertContains("volume pgdata cannot move", refusal(request()));
 
-    cluster.runtimes(b, "container");
+    Daemons.install(cluster, b);
     assertEquals("", refusal(request()));
   }
 
   @Test
   void repeatedDrainIsJudgedWithoutTheEarlierDrainsOptions() {
     cluster.cluster(11, 5); // at this level, a drain without flags moves no volume
-    cluster.runtimes(a, "container");
+    Daemons.install(cluster, a);
     cluster.running(volume(replicated("db", 1), "pgdata"));
-    cluster.runtimes(cluster.node("b"), "container");
+    Daemons.install(cluster, cluster.node("b"));
 
     for (var earlier : List.of(request().setMoveVolumes(true), request().setStopPinned(true))) {
       cluster.accept(DrainControl.start(earlier.build()));
@@ -145,7 +146,7 @@ class DrainRisksTest {
     assertEquals("", refusal(request().setStopPinned(true)));
     assertEquals(List.of("files"), warnedServices(request().setStopPinned(true)));
     assertEquals(List.of("db", "files"), warnedServices(request().setLeaveVolumes(true)));
-    cluster.runtimes(a, "container");
+    Daemons.install(cluster, a);
     assertEquals(List.of("files"), warnedServices(request().setMoveVolumes(true)));
   }
 
@@ -172,7 +173,7 @@ class DrainRisksTest {
 
   @Test
   void drainIsRefusedIfItsVolumesCannotMove() {
-    cluster.runtimes(a, "container");
+    Daemons.install(cluster, a);
     cluster.running(volume(replicated("db", 1), "pgdata"));
     cluster.node("b");
 

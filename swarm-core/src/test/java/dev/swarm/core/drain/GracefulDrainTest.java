@@ -26,6 +26,7 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.move.Daemons;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.OnDisconnect;
@@ -471,10 +472,10 @@ class GracefulDrainTest {
 
   @Test
   void volumeOfARunningJobMovesAfterTheJobHasFinished() {
-    cluster.runtimes(a, "container");
+    Daemons.install(cluster, a);
     TaskId job = runningJob(volume(job("backup", 1, 1), "data"));
     cluster.running(volume(replicated("db", 1), "data"));
-    cluster.runtimes(cluster.node("b"), "container");
+    Daemons.install(cluster, cluster.node("b"));
 
     drain(request().setMoveVolumes(true));
     cluster.run();

@@ -26,7 +26,6 @@ import dev.swarm.core.model.VolumeOperation.Phase;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.stage.ClusterFixture;
-import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.volume.Volumes;
 import dev.swarm.v1.DrainNodeRequest;
@@ -52,9 +51,7 @@ class VolumeMoveTest {
   private final VolumeControl data = new VolumeControl("data", source);
 
   private NodeId node(String name) {
-    NodeId id = cluster.node(name);
-    cluster.runtimes(id, "container");
-    return id;
+    return Daemons.install(cluster, cluster.node(name));
   }
 
   private static List<Decision<Snapshot>> stepsOf(VolumeOperation move) {
@@ -278,9 +275,7 @@ class VolumeMoveTest {
 
   @Test
   void moveIsRefusedToANodeWithAnOlderDaemon() {
-    Node node = cluster.node(target);
-    var older = node.description().toBuilder().setFeatureLevel(FeatureLevel.MINIMUM - 1);
-    cluster.apply(new Change.PutNode(node.withDescription(older.build())));
+    Daemons.setFeatureLevel(cluster, target, FeatureLevel.MINIMUM - 1);
 
     assertRefused(data.move(target), "too old to transfer volumes");
   }

@@ -594,8 +594,8 @@ class RepositoryRestoreTest extends BackupScenario {
   @Test
   void olderNodeIsNotAskedToMarkAnUnfinishedRestore() {
     enableWithGroup();
-    featureLevel(a, FeatureLevel.MINIMUM - 1);
     accept(restore(""));
+    featureLevel(a, FeatureLevel.MINIMUM - 1);
 
     List<VolumeRestore> restores = operation().getWork().getRestoresList();
     assertEquals(restores, UnfinishedInstalls.marked(cluster.snapshot(), restores));

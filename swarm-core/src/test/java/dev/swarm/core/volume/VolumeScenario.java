@@ -6,20 +6,18 @@ import static dev.swarm.core.stage.ServiceSpecFixtures.with;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.core.model.FeatureLevel;
-import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.VolumeOperation;
+import dev.swarm.core.move.Daemons;
 import dev.swarm.core.move.MoveSteps;
 import dev.swarm.core.move.VolumeControl;
 import dev.swarm.core.move.VolumeOperations;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.spec.VolumeKind;
 import dev.swarm.core.stage.ClusterFixture;
-import dev.swarm.core.store.Change;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.ServiceSpec;
 import java.time.Duration;
@@ -45,17 +43,11 @@ abstract class VolumeScenario {
   }
 
   final NodeId node(String name) {
-    NodeId id = cluster.node(name);
-    cluster.runtimes(id, "container");
-    featureLevel(id, FeatureLevel.known());
-    return id;
+    return Daemons.install(cluster, cluster.node(name));
   }
 
   final void featureLevel(NodeId id, int level) {
-    Node node = cluster.node(id);
-    cluster.apply(
-        new Change.PutNode(
-            node.withDescription(node.description().toBuilder().setFeatureLevel(level).build())));
+    Daemons.setFeatureLevel(cluster, id, level);
   }
 
   static ServiceSpec reading(ServiceSpec spec, String name) {
