@@ -1,5 +1,6 @@
 package dev.swarm.cli.sim;
 
+import dev.swarm.core.constraint.ApplicationVersion;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
@@ -30,11 +31,19 @@ final class UpdateStartInvariant implements InvariantChecker.Invariant {
           && service != null
           && !service.mode().isJob()
           && !service.template().isCurrent(task)
+          && !awaitsWithdrawnBuild(service, task)
           && hasBegunNoUpdate(old, service)
           && (hasReplacement(before, after, service, task) || isResharded(after, task))) {
         simulation.reportViolation("task %s %s".formatted(task.id(), NO_UPDATE));
       }
     }
+  }
+
+  /** The return to an older build cancels such a task, whose replica starts like a new one. */
+  private static boolean awaitsWithdrawnBuild(Service service, Task task) {
+    return task.state().isBefore(TaskState.ASSIGNED)
+        && ApplicationVersion.requiredBy(task.template().spec())
+            > ApplicationVersion.requiredBy(service.spec().getTask());
   }
 
   /** Any later request in the same entry clears the status of an update that has begun. */

@@ -225,18 +225,17 @@ class VolumeRemedyTest extends SimRemedyScenario {
     simulate(
         "",
         () -> {
-          run(DATABASE.formatted(""));
-          NodeVolume copy = Volumes.named(state(), "data").getFirst();
-          apply(List.of(new Change.Put<>(StoredKinds.VOLUMES, fromEarlyRelease(copy))));
           run(
               """
-              swarm node update --label-add=zone=b %1$s
+              swarm node update --label-add=zone=b host-0
               swarm service create --name=web --constraint=node.labels.zone!=b \
               --mount=target=/data,source=data,readonly web:0 serve
-              swarm node update --label-add=zone=a %1$s
-              idle
+              swarm node update --availability=pause host-1
               """
-                  .formatted(dataHost()));
+                  + DATABASE.formatted(""));
+          NodeVolume copy = Volumes.find(state(), "data", host(0).nodeId()).orElseThrow();
+          apply(List.of(new Change.Put<>(StoredKinds.VOLUMES, fromEarlyRelease(copy))));
+          run("swarm node update --label-add=zone=a host-0\nidle");
           repair(Remedy::run);
         });
   }
