@@ -11,6 +11,7 @@ import dev.swarm.core.allocator.BootstrapKeyController.ClusterKey;
 import dev.swarm.core.loop.Controllers;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Config;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.plan.Command;
 import dev.swarm.core.plan.Controller;
@@ -266,7 +267,9 @@ class InternalErrorIsolationTest {
   private static Change cluster() {
     return new Change.PutCluster(
         new dev.swarm.core.model.Cluster(
-            "c", Meta.NONE, docker.swarmkit.v1.Cluster.getDefaultInstance()));
+            "c",
+            Meta.NONE,
+            docker.swarmkit.v1.Cluster.newBuilder().setFeatureLevel(FeatureLevel.known()).build()));
   }
 
   @Test
