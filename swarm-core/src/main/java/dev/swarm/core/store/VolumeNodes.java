@@ -7,13 +7,11 @@ import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskReason;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.spec.Storage;
-import java.util.List;
 import java.util.Optional;
 
 /**
- * Finds the node that last held a replica's local volume, below {@link Schema#VOLUME_RECORDS}.
- * Uses the node recorded in the cluster state, or the replica's task history if none is recorded.
- * From {@link Schema#VOLUME_MARKS}, that record has the node of its host paths.
+ * Tells whether a task has used its volume or host paths, and finds the node of a replica's host
+ * paths. Replay depends on these rules: see {@link SchemaRules}.
  */
 public final class VolumeNodes {
   /** The start of the error of a pending task that waits for the node with its volume. */
@@ -21,24 +19,6 @@ public final class VolumeNodes {
 
   private VolumeNodes() {}
 
-  /**
-   * Returns the node that last held a replica's local volume. That node may have been removed
-   * since.
-   */
-  public static Optional<NodeId> of(Snapshot snapshot, ServiceId service, Slot slot) {
-    return recorded(snapshot, service, slot)
-        .or(() -> lastUser(snapshot.tasksIn(service, slot)).map(Task::node));
-  }
-
-  /**
-   * Returns the task that must stay in a replica's history because nothing else records which node
-   * holds the replica's local volume.
-   */
-  public static Optional<Task> onlyEvidence(Snapshot snapshot, ServiceId service, Slot slot) {
-    return Schema.VOLUME_RECORDS.isIn(snapshot.featureLevel()) || recorded(snapshot, service, slot).isPresent()
-        ? Optional.empty()
-        : lastUser(snapshot.tasksIn(service, slot));
-  }
 
   /** Returns the node on which a replica last ran with a writable host path. */
   public static Optional<NodeId> ofHostPaths(Snapshot snapshot, ServiceId service, Slot slot) {
@@ -80,7 +60,4 @@ public final class VolumeNodes {
     return snapshot.volumeNodes().find(service).flatMap(slots -> slots.find(slot));
   }
 
-  private static Optional<Task> lastUser(List<Task> oldestFirst) {
-    return oldestFirst.reversed().stream().filter(VolumeNodes::hasUsedVolume).findFirst();
-  }
 }
