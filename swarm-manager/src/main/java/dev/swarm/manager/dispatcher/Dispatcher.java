@@ -38,8 +38,8 @@ import java.util.function.Supplier;
 
 /**
  * The leader's endpoint for agents. It follows the leadership, and hands each request to the part
- * that serves it: {@link AgentRegistrar} for sessions and heartbeats, {@link AssignmentPublisher}
- * for what agents receive, and {@link TaskStatusReceiver} or {@link RestoredTaskCollector} for what
+ * that serves it: {@code AgentRegistrar} for sessions and heartbeats, {@code AssignmentPublisher}
+ * for what agents receive, and {@code TaskStatusReceiver} or {@code RestoredTaskCollector} for what
  * they report. It has its own event loop, so that agents and the control loop cannot delay each
  * other.
  *
