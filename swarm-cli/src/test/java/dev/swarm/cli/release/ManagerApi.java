@@ -12,6 +12,7 @@ import dev.swarm.cli.http.Endpoint;
 import dev.swarm.cli.http.FileDownloadResponse;
 import dev.swarm.cli.http.RequestBody;
 import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.manager.backup.BackupFile;
 import dev.swarm.manager.backup.BackupKey;
@@ -63,6 +64,14 @@ record ManagerApi(Endpoint endpoint) {
     try (ApiClient client = new ApiClient(endpoint)) {
       client.delete(target(route));
     }
+  }
+
+  /** An older swarm's manager raises the level before it starts to lead. */
+  void awaitSupportedLevel() {
+    Poller.await(
+        "the manager leads at the minimum feature level or above",
+        LIMIT,
+        () -> get("swarm").path("FeatureLevel").asInt() >= FeatureLevel.MINIMUM);
   }
 
   List<JsonNode> tasksOf(String service) throws IOException {

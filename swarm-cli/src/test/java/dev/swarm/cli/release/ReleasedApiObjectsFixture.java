@@ -25,7 +25,7 @@ record ReleasedApiObjectsFixture(Map<String, Map<String, JsonNode>> kinds, JsonN
   private static final List<String> ROUTES =
       List.of("swarm", "nodes", "services", "tasks", "networks", "secrets", "configs");
 
-  /** A new leader marks all nodes Unknown, and may raise the cluster's feature level. */
+  /** A new leader marks all nodes Unknown, and raises the cluster's feature level. */
   private static final Pattern REWRITTEN =
       Pattern.compile(
           "(swarm|nodes)/\\w+/(Version|UpdatedAt|FeatureLevel|Status/State|Status/Message)");

@@ -159,6 +159,7 @@ class ReleasedDataIT {
     ManagerApi manager = new ManagerApi(node.endpoint());
 
     manager.restore(directory.resolve("backup"), read("backup-key"), node.address());
+    manager.awaitSupportedLevel();
 
     assertEquals(List.of(), recorded.afterRestore().differences(manager));
     FeatureLevel8Checks level8 = new FeatureLevel8Checks(manager, directory, clock);
@@ -303,7 +304,7 @@ class ReleasedDataIT {
           () -> manager.get("info").at("/Swarm/LocalNodeState").asText().equals("locked"));
       var _ = manager.post("swarm/unlock", Map.of("UnlockKey", read("unlock-key")));
     }
-    Poller.await("the manager leads", LIMIT, () -> manager.get("swarm").has("ID"));
+    manager.awaitSupportedLevel();
     return manager;
   }
 

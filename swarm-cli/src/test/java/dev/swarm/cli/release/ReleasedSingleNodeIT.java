@@ -61,7 +61,7 @@ class ReleasedSingleNodeIT {
         StubEngineWorker node = node("manager")) {
       node.start(clock.environment());
       ManagerApi manager = new ManagerApi(node.endpoint());
-      Poller.await("the manager leads", LIMIT, () -> manager.get("swarm").has("ID"));
+      manager.awaitSupportedLevel();
 
       assertEquals(List.of(), recorded.differences(manager));
       if (!recording.runsScenario()) {
@@ -123,6 +123,7 @@ class ReleasedSingleNodeIT {
               "--listen-addr=" + address,
               "--advertise-addr=" + address)
           .ok();
+      manager.awaitSupportedLevel();
 
       assertEquals(List.of(), recorded.afterRestore().afterExpiry().differences(manager));
       assertEquals(ReleasedDataIT.SECRET, manager.storedSecret("password"));
