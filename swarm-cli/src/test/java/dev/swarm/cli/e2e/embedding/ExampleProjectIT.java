@@ -27,8 +27,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** The documented examples, built as a separate Maven project. */
+/** The documented examples, built as a separate Maven project, and those of earlier releases. */
 @Execution(ExecutionMode.CONCURRENT)
 final class ExampleProjectIT {
   private static final Duration LIMIT = Duration.ofMinutes(3);
@@ -36,6 +38,10 @@ final class ExampleProjectIT {
 
   @TempDir static Path build;
   private static ExampleProject project;
+
+  static List<ReleasedExamples> releases() throws IOException {
+    return ReleasedExamples.all();
+  }
 
   @BeforeAll
   static void buildProject() throws IOException {
@@ -48,19 +54,42 @@ final class ExampleProjectIT {
     assertComposeFileIsDeployed(project, data);
   }
 
-  static void assertComposeFileIsDeployed(ExampleProject built, Path data) throws IOException {
-    String file = built.source("cluster", "shop.yml").toString();
-    List<String> command = built.command("cluster", "DeployStack", "" + data, address(), file);
+  private static void assertComposeFileIsDeployed(ExampleProject examples, Path data) throws IOException {
+    String file = examples.source("cluster", "shop.yml").toString();
+    List<String> command = examples.command("cluster", "DeployStack", "" + data, address(), file);
     assertEquals(
         List.of("plans shop_db", "plans shop_web", "shop_db runs 1", "shop_web runs 2"),
         ExternalCommands.run(command, Map.of(), LIMIT).ok().lines().toList());
   }
 
-  @Test
-  void twoNodesRunFromAClassPath(@TempDir Path data) throws IOException {
+  /** The release's classes come first, so they replace those of the current example. */
+  @ParameterizedTest
+  @MethodSource("releases")
+  void releasedExamplesCompileAndTwoNodesRunFromAClassPath(
+      ReleasedExamples release, @TempDir Path directory) throws IOException {
+    String classPath = release.compile(directory) + ":" + project.classPath("cluster");
+    Path data = directory.resolve("data");
     String address = address();
     assertWorkerIsDrained(
-        project.command("cluster", "TwoNodes", "" + data, address), data, address);
+        JavaCommand.onJre(JavaCommand.command(classPath, "TwoNodes", "" + data, address)),
+        data,
+        address);
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  @FullSuiteOnly
+  void releasedExamplesBuildWithTheirOwnPomsAndRun(
+      ReleasedExamples release, @TempDir Path directory) throws Exception {
+    ExampleProject examples = release.build(directory);
+
+    assertComposeFileIsDeployed(examples, directory.resolve("stack"));
+    assertWorkerRunsAJob(examples.command("worker", "JoinAsWorker"), directory);
+    try (BootCopy boot = new BootCopy("boot", directory, directory.resolve("boot.log"))) {
+      boot.start(examples.built("spring-boot", "worker.jar"), List.of(boot), "key");
+      boot.awaitReady();
+      boot.stop();
+    }
   }
 
   @Test
@@ -108,7 +137,7 @@ final class ExampleProjectIT {
     return "127.0.0.1:" + FreePorts.port();
   }
 
-  static void assertWorkerIsDrained(List<String> twoNodes, Path data, String address)
+  private static void assertWorkerIsDrained(List<String> twoNodes, Path data, String address)
       throws IOException {
     List<String> printed = ExternalCommands.run(twoNodes, Map.of(), LIMIT).ok().lines().toList();
 
@@ -161,7 +190,7 @@ final class ExampleProjectIT {
     }
   }
 
-  static void assertWorkerRunsAJob(List<String> command, Path directory) throws Exception {
+  private static void assertWorkerRunsAJob(List<String> command, Path directory) throws Exception {
     String address = address();
     Path log = directory.resolve("worker.log");
     try (SwarmNode manager = SwarmNode.builder(directory.resolve("m")).listen(address).start()) {
