@@ -24,6 +24,7 @@ import dev.swarm.core.control.service.ProjectControl;
 import dev.swarm.core.control.volume.HostPathSurvey;
 import dev.swarm.core.health.Diagnoses;
 import dev.swarm.core.model.BackupObject;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -59,6 +60,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -375,7 +377,7 @@ class HostPathBackupTest extends BackupScenario {
 
   @Test
   void settingsOfAnEarlierVersionSaveNoPathUntilTheOwnerOptsIn() {
-    cluster.cluster(10, 5);
+    cluster.cluster(FeatureLevel.MINIMUM, 5);
     enable();
     BackupData.Builder old =
         BackupData.newBuilder().setPlan(BackupCatalog.plan(cluster.snapshot()));
@@ -558,9 +560,17 @@ class HostPathBackupTest extends BackupScenario {
   /**
    * Backs up the project, moves its directory, backs it up again, and restores the first backup.
    */
-  private List<String> restoreStackAfterAMove() {
+  private List<String> restoreStackAfterAMove(Consumer<VolumeBackup.Builder> editFirstBackup) {
     adopt(writing(Way.PROJECT.spec(), "files"));
     enable();
+    for (BackupObject stored : cluster.snapshot().table(StoredKinds.BACKUPS).values()) {
+      if (stored.data().hasBackup()) {
+        BackupData.Builder edited = stored.data().toBuilder();
+        edited.getBackupBuilder().getVolumesBuilderList().forEach(editFirstBackup);
+        cluster.apply(
+            new Change.Put<>(StoredKinds.BACKUPS, new BackupObject(Meta.NONE, edited.build())));
+      }
+    }
     Instant beforeMove = cluster.now();
     cluster.apply(new Change.RemoveService(service("pg").id()));
     cluster.run();
@@ -581,7 +591,7 @@ class HostPathBackupTest extends BackupScenario {
 
   @Test
   void stackGetsItsPathsFromBeforeItsDirectoryMoved() {
-    assertEquals(List.of("/data/shop/data", "files"), restoreStackAfterAMove());
+    assertEquals(List.of("/data/shop/data", "files"), restoreStackAfterAMove(_ -> {}));
     assertContains("The path was then at " + PATH, allNotes());
     VolumeBackup former = BackupReport.status(cluster.snapshot(), PATH).getVolumesList().getLast();
     assertEquals(
@@ -595,9 +605,10 @@ class HostPathBackupTest extends BackupScenario {
   }
 
   @Test
-  void formerPathInABackupFromBeforeLevel11IsNamed() {
-    cluster.cluster(10, 5);
-    assertEquals(List.of("files"), restoreStackAfterAMove());
+  void formerPathInABackupWithoutItsProjectIsNamed() {
+    assertEquals(
+        List.of("files"),
+        restoreStackAfterAMove(saved -> saved.clearProject().clearPathInProject()));
     assertContains("--as NAME " + PATH, allNotes());
   }
 

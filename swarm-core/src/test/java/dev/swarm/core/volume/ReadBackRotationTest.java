@@ -7,6 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.swarm.core.backup.BackupCatalog;
 import dev.swarm.core.backup.BackupControl;
 import dev.swarm.core.backup.BackupSteps;
+import dev.swarm.core.model.BackupObject;
+import dev.swarm.core.model.Meta;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.StoredKinds;
+import dev.swarm.v1.BackupData;
 import dev.swarm.v1.BackupJobStatus;
 import dev.swarm.v1.BackupOperation.Phase;
 import dev.swarm.v1.EnableBackupsRequest;
@@ -172,14 +177,15 @@ class ReadBackRotationTest extends BackupScenario {
   }
 
   @Test
-  void olderFeatureLevelStoresNoTimesAndAnUpgradeContinuesItsRotation() {
-    cluster.cluster(9, 5);
+  void planWithoutReadTimesContinuesItsRotation() {
     enable(NIGHTLY, 2000);
     assertEquals(List.of("1/28"), runWhenDue(INTACT));
     assertEquals(List.of("2/28"), runWhenDue(INTACT));
-    assertEquals(0, BackupCatalog.plan(cluster.snapshot()).getVerifiedAtCount());
+    BackupData.Builder old =
+        BackupData.newBuilder().setPlan(BackupCatalog.plan(cluster.snapshot()));
+    old.getPlanBuilder().clearVerifiedAt();
+    cluster.apply(new Change.Put<>(StoredKinds.BACKUPS, new BackupObject(Meta.NONE, old.build())));
 
-    cluster.cluster(10, 5);
     assertEquals(List.of("3/28"), runWhenDue(INTACT));
     assertEquals(List.of("4/28"), runWhenDue(INTACT));
   }

@@ -10,6 +10,7 @@ import dev.swarm.core.backup.BackupCatalog;
 import dev.swarm.core.backup.PathConflicts;
 import dev.swarm.core.backup.VolumeRestores;
 import dev.swarm.core.control.volume.VolumeChanges;
+import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.spec.Durations;
 import dev.swarm.core.spec.StackLabel;
@@ -99,7 +100,7 @@ class RestoredBackupTest extends BackupScenario {
   @ValueSource(booleans = {false, true})
   void everyRepetitionUsesTheBackupOfTheUnfinishedRestore(boolean olderLevel) {
     if (olderLevel) {
-      cluster.cluster(10, 5);
+      cluster.cluster(FeatureLevel.MINIMUM, 5);
     }
     deploy(writing(DB, "wal"));
     backUpTwice();
@@ -131,7 +132,7 @@ class RestoredBackupTest extends BackupScenario {
 
   @Test
   void restoreWhoseBackupIsUnknownMustBeGivenOne() {
-    cluster.cluster(10, 5);
+    cluster.cluster(FeatureLevel.MINIMUM, 5);
     deploy(writing(DB, "wal"));
     backUpTwice();
     failToInstall(named("data", "wal"));

@@ -14,6 +14,9 @@ import dev.swarm.core.backup.SavedStateChooser;
 import dev.swarm.core.backup.SavedStateChooser.Listed;
 import dev.swarm.core.backup.SwarmRecovery;
 import dev.swarm.core.control.volume.VolumeChanges;
+import dev.swarm.core.model.BackupObject;
+import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.model.Meta;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Verdict;
@@ -21,6 +24,7 @@ import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
+import dev.swarm.v1.BackupData;
 import dev.swarm.v1.BackupJob;
 import dev.swarm.v1.BackupJobStatus;
 import dev.swarm.v1.BackupOperation;
@@ -88,7 +92,11 @@ class TwoHistoriesTest extends BackupScenario {
 
     private ResticSnapshot upload() {
       clock = clock.plusSeconds(1);
+      String previousTag = BackupCatalog.plan(state).getTarget().getSeries();
       take(CONTROL.run(RunBackupRequest.getDefaultInstance()));
+      if (oldRelease && !previousTag.isEmpty()) {
+        keepTag(previousTag);
+      }
       take(step().advance(Phase.SAVING_STATE));
       ResticSnapshot snapshot = ResticSnapshot.newBuilder().setId("state-" + ++ids).build();
       String tag = BackupSteps.job(state, running()).getTag();
@@ -96,6 +104,14 @@ class TwoHistoriesTest extends BackupScenario {
           snapshot.getId(),
           new Saved(new Listed(snapshot, clock), tag, step().stateToSave(state, clock), readable));
       return snapshot;
+    }
+
+    /** Before release 0.4.0, the runs shared a tag until a clean-up. */
+    private void keepTag(String tag) {
+      BackupData.Builder data = BackupData.newBuilder().setPlan(BackupCatalog.plan(state));
+      data.getPlanBuilder().clearEarlierSeries().getTargetBuilder().setSeries(tag);
+      Change put = new Change.Put<>(StoredKinds.BACKUPS, new BackupObject(Meta.NONE, data.build()));
+      take((_, _) -> Verdict.accept(List.of(put), _ -> true));
     }
 
     void failAfterUpload() {
@@ -165,7 +181,7 @@ class TwoHistoriesTest extends BackupScenario {
 
   private Manager start(boolean oldRelease) {
     if (oldRelease) {
-      cluster.cluster(10, 5);
+      cluster.cluster(FeatureLevel.MINIMUM, 5);
     }
     cluster.apply(new Change.RemoveService(service("db").id()));
     VolumeChanges.removed(cluster.snapshot(), "data", a).forEach(cluster::apply);
