@@ -3,7 +3,6 @@ package dev.swarm.core.alert;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.NameRules;
 import dev.swarm.core.control.Refuse;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.AlertReceiver;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.plan.Decision;

@@ -158,10 +158,9 @@ public final class BackupCoverage {
     members.forEach(
         one -> left.put(NodeVolume.id(one.getName(), new NodeId(one.getNodeId())), one));
     List<List<VolumeBackup>> groups = new ArrayList<>();
-    // An older daemon saves no paths, which must not cost its volumes their backup.
     List<PathCopy> paths =
         PathCoverage.covered(state).stream()
-            .filter(copy -> PathCoverage.nodeObstacle(state, copy.node()).isEmpty())
+            .filter(copy -> MoveObstacles.ofNode(state, copy.node()).isEmpty())
             .filter(joins)
             .toList();
     Map<NodeId, Function<List<String>, VolumeGroup>> finders = new HashMap<>();
@@ -185,14 +184,13 @@ public final class BackupCoverage {
 
   private static Optional<String> obstacle(Snapshot state, VolumeBackup wanted) {
     NodeId node = new NodeId(wanted.getNodeId());
-    return switch (TaskData.named(wanted.getName())) {
-      case TaskData.HostPath(String path) ->
-          PathCoverage.nodeObstacle(state, node)
-              .or(() -> HeldPaths.obstacle(state, path, node))
-              .or(() -> PathChecks.obstacle(state, wanted));
-      case TaskData.Volume(String volume) ->
-          MoveObstacles.ofNode(state, node).or(() -> CopyUse.BACK_UP.obstacle(state, volume, node));
-    };
+    return MoveObstacles.ofNode(state, node)
+        .or(() ->
+            switch (TaskData.named(wanted.getName())) {
+              case TaskData.HostPath(String path) ->
+                  HeldPaths.obstacle(state, path, node).or(() -> PathChecks.obstacle(state, wanted));
+              case TaskData.Volume(String volume) -> CopyUse.BACK_UP.obstacle(state, volume, node);
+            });
   }
 
   static Optional<String> unfinishedRestore(Snapshot state, List<NodeVolume> copies) {

@@ -13,6 +13,7 @@ import dev.swarm.core.spec.HostPathMount;
 import dev.swarm.core.spec.VolumeBackupLabel;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.volume.MoveObstacles;
 import dev.swarm.core.volume.VolumeConflict;
 import dev.swarm.core.volume.Volumes;
 import dev.swarm.core.wire.Excerpt;
@@ -275,7 +276,7 @@ public final class BackupGaps {
         .filter(Node::isReady)
         .map(Node::id)
         .filter(node ->
-            PathCoverage.nodeObstacle(state, node).isEmpty()
+            MoveObstacles.ofNode(state, node).isEmpty()
                 && state.tasksOnInOrder(node).findAny().isPresent())
         .sorted()
         .toList();

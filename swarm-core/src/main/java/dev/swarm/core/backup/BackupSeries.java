@@ -1,6 +1,5 @@
 package dev.swarm.core.backup;
 
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.BackupPlan;
 import java.util.ArrayList;

@@ -1,13 +1,11 @@
 package dev.swarm.core.backup;
 
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.VolumeOperation;
 import dev.swarm.core.move.VolumeControl;
 import dev.swarm.core.move.VolumeOperations;
 import dev.swarm.core.plan.Decision;
-import dev.swarm.core.spec.VolumeBackupLabel;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.OrchestrationPause;
 import dev.swarm.core.store.Snapshot;
@@ -50,18 +48,10 @@ public final class BackupStop {
   /** Returns why the tasks cannot be stopped now. */
   public Optional<String> obstacle(Snapshot state) {
     return MoveObstacles.ofNode(state, node)
-        .or(() -> missingUpgrade(state))
         .or(() -> OrchestrationPause.of(state).map(pause -> pause.refusal("stop tasks")))
         .or(() -> VolumeControl.busy(state, names, node));
   }
 
-  private Optional<String> missingUpgrade(Snapshot state) {
-    return state
-        .nodes()
-        .find(node)
-        .filter(one -> !one.runsSupportedDaemon())
-        .map(one -> "node %s runs an older daemon; upgrade it".formatted(one.name()));
-  }
 
   /** Changes nothing if there is an obstacle, such as an earlier leader's freeze. */
   public Decision<Snapshot> begin() {

@@ -1,9 +1,7 @@
 package dev.swarm.core.backup;
 
 import dev.swarm.core.control.service.ProjectControl;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.HostPath;
-import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.Service;
@@ -18,7 +16,6 @@ import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.Table;
 import dev.swarm.core.volume.HostPathRule;
-import dev.swarm.core.volume.MoveObstacles;
 import dev.swarm.core.volume.Volumes;
 import dev.swarm.v1.HostPathState;
 import dev.swarm.v1.ProjectState;
@@ -241,16 +238,4 @@ final class PathCoverage {
                 && (path + "/").startsWith(directory.getPath() + "/"));
   }
 
-  /** Returns why a node can neither save nor restore a host path. */
-  static Optional<String> nodeObstacle(Snapshot state, NodeId id) {
-    Optional<String> obstacle = MoveObstacles.ofNode(state, id);
-    Node node = state.nodes().get(id);
-    if (obstacle.isPresent() || node == null) {
-      return obstacle;
-    }
-    if (!node.runsSupportedDaemon()) {
-      return Optional.of("node %s runs an older daemon; upgrade it".formatted(node.name()));
-    }
-    return Optional.empty();
-  }
 }

@@ -16,6 +16,7 @@ import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.VolumeUsers;
 import dev.swarm.core.volume.HeldPaths;
+import dev.swarm.core.volume.MoveObstacles;
 import dev.swarm.core.volume.RestoredNodes;
 import dev.swarm.core.volume.Volumes;
 import dev.swarm.v1.BackupOperation;
@@ -105,7 +106,7 @@ final class PathRestores {
           "host path %s stays on node %s; restore it there, or use --as"
               .formatted(path, state.nodeName(home)));
     }
-    return PathCoverage.nodeObstacle(state, node).or(() -> collision(state, path, home, node));
+    return MoveObstacles.ofNode(state, node).or(() -> collision(state, path, home, node));
   }
 
   static Optional<String> collision(Snapshot state, String path, NodeId home, NodeId node) {

@@ -1,7 +1,6 @@
 package dev.swarm.core.backup;
 
 import dev.swarm.core.control.service.ProjectControl;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.StoredBackup;
 import dev.swarm.v1.VolumeBackup;

@@ -3,7 +3,6 @@ package dev.swarm.core.backup;
 import static dev.swarm.core.backup.RestoreRequests.cannotRestore;
 
 import dev.swarm.core.control.node.NodeQueries;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
@@ -50,14 +49,7 @@ final class RestoreDestinations {
     if (obstacle.isPresent()) {
       throw cannotRestore(choice.name(), obstacle.get());
     }
-    Node node = state.nodes().find(chosen.get()).orElseThrow();
-    if (!node.runsSupportedDaemon()) {
-      throw cannotRestore(
-          choice.name(),
-          "node %s runs an older daemon; upgrade it, or choose another node"
-              .formatted(node.name()));
-    }
-    return node;
+    return state.nodes().find(chosen.get()).orElseThrow();
   }
 
   private Optional<NodeId> defaultDestination(RestoreChoice choice) {

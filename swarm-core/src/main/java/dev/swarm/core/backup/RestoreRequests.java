@@ -3,7 +3,6 @@ package dev.swarm.core.backup;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.csi.internal.ClusterVolumes;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.spec.HostData;
 import dev.swarm.core.spec.internal.TaskData;

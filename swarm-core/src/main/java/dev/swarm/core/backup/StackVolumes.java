@@ -1,6 +1,5 @@
 package dev.swarm.core.backup;
 
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.spec.StackLabel;

@@ -1,7 +1,6 @@
 package dev.swarm.core.backup;
 
 import dev.swarm.core.csi.internal.ClusterVolumes;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.spec.AnonymousVolumePolicy;

@@ -1,7 +1,6 @@
 package dev.swarm.core.bootstrap;
 
 import dev.swarm.core.control.node.Readmission;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Slot;

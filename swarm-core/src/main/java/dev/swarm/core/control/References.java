@@ -1,11 +1,9 @@
 package dev.swarm.core.control;
 
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Payload;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.spec.SecretVariables;
 import dev.swarm.core.spec.TaskFiles;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.NetworkAttachmentConfig;

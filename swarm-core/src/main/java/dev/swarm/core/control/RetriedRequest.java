@@ -1,6 +1,5 @@
 package dev.swarm.core.control;
 
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.RequestReceipt;
 import dev.swarm.core.model.Service;

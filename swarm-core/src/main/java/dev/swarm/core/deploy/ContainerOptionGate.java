@@ -3,7 +3,6 @@ package dev.swarm.core.deploy;
 import dev.swarm.core.constraint.Constraint;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.service.SchedulingWarnings;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.plan.Rejection.RejectedException;

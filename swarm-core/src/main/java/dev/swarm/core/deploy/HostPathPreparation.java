@@ -3,7 +3,6 @@ package dev.swarm.core.deploy;
 import dev.swarm.core.control.revision.StackMembers;
 import dev.swarm.core.control.revision.StagedChanges;
 import dev.swarm.core.control.volume.HostPathSurvey;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;

@@ -2,7 +2,6 @@ package dev.swarm.core.deploy;
 
 import dev.swarm.core.control.revision.StackRevisionControl;
 import dev.swarm.core.control.revision.StagedChanges;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.plan.Verdict;

@@ -2,7 +2,6 @@ package dev.swarm.core.deploy;
 
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.service.PortHandover;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Rejection.RejectedException;

@@ -1,6 +1,5 @@
 package dev.swarm.core.health;
 
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.AlertReceiver;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.spec.AdviceLabels;

@@ -1,7 +1,6 @@
 package dev.swarm.core.health;
 
 import dev.swarm.core.codec.TimeRewind;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Invitation;
 import dev.swarm.core.model.User;
 import dev.swarm.core.pki.CredentialException;

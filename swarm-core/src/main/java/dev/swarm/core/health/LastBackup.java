@@ -4,7 +4,6 @@ import dev.swarm.core.backup.BackupCatalog;
 import dev.swarm.core.backup.BackupControl;
 import dev.swarm.core.backup.BackupDates;
 import dev.swarm.core.backup.BackupTargets;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Verdict;

@@ -5,7 +5,6 @@ import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.docker.ImageReference;
 import dev.swarm.core.docker.PushedReference;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;

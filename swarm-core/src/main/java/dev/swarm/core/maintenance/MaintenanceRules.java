@@ -1,6 +1,5 @@
 package dev.swarm.core.maintenance;
 
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.maintenance.MaintenanceStep.Effect;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;

@@ -3,7 +3,6 @@ package dev.swarm.core.permission;
 import com.google.protobuf.Message;
 import dev.swarm.core.access.Principal;
 import dev.swarm.core.access.Role;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.plan.Decision;

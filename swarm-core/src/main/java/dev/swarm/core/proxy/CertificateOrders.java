@@ -3,7 +3,6 @@ package dev.swarm.core.proxy;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import dev.swarm.core.control.Refuse;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.pki.SiteCertificate;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection.RejectedException;

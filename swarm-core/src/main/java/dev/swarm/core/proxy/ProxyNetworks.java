@@ -102,7 +102,7 @@ final class ProxyNetworks {
     return nodes.stream()
         .flatMap(node -> {
           String name = "node " + state.nodeName(node.id());
-          if (network.isEncrypted() && !EncryptionSupport.of(state).includes(node)) {
+          if (network.isEncrypted() && !EncryptionSupport.includes(node)) {
             return Stream.of(name + " cannot encrypt traffic");
           }
           return TaskNetworks.reach(state, network, node)

@@ -4,7 +4,6 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.docker.ImageReference;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.net.Subnet;
 import dev.swarm.core.pki.CertificateChain;

@@ -1,6 +1,5 @@
 package dev.swarm.core.proxy;
 
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;

@@ -1,6 +1,5 @@
 package dev.swarm.core.proxy;
 
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Config;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Secret;

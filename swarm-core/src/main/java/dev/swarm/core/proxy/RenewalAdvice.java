@@ -1,6 +1,5 @@
 package dev.swarm.core.proxy;
 
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.pki.SiteCertificate;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.spec.Durations;

@@ -1,6 +1,5 @@
 package dev.swarm.core.rollout;
 
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.RolloutHistory;
 import dev.swarm.core.model.Service;

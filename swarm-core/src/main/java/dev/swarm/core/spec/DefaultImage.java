@@ -1,6 +1,5 @@
 package dev.swarm.core.spec;
 
-import dev.swarm.core.feature.internal.ClusterFeature;
 
 /** The images of the programs that a swarm runs for itself, unless a setting names others. */
 public enum DefaultImage {

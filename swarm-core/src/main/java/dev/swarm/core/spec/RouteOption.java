@@ -85,7 +85,7 @@ public enum RouteOption {
     return labels;
   }
 
-  /** Whether the service has an option, which a leader below feature level 10 would ignore. */
+  /** Whether the service has an option, which Docker Engine managers would ignore. */
   public static boolean anyIn(ServiceSpec spec) {
     return labels(spec).keySet().stream().anyMatch(key -> of(key).isPresent());
   }

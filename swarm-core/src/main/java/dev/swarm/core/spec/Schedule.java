@@ -5,7 +5,6 @@ import dev.swarm.core.text.InvalidValueException;
 import docker.swarmkit.v1.ServiceSpec;
 import java.time.DateTimeException;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.ZoneId;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,5 @@
 package dev.swarm.core.spec;
 
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.v1.VolumeBackup.Mode;
 import java.util.Map;
 import java.util.Optional;

@@ -3,7 +3,6 @@ package dev.swarm.core.user;
 import com.google.protobuf.ByteString;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.UserAccess;
 import dev.swarm.core.net.HostPort;

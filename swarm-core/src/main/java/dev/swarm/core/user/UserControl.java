@@ -5,7 +5,6 @@ import dev.swarm.core.access.Principal;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.NameRules;
 import dev.swarm.core.control.Refuse;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.User;
 import dev.swarm.core.model.UserAccess;
@@ -33,7 +32,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /** Creates, lists, changes, renews, removes and authenticates users. */

@@ -4,30 +4,19 @@ import static dev.swarm.core.deploy.DeployFixture.*;
 import static dev.swarm.core.stage.ServiceSpecFixtures.*;
 import static org.junit.jupiter.api.Assertions.*;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.core.control.revision.StackRevisionControl;
-import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.TaskState;
-import dev.swarm.core.permission.Permissions;
 import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.spec.PlacementRules;
 import dev.swarm.core.spec.ProjectLabels;
 import dev.swarm.core.stage.ServiceSpecFixtures;
-import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.store.StoredKinds;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.Deployment;
 import dev.swarm.v1.Deployment.State;
-import dev.swarm.v1.GetDeployRequest;
-import dev.swarm.v1.RecordRevisionRequest;
-import dev.swarm.v1.RollBackStackRequest;
 import dev.swarm.v1.ServiceProgressRequest.Goal;
-import dev.swarm.v1.StackRevision;
 import docker.swarmkit.v1.RestartPolicy.RestartCondition;
 import docker.swarmkit.v1.ServiceSpec;
 import java.time.Duration;
@@ -35,7 +24,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.function.Executable;
 
 /** Tests which deploys are accepted, and what they change. */
 class DeployControlTest {

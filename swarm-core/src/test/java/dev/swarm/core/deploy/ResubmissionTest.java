@@ -11,7 +11,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.control.service.ServiceControl;
 import dev.swarm.core.control.service.ServiceQueries;
-import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;

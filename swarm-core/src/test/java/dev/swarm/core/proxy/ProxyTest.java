@@ -9,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import dev.swarm.core.backup.DrillRestore;
 import dev.swarm.core.health.Diagnoses;
-import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Secret;
 import dev.swarm.core.model.Service;

@@ -11,7 +11,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import dev.swarm.core.control.service.RouteOptionAdmission;
 import dev.swarm.core.model.Config;
-import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.spec.RouteOptionException;

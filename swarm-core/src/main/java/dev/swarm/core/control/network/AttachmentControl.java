@@ -6,7 +6,6 @@ import dev.swarm.core.allocator.TaskNetworks;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Networks;
 import dev.swarm.core.control.Refuse;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Attachment;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Node;
@@ -78,8 +77,7 @@ public final class AttachmentControl {
               if (!TaskNetworks.reach(draft, network, asking.get())) {
                 return Verdict.reject(Refuse.precondition(outOfReach(network, asking.get())));
               }
-              EncryptionSupport encryption = EncryptionSupport.of(draft);
-              if (network.isEncrypted() && !encryption.includes(asking.get())) {
+              if (network.isEncrypted() && !EncryptionSupport.includes(asking.get())) {
                 return Verdict.reject(Refuse.precondition(cannotEncrypt(network)));
               }
               DataPathRule dataPath = DataPathRule.of(draft);

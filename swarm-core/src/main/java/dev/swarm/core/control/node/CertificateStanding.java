@@ -1,6 +1,5 @@
 package dev.swarm.core.control.node;
 
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.IssuedCertificates;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;

@@ -3,7 +3,6 @@ package dev.swarm.core.control.node;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.cluster.ClusterSecrets;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Invitation;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.NodeId;

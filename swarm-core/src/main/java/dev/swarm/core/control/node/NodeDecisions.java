@@ -1,7 +1,6 @@
 package dev.swarm.core.control.node;
 
 import dev.swarm.core.control.cluster.RootRotations;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;

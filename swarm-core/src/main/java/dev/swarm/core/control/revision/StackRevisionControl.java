@@ -3,7 +3,6 @@ package dev.swarm.core.control.revision;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.service.PortHandover;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;

@@ -5,8 +5,6 @@ import dev.swarm.core.control.PayloadControl;
 import dev.swarm.core.control.PayloadKind;
 import dev.swarm.core.control.PayloadRules;
 import dev.swarm.core.control.References;
-import dev.swarm.core.control.Refuse;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Secret;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;

@@ -1,8 +1,6 @@
 package dev.swarm.core.control.service;
 
-import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.plan.Rejection;

@@ -4,7 +4,6 @@ import dev.swarm.core.constraint.ApplicationVersion;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.References;
 import dev.swarm.core.control.Refuse;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.plan.Rejection;

@@ -4,7 +4,6 @@ import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.service.SpecChange.Origin;
 import dev.swarm.core.csi.internal.ClusterVolumes;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.ClusterVolume;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.plan.Rejection;

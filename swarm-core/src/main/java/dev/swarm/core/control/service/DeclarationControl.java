@@ -7,7 +7,6 @@ import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.service.DeclarationActivator.Activation;
 import dev.swarm.core.control.service.internal.DeclaredSpecs;
 import dev.swarm.core.control.volume.DataGate;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.DeclaredService;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Service;

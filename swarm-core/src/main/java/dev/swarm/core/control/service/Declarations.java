@@ -2,23 +2,16 @@ package dev.swarm.core.control.service;
 
 import com.google.protobuf.ByteString;
 import dev.swarm.core.control.Checks;
-import dev.swarm.core.feature.internal.ClusterFeature;
-import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Service;
-import dev.swarm.core.model.ServiceDeclaration;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.rollout.Rollouts;
 import dev.swarm.core.spec.SpecDigest;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.store.StoredKinds;
 import dev.swarm.v1.Declaration;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 
 /** Decides whether the spec that an application declares at each start replaces the stored one. */
 final class Declarations {

@@ -3,7 +3,6 @@ package dev.swarm.core.control.service;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Networks;
 import dev.swarm.core.control.Refuse;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.net.HostPort;

@@ -3,8 +3,6 @@ package dev.swarm.core.control.service;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Networks;
 import dev.swarm.core.control.References;
-import dev.swarm.core.control.Refuse;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.net.Subnet;
 import dev.swarm.core.network.Ipv4;
 import dev.swarm.core.plan.Rejection;

@@ -1,6 +1,5 @@
 package dev.swarm.core.control.service;
 
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.spec.HostAddresses;
 import docker.swarmkit.v1.Service;

@@ -1,20 +1,14 @@
 package dev.swarm.core.control.service;
 
 import dev.swarm.core.control.Checks;
-import dev.swarm.core.control.Refuse;
-import dev.swarm.core.feature.internal.ClusterFeature;
-import dev.swarm.core.model.Service;
-import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.spec.AutoRebalance;
 import dev.swarm.core.spec.EmbeddedService;
 import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.core.spec.SystemService;
-import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.Predicate;
 
 /** Validates the labels behind {@code --system}, {@code --rebalance-after} and sharding. */
 final class MaintenanceLabelValidator {

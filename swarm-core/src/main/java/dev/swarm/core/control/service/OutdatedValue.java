@@ -5,8 +5,6 @@ import dev.swarm.core.model.Secret;
 import dev.swarm.core.spec.TaskFiles;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.Table;
-import docker.swarmkit.v1.ConfigReference;
-import docker.swarmkit.v1.SecretReference;
 import docker.swarmkit.v1.ServiceSpec;
 import java.security.MessageDigest;
 import java.util.List;

@@ -4,7 +4,6 @@ import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.docker.ImageReference;
 import dev.swarm.core.docker.PushedReference;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.HostPath;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.NodeId;

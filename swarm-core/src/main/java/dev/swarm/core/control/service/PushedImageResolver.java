@@ -14,7 +14,6 @@ import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.Mount;
-import docker.swarmkit.v1.Platform;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.Comparator;
 import java.util.Optional;

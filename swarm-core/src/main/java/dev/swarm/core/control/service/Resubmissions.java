@@ -1,6 +1,5 @@
 package dev.swarm.core.control.service;
 
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.RolloutHistory;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.rollout.Rollouts;

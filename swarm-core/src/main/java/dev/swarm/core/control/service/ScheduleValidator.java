@@ -2,13 +2,9 @@ package dev.swarm.core.control.service;
 
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
-import dev.swarm.core.feature.internal.ClusterFeature;
-import dev.swarm.core.model.Service;
-import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.spec.Schedule;
 import dev.swarm.core.spec.ServiceMode;
-import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.wire.Excerpt;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.Map;

@@ -1,10 +1,7 @@
 package dev.swarm.core.control.service;
 
-import dev.swarm.core.constraint.ApplicationVersion;
-import dev.swarm.core.constraint.Constraint;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.spec.ContainerOption;
@@ -14,7 +11,6 @@ import dev.swarm.core.spec.SocketLabelMistakes;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 
 /** Validates the labels that hold a service's placement rules and container options. */

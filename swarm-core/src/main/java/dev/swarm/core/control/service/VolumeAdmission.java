@@ -25,7 +25,6 @@ import dev.swarm.core.volume.AnonymousVolumeRule;
 import dev.swarm.core.volume.VolumeRule;
 import dev.swarm.core.volume.VolumeRule.Home;
 import dev.swarm.core.volume.Volumes;
-import dev.swarm.v1.VolumeBackup;
 import docker.swarmkit.v1.Mount;
 import java.util.HashMap;
 import java.util.HashSet;

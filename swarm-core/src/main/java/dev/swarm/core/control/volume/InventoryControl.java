@@ -2,7 +2,6 @@ package dev.swarm.core.control.volume;
 
 import com.google.protobuf.UnknownFieldSet;
 import dev.swarm.core.control.Refuse;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.NodeVolume.State;

@@ -140,11 +140,11 @@ public final class VolumeChanges {
 
   /** The copy has the data that the operator wants. Writers on other nodes stay there. */
   public static List<Change> imported(Snapshot snapshot, String name, NodeId node) {
-    return List.of(put(accepted(snapshot, copy(snapshot, name, node))));
+    return List.of(put(accepted(copy(snapshot, name, node))));
   }
 
   /** Returns the copy as the current one, with whatever its node has. */
-  private static NodeVolume accepted(Snapshot snapshot, NodeVolume copy) {
+  private static NodeVolume accepted( NodeVolume copy) {
     boolean stale = copy.state() == State.MISSING && copy.mark().getSent() == 0;
     return current(stale ? copy.withMark(VolumeMarks.NONE) : copy);
   }
@@ -318,7 +318,7 @@ public final class VolumeChanges {
         Stream.concat(kept.services().stream(), returning.stream().map(VolumeWriter::service))
             .distinct()
             .toList();
-    changes.add(put(accepted(snapshot, kept).withServices(services)));
+    changes.add(put(accepted(kept).withServices(services)));
     String outcome = returning.isEmpty() ? "" : ", and its tasks restart there";
     return Verdict.accept(
         changes,

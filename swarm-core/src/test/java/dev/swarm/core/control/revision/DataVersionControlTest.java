@@ -15,7 +15,6 @@ import dev.swarm.core.control.ControlApiFixture;
 import dev.swarm.core.control.secret.SecretControl;
 import dev.swarm.core.control.service.ServiceAdmission;
 import dev.swarm.core.control.service.ServiceControl;
-import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Secret;
 import dev.swarm.core.model.Service;

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import dev.swarm.core.control.ControlApiFixture;
 import dev.swarm.core.control.revision.PayloadType.Reference;
 import dev.swarm.core.control.service.ServiceControl;
-import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.Payload;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.spec.StackLabel;

@@ -10,7 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.swarm.core.control.ControlApiFixture;
 import dev.swarm.core.control.network.NetworkControl;
 import dev.swarm.core.control.service.ServiceControl;
-import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.spec.StoppedServices;

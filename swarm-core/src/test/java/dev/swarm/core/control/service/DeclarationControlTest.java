@@ -10,7 +10,6 @@ import com.google.protobuf.ByteString;
 import dev.swarm.core.constraint.ApplicationVersion;
 import dev.swarm.core.control.revision.DataVersionControl;
 import dev.swarm.core.control.secret.SecretControl;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.health.Diagnoses;
 import dev.swarm.core.health.ProblemKind;
 import dev.swarm.core.model.FeatureLevel;

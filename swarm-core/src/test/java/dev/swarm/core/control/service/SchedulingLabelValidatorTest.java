@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.control.ControlApiFixture;
-import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.core.stage.ServiceSpecFixtures;
 import docker.swarmkit.v1.ServiceSpec;

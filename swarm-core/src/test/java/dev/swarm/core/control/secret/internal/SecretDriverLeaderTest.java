@@ -3,7 +3,6 @@ package dev.swarm.core.control.secret.internal;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.swarm.core.control.secret.SecretControl;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
