@@ -96,10 +96,9 @@ public record UpgradePlan(UpgradeFacts facts, Set<String> skipped) {
             && facts.managers().stream()
                 .noneMatch(node -> Versions.isOlder(node.version(), FIRST_WITH_MINIMUM_LEVEL));
     if (onlyPinned) {
-      return "%s: unpin the level with '%s', and repeat this command"
-          .formatted(
-              cause,
-              usersLimit() == 0 ? "swarm upgrade --finish" : "swarm update --feature-level newest");
+      return cause
+          + ": unpin the level with 'swarm upgrade --finish', or remove your own pin with 'swarm"
+          + " update --feature-level newest'";
     }
     return """
         %s. Either:

@@ -176,9 +176,6 @@ class UpgradePlanTest {
     pin();
     assertReason("'swarm upgrade --finish'", plan().refusal("0.5.0"));
     assertEquals(Optional.empty(), plan().refusalToFinish());
-
-    swarm.clearSpec();
-    assertReason("--feature-level newest", plan().refusal("0.5.0"));
   }
 
   @Test
