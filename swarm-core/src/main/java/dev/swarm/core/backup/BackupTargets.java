@@ -89,16 +89,11 @@ public final class BackupTargets {
     BackupTarget.Builder target = fresh.toBuilder().setSettings(DEFAULTS);
     BackupPlan plan = BackupCatalog.plan(state);
     // Below level 12, nothing would keep earlier settings from starting to upload a media disk.
-    if (state.has(ClusterFeature.PATH_BACKUPS)) {
-      BackupSettings earlier = plan.getTarget().getSettings();
-      boolean isUndecided = state.has(ClusterFeature.DATA_SAFETY) && !earlier.hasProjectPaths();
-      target
-          .getSettingsBuilder()
-          .setProjectPaths(!plan.getEnabled() || isUndecided || earlier.getProjectPaths());
-    } else {
-      Refuse.ifPresent(
-          Checks.refuseIf(given.hasProjectPaths(), ClusterFeature.PATH_BACKUPS.refusal()));
-    }
+    BackupSettings earlier = plan.getTarget().getSettings();
+    boolean isUndecided = state.has(ClusterFeature.DATA_SAFETY) && !earlier.hasProjectPaths();
+    target
+        .getSettingsBuilder()
+        .setProjectPaths(!plan.getEnabled() || isUndecided || earlier.getProjectPaths());
     boolean inherited = false;
     // A failed attempt leaves only its keys.
     if (isFor(plan.getCandidate(), given) && BackupCatalog.owns(state, plan.getCandidate())) {
@@ -139,10 +134,6 @@ public final class BackupTargets {
     }
     if (plan.getEnabled() && present.equals(url) && !isOfPresent) {
       return Optional.of(FOREIGN_FILE);
-    }
-    if (!state.has(ClusterFeature.REPOSITORY_IDS)) {
-      return Optional.of(
-          FOREIGN_FILE + "; if the repository has moved, upgrade all managers first");
     }
     return Optional.empty();
   }
@@ -353,7 +344,7 @@ public final class BackupTargets {
     RecoveryKeys.Builder keys = RecoveryKeys.newBuilder();
     try {
       if (text.length() <= FILE_BYTES_MAX) {
-        TextFormat.merge(text.replace("\uFEFF", ""), keys);
+        TextFormat.merge(text, keys);
       }
     } catch (TextFormat.ParseException e) {
       keys.clear();
