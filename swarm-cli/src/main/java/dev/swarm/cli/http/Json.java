@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and writes JSON as Jackson trees. Preserves field order and numeric precision, so that
- * objects can be sent back unchanged. Avoids Jackson's parser and mapper, whose setup takes longer
- * than the rest of {@code node ls}.
+ * objects can be sent back unchanged. {@link JsonReader} explains why it avoids Jackson's parser
+ * and mapper.
  */
 public final class Json {
   /** The size limit for a response, enough for several hundred thousand tasks. */

@@ -15,8 +15,11 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 
 /**
- * Parses JSON (RFC 8259). Replaces Jackson's parser, whose setup took longer than the rest of
- * {@code node ls}.
+ * Parses JSON (RFC 8259), because Jackson's parser slows every command. Its first use initializes
+ * {@link BigDecimal}, which computes a table of large powers. With a trained AOT cache, {@code node
+ * ls} took 80 ms of CPU time with this class, 103 ms with Jackson's streaming parser, 93 ms if the
+ * JIT also compiled {@link BigInteger} early, and 145 ms with an {@code ObjectMapper} (Jackson
+ * 2.23, JDK 25). The limit for a replacement is 15% more.
  */
 final class JsonReader {
   /** The nesting limit. No valid daemon response is deeper. */

@@ -3,7 +3,7 @@ package dev.swarm.host.registry;
 import java.io.IOException;
 import java.util.Map;
 
-/** A JSON parser that the caller supplies, because this module depends on no JSON library. */
+/** Supplied by the caller: Jackson in a node, and a parser that starts faster in the client. */
 @FunctionalInterface
 public interface JsonParser {
   /**
