@@ -86,6 +86,8 @@
     <jetty.version>12.1.16</jetty.version>
     <jackson.version>2.23.1</jackson.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
+    <!-- Not in dependencyManagement, because only the command line uses JLine. -->
+    <jline.version>4.7.1</jline.version>
     <immutables.version>2.12.3</immutables.version>
     <docker-java.version>3.7.1</docker-java.version>
     <dnsjava.version>3.7.1</dnsjava.version>
@@ -448,8 +450,6 @@
                 <ignored>io.netty:netty-tcnative-boringssl-static</ignored>
                 <ignored>io.netty:netty-codec-http2</ignored>
                 <ignored>org.shredzone.acme4j:acme4j-client</ignored>
-                <!-- Optional in swarm-core, and supplied by swarm-manager. -->
-                <ignored>org.snakeyaml:snakeyaml-engine</ignored>
               </ignoredUnusedDeclaredDependencies>
               <ignoredNonTestScopedDependencies>
                 <!-- The scope of a test would take them from whatever needs them at run time. -->

@@ -131,6 +131,23 @@
       <artifactId>snakeyaml-engine</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.jline</groupId>
+      <artifactId>jline-terminal</artifactId>
+      <version>${jline.version}</version>
+      <exclusions>
+        <!-- JNI libraries, which the FFM provider does not use. -->
+        <exclusion>
+          <groupId>org.jline</groupId>
+          <artifactId>jline-native</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.jline</groupId>
+      <artifactId>jline-terminal-ffm</artifactId>
+      <version>${jline.version}</version>
+    </dependency>
+    <dependency>
       <groupId>org.eclipse.jetty</groupId>
       <artifactId>jetty-http</artifactId>
     </dependency>
@@ -356,7 +373,7 @@
             <configuration>
               <outputDirectory>${distribution.output}/swarm/lib/client</outputDirectory>
               <!-- ArchitectureTest lists the packages of swarm-core that work with only these. -->
-              <includeArtifactIds>swarm-core,swarm-proto,protobuf-java,jackson-core,jackson-databind,jackson-annotations,snakeyaml-engine</includeArtifactIds>
+              <includeArtifactIds>swarm-core,swarm-proto,protobuf-java,jackson-core,jackson-databind,jackson-annotations,snakeyaml-engine,jline-terminal,jline-terminal-ffm</includeArtifactIds>
               <includeScope>runtime</includeScope>
             </configuration>
           </execution>

@@ -55,6 +55,7 @@ final class Assemble {
               "-XX:+UnlockDiagnosticVMOptions",
               "-XX:ArchiveRelocationMode=0",
               PORTABLE_CACHE,
+              "--enable-native-access=ALL-UNNAMED", // for JLine
               "-Djdk.reflect.useNativeAccessorOnly=true",
               System.getProperty("os.name").equals("Linux")
                   ? "-Djava.nio.channels.spi.SelectorProvider=sun.nio.ch.EPollSelectorProvider"
