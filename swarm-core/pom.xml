@@ -92,7 +92,6 @@
     <dependency>
       <groupId>org.snakeyaml</groupId>
       <artifactId>snakeyaml-engine</artifactId>
-      <optional>true</optional> <!-- only for dev.swarm.compose and dev.swarm.host.yaml -->
     </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>

@@ -1,6 +1,12 @@
 package dev.swarm.compose;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.swarm.core.docker.ImageReference;
+import dev.swarm.core.text.TextDecoder;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -34,9 +40,15 @@ final class DockerfileImages {
 
   private DockerfileImages() {}
 
+  /** Replaces the bytes that are not UTF-8, because Docker accepts comments in any encoding. */
+  static String read(Path file) throws IOException {
+    byte[] wellFormed = new String(Files.readAllBytes(file), UTF_8).getBytes(UTF_8);
+    return TextDecoder.decode(wellFormed, file.toString());
+  }
+
   /** Returns normalized references, without the Dockerfile's own stages. */
   static Set<String> of(String dockerfile, Map<String, String> arguments) {
-    List<String> instructions = instructions(dockerfile.replace("\uFEFF", ""));
+    List<String> instructions = instructions(dockerfile);
     Set<String> images = new HashSet<>();
     for (String platform :
         dockerfile.matches("(?s).*(TARGET|BUILD)(ARCH|OS|PLATFORM|VARIANT).*")

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 final class DotEnvReader {
   static final int BYTES_MAX = 1 << 20;
 
-  private static final Pattern SKIPPED = Pattern.compile("(?:[\\s\\h\\uFEFF]++|#[^\\n]*+)*+");
+  private static final Pattern SKIPPED = Pattern.compile("(?:[\\s\\h]++|#[^\\n]*+)*+");
   private static final Pattern KEY =
       Pattern.compile(
           "(?:export\\h+)?([\\p{L}\\p{N}_.\\[\\]-]++)\\h*+(?:([=:])[ \\t\\u00A0]*|(?=\\n))");

@@ -63,8 +63,7 @@ public final class EnvVariableReader {
     int number = 0;
     for (String line : inputs.text(file, FILE_BYTES_MAX).lines().toList()) {
       number++;
-      // Files that were concatenated have a byte order mark at the start of each part.
-      String text = line.replaceFirst("^\uFEFF", "").stripLeading();
+      String text = line.stripLeading();
       if (text.isEmpty() || text.startsWith("#")) {
         continue;
       }

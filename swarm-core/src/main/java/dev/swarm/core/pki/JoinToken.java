@@ -47,8 +47,7 @@ public record JoinToken(String rootDigest, String secret) {
    * @throws CredentialException naming the invalid part, without the secret
    */
   public static JoinToken parse(String text) throws CredentialException {
-    // "$(cat token.txt)" includes the file's byte order mark.
-    String trimmed = text.replace("\uFEFF", "").strip();
+    String trimmed = text.strip();
     if (trimmed.isEmpty()) {
       throw new CredentialException("the join token is empty");
     }

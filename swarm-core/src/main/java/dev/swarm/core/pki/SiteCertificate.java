@@ -1,7 +1,9 @@
 package dev.swarm.core.pki;
 
 import dev.swarm.core.Sha256;
+import dev.swarm.core.text.TextDecoder;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.PrivateKey;
 import java.security.cert.CertificateParsingException;
@@ -27,8 +29,8 @@ public record SiteCertificate(byte[] pem, String fingerprint, Instant notBefore,
    */
   public static SiteCertificate of(String domain, byte[] chainPem, byte[] keyPem, Instant now)
       throws CredentialException {
-    CertificateChain chain = CertificateChain.parse(withoutByteOrderMarks(chainPem));
-    PrivateKey key = PrivateKeys.decode(withoutByteOrderMarks(keyPem));
+    CertificateChain chain = CertificateChain.parse(asUtf8(chainPem, "the certificate chain"));
+    PrivateKey key = PrivateKeys.decode(asUtf8(keyPem, "the key"));
     X509Certificate leaf = chain.leaf();
     CertificateChain.requireSupportedCurve(leaf, "the certificate");
     if (leaf.getSerialNumber().signum() < 0) {
@@ -67,11 +69,12 @@ public record SiteCertificate(byte[] pem, String fingerprint, Instant notBefore,
     }
   }
 
-  /** Each file of a concatenated chain can start with one. */
-  private static byte[] withoutByteOrderMarks(byte[] pem) {
-    return new String(pem, StandardCharsets.UTF_8)
-        .replace("\uFEFF", "")
-        .getBytes(StandardCharsets.UTF_8);
+  private static byte[] asUtf8(byte[] pem, String name) throws CredentialException {
+    try {
+      return TextDecoder.decode(pem, name).getBytes(StandardCharsets.UTF_8);
+    } catch (IOException e) {
+      throw new CredentialException(String.valueOf(e.getMessage()), e);
+    }
   }
 
   public static String fingerprint(X509Certificate leaf) {

@@ -1,26 +1,25 @@
 package dev.swarm.core.text;
 
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
+import java.io.Reader;
+import java.io.StringWriter;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
+import org.snakeyaml.engine.v2.api.YamlUnicodeReader;
 
 /**
  * Decodes the text that users supply in files and on standard input.
  *
- * <p>The encoding is UTF-8, unless a byte order mark or the zero bytes of the first character
- * indicate UTF-16 or UTF-32. The byte order mark is dropped and line endings are kept. Malformed
- * input is an error, never a replacement character. Errors do not quote the text, which may be a
- * secret.
+ * <p>The encoding is UTF-8, unless a byte order mark indicates UTF-16 or UTF-32. The mark is
+ * dropped and line endings are kept. Malformed input is an error, never a replacement character.
+ * Errors do not quote the text, which may be a secret.
  *
  * <p>Opaque data, such as the contents of secrets, configs and backups, must not be decoded.
  */
 public final class TextDecoder {
-  private static final char BYTE_ORDER_MARK = '\uFEFF';
-
   private TextDecoder() {}
 
   /**
@@ -30,20 +29,27 @@ public final class TextDecoder {
    * @throws IOException if the bytes are malformed; the message gives the line
    */
   public static String decode(byte[] bytes, String name) throws IOException {
-    Charset charset = charset(bytes);
-    CharBuffer text = CharBuffer.allocate(bytes.length);
-    boolean malformed = charset.newDecoder().decode(ByteBuffer.wrap(bytes), text, true).isError();
-    text.flip();
-    if (malformed) {
-      long line = 1 + text.chars().filter(c -> c == '\n').count();
-      String encoding = charset.name().replaceFirst("[BL]E$", "");
+    StringWriter decoded = new StringWriter();
+    try (Reader reader = reader(bytes)) {
+      reader.transferTo(decoded);
+    } catch (CharacterCodingException e) {
+      Charset encoding = encoding(bytes);
+      String replaced = new String(bytes, encoding);
+      throw notText(name, encoding, lineAt(replaced, replaced.indexOf('\uFFFD')));
+    }
+    String text = decoded.toString();
+    // UTF-16 without a mark can be valid UTF-8.
+    int nul = text.indexOf('\0');
+    if (nul >= 0) {
+      throw notText(name, encoding(bytes), lineAt(text, nul));
+    }
+    // In concatenated files, a mark would become part of a variable's name, or hide a certificate.
+    int mark = ("\n" + text).indexOf("\n\uFEFF");
+    if (mark >= 0) {
       throw new IOException(
-          name + " is not " + encoding + " text (line " + line + "); save it as UTF-8");
+          name + " has an extra byte order mark on line " + lineAt(text, mark) + "; remove it");
     }
-    while (text.hasRemaining() && text.charAt(0) == BYTE_ORDER_MARK) {
-      text.get();
-    }
-    return text.toString();
+    return text;
   }
 
   /**
@@ -84,7 +90,7 @@ public final class TextDecoder {
       }
       if (next == '\n') {
         // In UTF-16 and UTF-32, the rest of the code unit follows.
-        int unit = codeUnitBytes(charset(read.toByteArray()));
+        int unit = "\n".getBytes(encoding(read.toByteArray())).length;
         read.write(in.readNBytes(Math.floorMod(-read.size(), unit)));
         String text = decode(read.toByteArray(), name);
         if (text.endsWith("\n") && !(skipBlank && text.isBlank())) {
@@ -99,28 +105,25 @@ public final class TextDecoder {
     return new IOException(name + " is larger than " + bytesMax + " bytes");
   }
 
-  private static int codeUnitBytes(Charset charset) {
-    return "\n".getBytes(charset).length;
+  private static IOException notText(String name, Charset encoding, long line) {
+    String expected = encoding.name().replaceFirst("[BL]E$", "");
+    return new IOException(
+        name + " is not " + expected + " text (line " + line + "); save it as UTF-8");
   }
 
-  /** Detects the encoding from the first bytes, as in YAML 1.2, section 5.2. */
-  private static Charset charset(byte[] bytes) {
-    int first = at(bytes, 0);
-    int second = at(bytes, 1);
-    if (first == 0 && second == 0 && (at(bytes, 2) == 0xFE || at(bytes, 3) > 0)) {
-      return Charset.forName("UTF-32BE");
-    }
-    if ((first == 0xFE && second == 0xFF) || (first == 0 && second > 0)) {
-      return StandardCharsets.UTF_16BE;
-    }
-    if ((first == 0xFF && second == 0xFE) || (first > 0 && second == 0)) {
-      boolean wide = at(bytes, 2) == 0 && at(bytes, 3) == 0;
-      return wide ? Charset.forName("UTF-32LE") : StandardCharsets.UTF_16LE;
-    }
-    return StandardCharsets.UTF_8;
+  private static long lineAt(String text, int index) {
+    return 1 + text.chars().limit(index).filter(c -> c == '\n').count();
   }
 
-  private static int at(byte[] bytes, int index) {
-    return index < bytes.length ? Byte.toUnsignedInt(bytes[index]) : -1;
+  private static Charset encoding(byte[] bytes) throws IOException {
+    try (YamlUnicodeReader reader = reader(bytes)) {
+      // The first call reads the byte order mark.
+      var _ = reader.read(new char[0]);
+      return reader.getEncoding();
+    }
+  }
+
+  private static YamlUnicodeReader reader(byte[] bytes) {
+    return new YamlUnicodeReader(new ByteArrayInputStream(bytes));
   }
 }

@@ -22,10 +22,10 @@ class TextDecoderTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
-  void everyUnicodeEncodingDecodesWithOrWithoutAByteOrderMark(Charset charset) throws IOException {
+  void everyUnicodeEncodingDecodesAfterAByteOrderMark(Charset charset) throws IOException {
     String text = "PW=pässwörd 🐳\r\nB=2\n";
 
-    assertEquals(text, TextDecoder.decode(text.getBytes(charset), "f"));
+    assertEquals(text, TextDecoder.decode(text.getBytes(UTF_8), "f"));
     assertEquals(text, TextDecoder.decode((MARK + text).getBytes(charset), "f"));
     assertEquals("", TextDecoder.decode(MARK.getBytes(charset), "f"));
     assertEquals("", TextDecoder.decode(new byte[0], "f"));
@@ -57,6 +57,21 @@ class TextDecoderTest {
     assertEquals(
         "a.env is not UTF-16 text (line 1); save it as UTF-8",
         error(() -> TextDecoder.decode(truncated, "a.env")));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-16LE", "UTF-16BE", "UTF-32LE"})
+  void wideTextWithoutAByteOrderMarkIsRejected(Charset charset) {
+    assertEquals(
+        "a.env is not UTF-8 text (line 1); save it as UTF-8",
+        error(() -> TextDecoder.decode("A=1\n".getBytes(charset), "a.env")));
+  }
+
+  @Test
+  void byteOrderMarkAtTheStartOfALaterLineIsRejected() {
+    assertEquals(
+        "a.env has an extra byte order mark on line 2; remove it",
+        error(() -> TextDecoder.read(stream(MARK + "A=1\n" + MARK + "B=2\n"), "a.env", 100)));
   }
 
   @Test
