@@ -198,7 +198,8 @@ class InjectedBugTest {
           APPLY_UNDOES_SCALING,
           APPLY_RESTARTS_TASKS,
           OLDER_BUILD_ROTATES_SECRET,
-          CUSTOMER_SERVICE_OF_BUILD ->
+          CUSTOMER_SERVICE_OF_BUILD,
+          REPLACEMENT_WITHOUT_UPDATE ->
           Set.of(Feature.APPLICATIONS);
       case DEAD_MANAGER -> Set.of(ROLE_CHANGES);
       case HASTY_ROTATION -> Set.of(CA_ROTATIONS, POWER_LOSSES);
