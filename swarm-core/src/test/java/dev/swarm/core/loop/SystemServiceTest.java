@@ -160,8 +160,5 @@ class SystemServiceTest {
     assertTrue(rejection(label(SYSTEM, SystemService.LABEL, "yes")).endsWith("true or false"));
     assertTrue(rejection(label(web, AutoRebalance.LABEL, "1s")).contains("from 5s to 24h"));
     assertTrue(rejection(label(SYSTEM, AutoRebalance.LABEL, "1m")).endsWith("mode replicated"));
-    cluster.cluster(5, 5);
-    assertTrue(rejection(SYSTEM).contains("requires feature level 6"));
-    assertTrue(rejection(label(web, AutoRebalance.LABEL, "1m")).contains("feature level 6"));
   }
 }

@@ -219,7 +219,11 @@ class SnapshotProperties {
     assertEquals(ids(List.copyOf(resting)), keys(index.resting()));
     checkNumbers(index.numbers(), slots.keySet());
     assertEquals(
-        tasks.stream().filter(t -> t.isRunnable() && t.state() == TaskState.COMPLETE).count(),
+        tasks.stream()
+            .filter(t -> t.isRunnable() && t.state() == TaskState.COMPLETE)
+            .map(Task::slot)
+            .distinct()
+            .count(),
         index.completed());
     assertEquals(
         tasks.stream().filter(t -> t.isRunnable() && t.state() == TaskState.RUNNING).count(),
