@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /**
  * Tells whether a task has used its volume or host paths, and finds the node of a replica's host
- * paths. Replay depends on these rules: see {@link SchemaRules}.
+ * paths. Replay depends on these rules: see {@code SchemaRules}.
  */
 public final class VolumeNodes {
   /** The start of the error of a pending task that waits for the node with its volume. */
