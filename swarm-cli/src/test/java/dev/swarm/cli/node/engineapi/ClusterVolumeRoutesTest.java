@@ -6,11 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.json.ClusterVolumeJsonMappings;
-import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.node.client.ClusterVolumes;
 import dev.swarm.node.client.Specs;
 import dev.swarm.node.client.SwarmClient;
-import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.api.SwarmException;
 import docker.swarmkit.v1.RemoveVolumeRequest;
 import docker.swarmkit.v1.Volume;
@@ -119,12 +117,6 @@ class ClusterVolumeRoutesTest {
     Duration limit = Duration.ofSeconds(30);
     ClusterVolumes volumes = SwarmClient.of(api.leader::channel).clusterVolumes();
     var logs = Specs.clusterVolume("logs", "disks");
-    assertThrows(InvalidRequestException.class, () -> volumes.create(logs, limit));
-
-    api.leader.cluster =
-        api.leader.cluster.toBuilder()
-            .setFeatureLevel(FeatureLevel.MINIMUM)
-            .build();
     assertTrue(volumes.create(logs, limit).hasVolumeInfo());
     var refused = Specs.clusterVolume("big", "disks").option("refuse", "quota exceeded");
     String error =

@@ -43,6 +43,13 @@ class SwarmUpdateCommandTest {
   }
 
   @Test
+  void settingThatDockersManagersWouldIgnoreIsNotSent() throws IOException {
+    Outcome outcome = run("update --reschedule-after never");
+    assertEquals("", outcome.changes());
+    assertTrue(outcome.err().contains("requires managers that run Swarm"), outcome.err());
+  }
+
+  @Test
   void advertiseAddrChangesThisNodesAddress() throws IOException {
     Outcome outcome = run("update --advertise-addr 10.0.0.7 --listen-addr 10.0.0.7");
     assertEquals("This node's address is now 10.0.0.7.\n", outcome.out(), outcome.err());
