@@ -1,5 +1,6 @@
 package dev.swarm.testing;
 
+import dev.swarm.compose.ComposeFile;
 import dev.swarm.compose.ComposeProject;
 import dev.swarm.v1.StackSpec;
 import docker.swarmkit.v1.ServiceSpec;
@@ -43,7 +44,7 @@ public final class ComposeFixture {
   }
 
   public static StackSpec spec(String yaml) throws IOException {
-    return project(yaml).file().toSpec("app", false);
+    return ComposeFile.of(project(yaml)).toSpec("app", false);
   }
 
   /** Writes files, each of which starts with a line {@code == PATH}, and returns the directory. */

@@ -46,7 +46,7 @@ public class FakeProjectCluster implements ProjectCluster {
 
   public ProjectDeploy plan(Path project, ProjectOptions options) throws IOException {
     return new ProjectDeploy(
-        ComposeFile.project(project).variables(Map.of()).read(),
+        ComposeFile.project(project).variables(Map.of()).read().contents(),
         DeployRequest.newBuilder().setStack("app").build(),
         new ImageLookups(name -> ImageLookup.getDefaultInstance(), name -> ""),
         ResolveImage.NEVER,

@@ -31,7 +31,7 @@ final class ComposeContainers {
     containers = origin.containers();
     stages =
         ProjectStops.stages(
-            origin.project().file(),
+            origin.project(),
             containers.stream().filter(AdoptedContainer::isRunning).toList(),
             AdoptedContainer::service);
     List<String> networkNames =

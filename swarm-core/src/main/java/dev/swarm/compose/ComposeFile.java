@@ -28,8 +28,19 @@ import java.util.Optional;
 public final class ComposeFile implements StackSource {
   private final ComposeProject project;
 
-  ComposeFile(ComposeProject project) {
+  private ComposeFile(ComposeProject project) {
     this.project = project;
+  }
+
+  /**
+   * Wraps contents that have been read.
+   *
+   * @hidden
+   */
+  @PublicApi.Excluded
+  public static ComposeFile of(ComposeProject project) {
+    Arguments.notNull("project", project);
+    return new ComposeFile(project);
   }
 
   /**
@@ -42,8 +53,18 @@ public final class ComposeFile implements StackSource {
    * }
    */
   public static ProjectReader project(Path directory) {
-    Arguments.notNull("directory", directory);
-    return new ProjectReader(directory);
+    return project(directory, new InputFiles());
+  }
+
+  /**
+   * Like {@link #project(Path)}, for a command that reads its project several times.
+   *
+   * @hidden
+   */
+  @PublicApi.Excluded
+  public static ProjectReader project(Path directory, InputFiles inputs) {
+    Arguments.notNull("directory", directory, "inputs", inputs);
+    return new ProjectReader(directory, inputs);
   }
 
   /**
@@ -83,9 +104,9 @@ public final class ComposeFile implements StackSource {
       throw new IllegalArgumentException("specify at least one Compose file");
     }
     List<String> names = files.stream().map(file -> file.toAbsolutePath().toString()).toList();
-    return ComposeProject.load(
-            names, InputStream.nullInputStream(), variables, true, List.of(), envFiles)
-        .file();
+    return of(
+        ComposeProject.load(
+            names, InputStream.nullInputStream(), variables, true, List.of(), envFiles));
   }
 
   /**
@@ -94,7 +115,7 @@ public final class ComposeFile implements StackSource {
    */
   public static ComposeFile read(InputStream in, Map<String, String> variables) throws IOException {
     Arguments.notNull("in", in, "variables", variables);
-    return ComposeProject.load(List.of(ComposeProject.STDIN), in, variables, true).file();
+    return of(ComposeProject.load(List.of(ComposeProject.STDIN), in, variables, true));
   }
 
   /**
@@ -135,7 +156,7 @@ public final class ComposeFile implements StackSource {
 
   /** Returns the project's name; empty if the files were read as a stack. */
   public Optional<String> projectName() {
-    return project.isProject() ? project.tree().text("name") : Optional.empty();
+    return project.name();
   }
 
   /** Returns the merged files as YAML, with their variables substituted. */
@@ -174,7 +195,13 @@ public final class ComposeFile implements StackSource {
         || deployed.stream().anyMatch(service -> AnonymousVolumes.isOf(service, volume));
   }
 
-  ComposeProject contents() {
+  /**
+   * Returns the contents, for the CLI and the Java client.
+   *
+   * @hidden
+   */
+  @PublicApi.Excluded
+  public ComposeProject contents() {
     return project;
   }
 }

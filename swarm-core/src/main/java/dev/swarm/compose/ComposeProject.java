@@ -2,7 +2,6 @@ package dev.swarm.compose;
 
 import dev.swarm.compose.YamlValue.Mapping;
 import dev.swarm.core.deploy.StackNamespace;
-import dev.swarm.core.deploy.StackSource;
 import dev.swarm.core.model.Node;
 import dev.swarm.v1.ListVolumesResponse;
 import docker.swarmkit.v1.ServiceSpec;
@@ -169,13 +168,6 @@ public final class ComposeProject {
     return result;
   }
 
-  /** Like the other method, for Java programs. */
-  public static StackSource withDeployed(
-      StackSource source, String stack, Supplier<List<ServiceSpec>> deployed) {
-    return source instanceof ComposeFile file && file.projectName().isEmpty()
-        ? file.contents().withDeployed(stack, deployed).file()
-        : source;
-  }
 
   /** Refuses a stack that would get an empty or default value in place of one in {@code .env}. */
   void requireNoUnreadVariable() {
@@ -210,13 +202,9 @@ public final class ComposeProject {
   }
 
   /** Returns a project for a build, which must not replace the layers of deployed mounts. */
-  public static ComposeFile withoutMounts(ComposeFile file) {
-    ComposeProject project = file.contents();
-    return project
-        .withTree(
-            ComposePathResolver.each(
-                project.tree, "services", service -> service.without("volumes")))
-        .file();
+  public ComposeProject withoutMounts() {
+    return withTree(
+        ComposePathResolver.each(tree, "services", service -> service.without("volumes")));
   }
 
   ComposeProject withTree(Mapping translated) {
@@ -274,8 +262,9 @@ public final class ComposeProject {
     return loader.shared().warnings.differences();
   }
 
-  public ComposeFile file() {
-    return new ComposeFile(this);
+  /** Returns the project's name; empty if the files were read as a stack. */
+  public Optional<String> name() {
+    return isProject() ? tree.text("name") : Optional.empty();
   }
 
   Mapping tree() {

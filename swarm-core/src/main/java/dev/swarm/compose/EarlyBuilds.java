@@ -35,13 +35,13 @@ public final class EarlyBuilds implements AutoCloseable {
   private boolean closed;
 
   /** Starts the builds that depend on no other build, and returns immediately. */
-  public void start(ComposeFile file, JsonParser json) {
+  public void start(ComposeProject project, JsonParser json) {
     starting =
         CompletableFuture.runAsync(
             () -> {
               try {
                 startAll(
-                    file.contents(), StackNamespace.named(file.projectName().orElseThrow()), json);
+                    project, StackNamespace.named(project.name().orElseThrow()), json);
               } catch (IOException | ComposeError e) {
                 // An image has never been built, or the deploy will report the same error.
               }

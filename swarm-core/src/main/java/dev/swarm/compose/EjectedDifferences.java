@@ -66,7 +66,7 @@ final class EjectedDifferences {
       throws IOException {
     // The eject replaces the copied directories, so their edits do not matter.
     return new ProjectDeploy(
-            project.file(),
+            project,
             DeployRequest.newBuilder().setStack(stack.name()).build(),
             new ImageLookups(image -> ImageLookup.getDefaultInstance(), image -> ""),
             ResolveImage.NEVER,

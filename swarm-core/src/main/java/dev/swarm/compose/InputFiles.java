@@ -22,10 +22,6 @@ public final class InputFiles {
 
   private final Map<Object, ByteString> pipes = new HashMap<>();
 
-  /** Like {@link ComposeFile#project}, for a command that reads its project several times. */
-  public ProjectReader project(Path directory) {
-    return new ProjectReader(directory, this);
-  }
 
   /** On macOS, all readers of a descriptor share its position, even in a regular file. */
   static boolean isPipe(Path file) {

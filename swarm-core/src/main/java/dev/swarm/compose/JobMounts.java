@@ -48,9 +48,9 @@ public final class JobMounts {
   private final List<String> warnings = new ArrayList<>();
 
   /** {@code localNode} is the ID of the node on which the client runs. */
-  public JobMounts(ComposeFile file, ProjectCluster cluster, Optional<String> localNode) {
-    project = file.contents();
-    stack = new StackNamespace(file.projectName().orElseThrow());
+  public JobMounts(ComposeProject project, ProjectCluster cluster, Optional<String> localNode) {
+    this.project = project;
+    stack = new StackNamespace(project.name().orElseThrow());
     this.cluster = cluster;
     this.localNode = localNode;
   }

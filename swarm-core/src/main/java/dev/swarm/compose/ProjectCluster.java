@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/** The requests that {@link ProjectDeploy} sends for one stack, from the CLI or the Java client. */
+/** The requests that {@code ProjectDeploy} sends for one stack, from the CLI or the Java client. */
 public interface ProjectCluster {
   List<Node> nodes();
 

@@ -19,7 +19,7 @@ public final class ProjectCopies {
    * Returns a warning for each writable bind source that differs from its volume, or cannot be
    * compared. Changes nothing and never fails, also after the stack was removed.
    */
-  public static List<String> differences(ComposeFile file, String stack, ProjectCluster cluster) {
+  public static List<String> differences(ComposeProject project, String stack, ProjectCluster cluster) {
     List<String> warnings = new ArrayList<>();
     try {
       ListVolumesResponse listing = cluster.volumes();
@@ -29,7 +29,7 @@ public final class ProjectCopies {
       Set<String> existing =
           listing.getCopiesList().stream().map(VolumeCopy::getName).collect(Collectors.toSet());
       LocalBinds local =
-          new LocalBinds(file.contents(), StackNamespace.named(stack), Set.of(), existing);
+          new LocalBinds(project, StackNamespace.named(stack), Set.of(), existing);
       for (Path source : local.volumes().keySet()) {
         if (existing.contains(local.volumeName(source))) {
           SourceVolume volume = new SourceVolume(source, local, ProjectOptions.DEFAULTS, cluster);

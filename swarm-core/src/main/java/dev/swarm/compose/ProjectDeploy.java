@@ -42,22 +42,22 @@ public final class ProjectDeploy {
    * @throws ComposeError if the project cannot run on this swarm
    */
   public ProjectDeploy(
-      ComposeFile file,
+      ComposeProject project,
       DeployRequest header,
       ImageLookups lookups,
       ResolveImage when,
       ProjectOptions options,
       ProjectCluster cluster)
       throws IOException {
-    this(file, header, lookups, when, options, ProjectMode.STORED, cluster);
+    this(project, header, lookups, when, options, ProjectMode.STORED, cluster);
   }
 
   /**
-   * Like the other constructor. If the result {@link #adopts}, a {@link ProjectAdoption} deploys
+   * Like the other constructor. If the result {@link #adopts}, a {@code ProjectAdoption} deploys
    * it.
    */
   public ProjectDeploy(
-      ComposeFile file,
+      ComposeProject project,
       DeployRequest header,
       ImageLookups lookups,
       ResolveImage when,
@@ -65,7 +65,7 @@ public final class ProjectDeploy {
       ProjectMode mode,
       ProjectCluster cluster)
       throws IOException {
-    this(new ProjectPlanner(cluster, header, when, options).plan(file, lookups, mode));
+    this(new ProjectPlanner(cluster, header, when, options).plan(project, lookups, mode));
   }
 
   private ProjectDeploy(ProjectPlanner.Planned planned) {
@@ -197,14 +197,14 @@ public final class ProjectDeploy {
   }
 
   /** Builds the images on the client, and returns their local names by service. */
-  public static Map<String, String> build(ComposeFile file, ProjectCluster cluster)
+  public static Map<String, String> build(ComposeProject project, ProjectCluster cluster)
       throws IOException {
-    StackNamespace stack = StackNamespace.named(file.projectName().orElseThrow());
+    StackNamespace stack = StackNamespace.named(project.name().orElseThrow());
     ListVolumesResponse listing = cluster.volumes();
     List<Node> nodes = cluster.nodes();
     List<ServiceSpec> deployed = cluster.services();
     ProjectTranslator translator =
-        new ProjectTranslator(file.contents().asStored(listing, nodes), stack);
+        new ProjectTranslator(project.asStored(listing, nodes), stack);
     return translator.build(
         cluster,
         new EarlyBuilds(),

@@ -57,17 +57,17 @@ public final class ProjectEjection {
    *
    * @throws ComposeError if Docker Compose would not find all data on this node
    */
-  public ProjectEjection(ComposeFile file, String stackName, TakeoverCluster cluster)
+  public ProjectEjection(ComposeProject given, String stackName, TakeoverCluster cluster)
       throws IOException {
     this.cluster = cluster;
     stack = StackNamespace.named(stackName);
     placeholders = new Placeholders(stack, cluster);
     services = cluster.services();
-    checkClusterVolumes(file.contents());
+    checkClusterVolumes(given);
     listing = cluster.volumes();
     List<Node> nodes = cluster.nodes();
     node = ClientNode.require(listing, nodes, "eject the project");
-    project = file.contents().asStored(listing, nodes);
+    project = given.asStored(listing, nodes);
     Set<String> existing =
         listing.getCopiesList().stream().map(VolumeCopy::getName).collect(Collectors.toSet());
     local = new LocalBinds(project, stack, Set.of(), existing);
@@ -310,7 +310,7 @@ public final class ProjectEjection {
     // This changes nothing, but fails early for a user who may not take the last step.
     cluster.updateProject(update().setDirectory(listing.getProject().getDirectory()).build());
 
-    ProjectShutdown shutdown = new ProjectShutdown(project.file(), stack, cluster);
+    ProjectShutdown shutdown = new ProjectShutdown(project, stack, cluster);
     try {
       shutdown.stopJobs(() -> cancelled);
       requireNotCancelled();

@@ -76,14 +76,14 @@ public final class ProjectJob {
   }
 
   /** Checks a name for {@link #rename}. */
-  public static void checkName(ComposeFile file, String name) {
-    String scoped = new StackNamespace(file.projectName().orElseThrow()).scope(name);
+  public static void checkName(ComposeProject project, String name) {
+    String scoped = new StackNamespace(project.name().orElseThrow()).scope(name);
     if (!name.matches("\\p{Alnum}([\\w-]*\\p{Alnum})?") || scoped.length() > NAME_LENGTH_MAX) {
       throw new ComposeError(
           "invalid job name %s: use letters and digits, with - or _ between them, and at most %d characters"
               .formatted(scoped, NAME_LENGTH_MAX));
     }
-    if (file.contents().allServices().has(name)) {
+    if (project.allServices().has(name)) {
       throw new ComposeError(
           "cannot name the job " + name + ": the project has such a service; choose another name");
     }

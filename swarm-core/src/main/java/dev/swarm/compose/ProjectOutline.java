@@ -20,9 +20,9 @@ public final class ProjectOutline {
   private final ComposeProject project;
   private final StackNamespace stack;
 
-  public ProjectOutline(ComposeFile file) {
-    project = file.contents();
-    stack = StackNamespace.named(file.projectName().orElseThrow());
+  public ProjectOutline(ComposeProject project) {
+    this.project = project;
+    stack = StackNamespace.named(project.name().orElseThrow());
   }
 
   /** Whether any profile has the service. */

@@ -22,13 +22,13 @@ record ProjectPlanner(
   record Planned(
       ProjectCluster cluster, ProjectParts parts, StackDraft draft, ProjectVolumes volumes) {}
 
-  Planned plan(ComposeFile file, ImageLookups lookups, ProjectMode mode) throws IOException {
-    ProjectParts parts = read(file, lookups, mode);
+  Planned plan(ComposeProject given, ImageLookups lookups, ProjectMode mode) throws IOException {
+    ProjectParts parts = read(given, lookups, mode);
     StackDraft draft = planServices(parts);
     return new Planned(cluster, parts, draft, planVolumes(parts, draft));
   }
 
-  private ProjectParts read(ComposeFile file, ImageLookups lookups, ProjectMode mode)
+  private ProjectParts read(ComposeProject given, ImageLookups lookups, ProjectMode mode)
       throws IOException {
     StackNamespace stack = StackNamespace.named(header.getStack());
     Map<String, ServiceSpec> deployed = new HashMap<>();
@@ -37,7 +37,7 @@ record ProjectPlanner(
     ListVolumesResponse listing = cluster.volumes();
     ProjectOrigin origin =
         new ProjectOrigin(
-            file.contents(), stack, listing, nodes, !deployed.isEmpty(), mode, cluster);
+            given, stack, listing, nodes, !deployed.isEmpty(), mode, cluster);
     DeployedCheckout checkout = new DeployedCheckout(origin, stack, deployed, options, mode);
     ComposeProject project = checkout.project();
     ProjectTags tags = new ProjectTags(origin, stack, deployed, lookups, cluster);

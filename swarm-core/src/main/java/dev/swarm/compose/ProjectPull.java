@@ -23,12 +23,11 @@ public final class ProjectPull {
   private final ProjectCluster cluster;
   private final StackNamespace stack;
 
-  /** Looks up the tags of the file's selected services, and changes nothing. */
-  public ProjectPull(ComposeFile file, ImageLookups lookups, ProjectCluster cluster) {
+  /** Looks up the tags of the project's selected services, and changes nothing. */
+  public ProjectPull(ComposeProject project, ImageLookups lookups, ProjectCluster cluster) {
     this.cluster = cluster;
-    stack = StackNamespace.named(file.projectName().orElseThrow());
+    stack = StackNamespace.named(project.name().orElseThrow());
     deployed = cluster.services();
-    ComposeProject project = file.contents();
     ProjectImages images = new ProjectImages(project, stack, List.of());
     for (String name : project.selection().all()) {
       project

@@ -48,9 +48,6 @@ public final class ProjectReader {
   private Map<String, String> variables = System.getenv();
   private InputStream in = InputStream.nullInputStream();
 
-  ProjectReader(Path start) {
-    this(start, new InputFiles());
-  }
 
   ProjectReader(Path start, InputFiles inputs) {
     this.start = start;
@@ -181,12 +178,12 @@ public final class ProjectReader {
       whole = whole.edit("services", each -> each.with(scale.getKey(), scaled));
     }
     Mapping tree = ProjectNormalizer.normalize(whole, new ComposeProfiles(active), loader);
-    return new ComposeProject(
+    return ComposeFile.of(
+        new ComposeProject(
             whole,
             tree,
             loader,
-            ServiceSelection.of(tree.child("services"), services, withDependencies))
-        .file();
+            ServiceSelection.of(tree.child("services"), services, withDependencies)));
   }
 
   private static Mapping declared(Mapping whole, String service) {

@@ -60,11 +60,11 @@ public final class ProjectRestart {
    * @throws ComposeError if a file is unreadable, or a task has changed an edited file too
    */
   public ProjectRestart(
-      ComposeFile file, List<ServiceSpec> services, ProjectOptions options, ProjectCluster cluster)
+      ComposeProject project, List<ServiceSpec> services, ProjectOptions options, ProjectCluster cluster)
       throws IOException {
     this.cluster = cluster;
-    project = file.contents();
-    stack = StackNamespace.named(file.projectName().orElseThrow());
+    this.project = project;
+    stack = StackNamespace.named(project.name().orElseThrow());
     local = asDeployed(volumesOf(cluster.services()));
     listing = cluster.volumes();
     placed =

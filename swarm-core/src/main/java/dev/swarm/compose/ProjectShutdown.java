@@ -18,14 +18,14 @@ import java.util.function.Predicate;
 final class ProjectShutdown {
   private static final int POLLS_MAX = 240;
 
-  private final ComposeFile file;
+  private final ComposeProject project;
   private final StackNamespace stack;
   private final TakeoverCluster cluster;
   private final List<String> suspended = new ArrayList<>();
   private final List<String> stopped = new ArrayList<>();
 
-  ProjectShutdown(ComposeFile file, StackNamespace stack, TakeoverCluster cluster) {
-    this.file = file;
+  ProjectShutdown(ComposeProject project, StackNamespace stack, TakeoverCluster cluster) {
+    this.project = project;
     this.stack = stack;
     this.cluster = cluster;
   }
@@ -45,7 +45,7 @@ final class ProjectShutdown {
   void stopServices() throws IOException {
     List<String> alreadyStopped = names(ProjectStops::isStopped);
     for (List<String> stage :
-        ProjectStops.stages(file, names(ProjectStops::canStop), stack::descope).reversed()) {
+        ProjectStops.stages(project, names(ProjectStops::canStop), stack::descope).reversed()) {
       stage.stream().filter(name -> !alreadyStopped.contains(name)).forEach(stopped::add);
       cluster.stop(stage);
     }

@@ -109,10 +109,10 @@ public final class ProjectStops {
    * Returns each service's position in the order of starts, by short name. A service follows its
    * dependencies. Omits the services that a cycle blocks.
    */
-  public static Map<String, Integer> startOrder(ComposeFile file) {
+  public static Map<String, Integer> startOrder(ComposeProject project) {
     YamlValue.Mapping services =
         ComposePathResolver.named(
-            file.contents().allServices(),
+            project.allServices(),
             (name, service) -> ProjectNormalizer.withDefaults(service));
     Set<String> left = new HashSet<>(services.names());
     Map<String, Integer> order = new HashMap<>();
@@ -134,8 +134,8 @@ public final class ProjectStops {
 
   /** Groups items by their services' short names, with dependencies before their users. */
   public static <T> List<List<T>> stages(
-      ComposeFile file, List<T> items, Function<T, String> service) {
-    Map<String, Integer> order = startOrder(file);
+      ComposeProject project, List<T> items, Function<T, String> service) {
+    Map<String, Integer> order = startOrder(project);
     Map<Integer, List<T>> stages = new TreeMap<>();
     for (T item : items) {
       stages

@@ -76,7 +76,7 @@ class CheckoutComparisonTest {
   private void restart(Path folder, String... send) throws IOException {
     Map<String, ServiceSpec> specs =
         new ProjectRestart(
-                TakeoverFixture.read(folder), cluster.deployed, sending(folder, send), cluster)
+                TakeoverFixture.read(folder).contents(), cluster.deployed, sending(folder, send), cluster)
             .send(request ->
                 ApplyDataResponse.newBuilder()
                     .setId(
@@ -214,7 +214,7 @@ class CheckoutComparisonTest {
 
     ProjectDeploy job =
         new ProjectDeploy(
-            ComposeFile.project(older).variables(Map.of()).name("app").service("web").read(),
+            ComposeFile.project(older).variables(Map.of()).name("app").service("web").read().contents(),
             DeployRequest.newBuilder().setStack("app").build(),
             new ImageLookups(name -> ImageLookup.getDefaultInstance(), name -> ""),
             ResolveImage.NEVER,
@@ -239,11 +239,11 @@ class CheckoutComparisonTest {
     ComposeError refusal =
         assertThrows(
             ComposeError.class,
-            () -> new ProjectEjection(TakeoverFixture.read(server), "app", cluster));
+            () -> new ProjectEjection(TakeoverFixture.read(server).contents(), "app", cluster));
     assertContains("has image db:latest instead of db:2", refusal);
     assertContains("does not mount volume app_rows", refusal);
 
-    new ProjectEjection(TakeoverFixture.read(ComposeFixture.write(server, newer)), "app", cluster)
+    new ProjectEjection(TakeoverFixture.read(ComposeFixture.write(server, newer)).contents(), "app", cluster)
         .run();
     assertEquals(List.of(), cluster.deployed);
   }
@@ -258,12 +258,12 @@ class CheckoutComparisonTest {
         "exec -T db cat /run/secrets/token >./token",
         assertThrows(
             ComposeError.class,
-            () -> new ProjectEjection(TakeoverFixture.read(server), "app", cluster)));
+            () -> new ProjectEjection(TakeoverFixture.read(server).contents(), "app", cluster)));
 
     ComposeFixture.write(server, "== token\nrotated\n");
     assertContains(
         "differs in ./conf",
-        new ProjectEjection(TakeoverFixture.read(server), "app", cluster).notes());
+        new ProjectEjection(TakeoverFixture.read(server).contents(), "app", cluster).notes());
   }
 
   @Test

@@ -40,7 +40,7 @@ class DroppedRestrictionsTest {
   @TempDir Path folder;
 
   private static ComposeFile stack(String keys) throws IOException {
-    return ComposeFixture.project(FILE.formatted(keys)).file();
+    return ComposeFile.of(ComposeFixture.project(FILE.formatted(keys)));
   }
 
   private ComposeFile project(String text) throws IOException {

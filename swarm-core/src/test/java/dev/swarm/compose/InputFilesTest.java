@@ -35,7 +35,7 @@ class InputFilesTest {
     for (Path directory :
         List.of(folder, Files.createSymbolicLink(folder.resolve("link"), folder))) {
       ComposeFile file =
-          inputs.project(directory).variables(Map.of()).envFile(Path.of("vars")).read();
+          ComposeFile.project(directory, inputs).variables(Map.of()).envFile(Path.of("vars")).read();
       StackSpec spec = file.toSpec("app", true);
       assertEquals("secret", spec.getSecrets(0).getData().toStringUtf8());
       assertEnvironment(spec);

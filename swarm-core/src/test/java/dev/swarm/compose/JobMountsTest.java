@@ -43,7 +43,7 @@ class JobMountsTest {
     cluster.listing.getCopiesBuilder(0).setNodeId("n1");
     JobMounts mounts =
         new JobMounts(
-            ComposeFile.project(directory).variables(Map.of()).read(),
+            ComposeFile.project(directory).variables(Map.of()).read().contents(),
             cluster,
             Optional.of(localNode).filter(id -> !id.isEmpty()));
     mounts.add(volume, directory);

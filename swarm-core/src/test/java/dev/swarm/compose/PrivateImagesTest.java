@@ -49,7 +49,7 @@ class PrivateImagesTest {
   private String deploy() throws IOException {
     ComposeFixture.write(folder, "== compose.yaml\nservices: {db: {image: team/db}}");
     return new ProjectDeploy(
-            TakeoverFixture.read(folder),
+            TakeoverFixture.read(folder).contents(),
             DeployRequest.newBuilder().setStack("app").build(),
             new ImageLookups(
                 name -> ImageLookup.newBuilder().setError("denied").build(), name -> ""),

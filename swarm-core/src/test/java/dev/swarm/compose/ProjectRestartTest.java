@@ -54,7 +54,7 @@ class ProjectRestartTest {
     var _ = cluster.up(folder);
     ProjectRestart restart =
         new ProjectRestart(
-            ComposeFile.project(folder).read(), cluster.deployed, ProjectOptions.DEFAULTS, cluster);
+            ComposeFile.project(folder).read().contents(), cluster.deployed, ProjectOptions.DEFAULTS, cluster);
     assertEquals(
         Map.of("app_web", cluster.deployed.getFirst()),
         restart.send(request -> ApplyDataResponse.getDefaultInstance()));
@@ -95,7 +95,7 @@ class ProjectRestartTest {
   private String restart() throws IOException {
     Map<String, ServiceSpec> specs =
         new ProjectRestart(
-                ComposeFile.project(folder).read(),
+                ComposeFile.project(folder).read().contents(),
                 cluster.deployed,
                 ProjectOptions.DEFAULTS,
                 cluster)

@@ -292,13 +292,13 @@ class ProjectStateTest {
     Files.writeString(server.resolve("code/edited"), "new");
 
     String notes =
-        new ProjectEjection(TakeoverFixture.read(server), "app", cluster).notes().toString();
+        new ProjectEjection(TakeoverFixture.read(server).contents(), "app", cluster).notes().toString();
 
     assertTrue(notes.contains("edits to ./code/edited were never sent"), notes);
   }
 
   private void eject(Path folder) throws IOException {
-    new ProjectEjection(TakeoverFixture.read(folder), "app", cluster).run();
+    new ProjectEjection(TakeoverFixture.read(folder).contents(), "app", cluster).run();
   }
 
   @Test
@@ -306,7 +306,7 @@ class ProjectStateTest {
     Path server = checkout("server", "'./data:/data'", "== data/rows\nvolume\n");
     cluster.upAs(STORED, server);
     List<ServiceSpec> before = cluster.services();
-    ProjectEjection ejection = new ProjectEjection(TakeoverFixture.read(server), "app", cluster);
+    ProjectEjection ejection = new ProjectEjection(TakeoverFixture.read(server).contents(), "app", cluster);
     cluster.onChange =
         change -> {
           if (change.equals("stop services")) {

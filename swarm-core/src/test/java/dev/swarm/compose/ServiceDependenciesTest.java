@@ -36,7 +36,7 @@ class ServiceDependenciesTest {
           cron: {image: x, depends_on: {db: }}
           db: {image: db}
         """;
-    StackSpec spec = project(file).file().toSpec("app", true);
+    StackSpec spec = ComposeFile.of(project(file)).toSpec("app", true);
     List<Stage> stages = DeployOrder.stages(new StackNamespace("app"), spec.getServicesList());
 
     assertEquals(
@@ -65,7 +65,7 @@ class ServiceDependenciesTest {
       file.append("  s%05d: {image: x, depends_on: [s%05d]}\n".formatted(i, i + 1));
     }
 
-    StackSpec spec = project(file + "  s20000: {image: x}").file().toSpec("app", true);
+    StackSpec spec = ComposeFile.of(project(file + "  s20000: {image: x}")).toSpec("app", true);
 
     assertEquals(
         20_001, DeployOrder.stages(new StackNamespace("app"), spec.getServicesList()).size());
@@ -87,7 +87,7 @@ class ServiceDependenciesTest {
     assertEquals(
         "stdin:6:7: services.b.depends_on.a: dependency cycle: a -> b -> a; remove one of these"
             + " dependencies",
-        assertThrows(ComposeError.class, () -> project.file().toSpec("app", true)).getMessage());
+        assertThrows(ComposeError.class, () -> ComposeFile.of(project).toSpec("app", true)).getMessage());
   }
 
   @ParameterizedTest
@@ -106,9 +106,9 @@ class ServiceDependenciesTest {
       throws IOException {
     ComposeProject project =
         project("services: {a: {image: x, depends_on: " + dependsOn + "}, b: {image: b}}");
-    assertEquals(0, project.file().toSpec("app", false).getServices(0).getAfterCount());
+    assertEquals(0, ComposeFile.of(project).toSpec("app", false).getServices(0).getAfterCount());
     String message =
-        assertThrows(ComposeError.class, () -> project.file().toSpec("app", true)).getMessage();
+        assertThrows(ComposeError.class, () -> ComposeFile.of(project).toSpec("app", true)).getMessage();
     assertTrue(
         message != null && message.startsWith("stdin:1:") && message.contains(error), message);
   }

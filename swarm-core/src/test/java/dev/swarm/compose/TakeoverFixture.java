@@ -135,7 +135,7 @@ final class TakeoverFixture extends FakeProjectCluster implements TakeoverCluste
 
   ProjectDeploy planAs(ProjectMode mode, Path folder, ProjectOptions options) throws IOException {
     return new ProjectDeploy(
-        read(folder),
+        read(folder).contents(),
         DeployRequest.newBuilder().setStack("app").build(),
         lookups,
         ResolveImage.CHANGED,
@@ -151,7 +151,7 @@ final class TakeoverFixture extends FakeProjectCluster implements TakeoverCluste
   }
 
   void pull(Path folder) throws IOException {
-    ProjectPull pull = new ProjectPull(read(folder), lookups, this);
+    ProjectPull pull = new ProjectPull(read(folder).contents(), lookups, this);
     deployed.replaceAll(
         spec -> pull.isOutdated(spec) ? label(spec, ProjectLabels.PULLED, "true") : spec);
     pull.forgetImages();

@@ -120,7 +120,7 @@ class ProjectCheckoutsTest {
 
   private List<String> down(Path checkout) throws IOException {
     return ProjectCopies.differences(
-        ComposeFile.project(checkout).variables(Map.of()).read(), "app", cluster);
+        ComposeFile.project(checkout).variables(Map.of()).read().contents(), "app", cluster);
   }
 
   private void downgradeRecord() throws IOException {

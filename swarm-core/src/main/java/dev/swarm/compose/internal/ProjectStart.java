@@ -1,6 +1,6 @@
 package dev.swarm.compose.internal;
 
-import dev.swarm.compose.ComposeFile;
+import dev.swarm.compose.ComposeProject;
 import dev.swarm.compose.ProjectCluster;
 import dev.swarm.compose.ProjectOptions;
 import dev.swarm.compose.ProjectRestart;
@@ -57,7 +57,7 @@ public final class ProjectStart<W> {
 
   /** Starts the services with their edited files. Returns whether all have started. */
   public boolean run(
-      ComposeFile file, List<Service> selected, ProjectOptions options, ProjectCluster cluster)
+      ComposeProject project, List<Service> selected, ProjectOptions options, ProjectCluster cluster)
       throws IOException {
     List<Service> services = startable(selected);
     List<Task> tasks = restart ? List.of() : client.tasks(services);
@@ -70,14 +70,14 @@ public final class ProjectStart<W> {
             .map(Service::getSpec)
             .toList();
     return run(
-        stages(file, services), new ProjectRestart(file, starting, options, cluster).send(client));
+        stages(project, services), new ProjectRestart(project, starting, options, cluster).send(client));
   }
 
   /** Starts the services as they are deployed, and in the file's order if there is one. */
-  public boolean runUnchanged(Optional<ComposeFile> file, List<Service> selected)
+  public boolean runUnchanged(Optional<ComposeProject> project, List<Service> selected)
       throws IOException {
     List<Service> services = startable(selected);
-    return run(file.map(found -> stages(found, services)).orElse(List.of(services)), Map.of());
+    return run(project.map(found -> stages(found, services)).orElse(List.of(services)), Map.of());
   }
 
   /** A job starts only if {@code create} has left it stopped. */
@@ -88,9 +88,9 @@ public final class ProjectStart<W> {
         .toList();
   }
 
-  private static List<List<Service>> stages(ComposeFile file, List<Service> services) {
-    StackNamespace stack = new StackNamespace(file.projectName().orElseThrow());
-    return ProjectStops.stages(file, services, service -> stack.descope(nameOf(service)));
+  private static List<List<Service>> stages(ComposeProject project, List<Service> services) {
+    StackNamespace stack = new StackNamespace(project.name().orElseThrow());
+    return ProjectStops.stages(project, services, service -> stack.descope(nameOf(service)));
   }
 
   private boolean run(List<List<Service>> stages, Map<String, ServiceSpec> edited)

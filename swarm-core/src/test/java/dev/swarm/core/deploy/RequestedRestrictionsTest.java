@@ -39,7 +39,7 @@ class RequestedRestrictionsTest {
             .formatted(image, service, network);
     return stack
         .request()
-        .setSpec(ComposeFixture.project(file).file().toSpec(DeployFixture.STACK, false));
+        .setSpec(ComposeFile.of(ComposeFixture.project(file)).toSpec(DeployFixture.STACK, false));
   }
 
   private void assertRejected(DeployRequest.Builder request, String text) {
@@ -96,7 +96,7 @@ class RequestedRestrictionsTest {
           web: {<<: *service, ports: ['%d:80']}
         """;
     for (String version : List.of(file.formatted(80, 81), file.formatted(81, 80))) {
-      ComposeFile next = ComposeFixture.project(version).file();
+      ComposeFile next = ComposeFile.of(ComposeFixture.project(version));
       stack.deploy(stack.request().setSpec(next.toSpec(DeployFixture.STACK, false)));
     }
 

@@ -47,7 +47,7 @@ class RouteDeployTest {
   private final DeployFixture stack = new DeployFixture();
 
   private static ComposeFile file(String keys) throws IOException {
-    return ComposeFixture.project("services: {web: {image: web, " + keys + "}}").file();
+    return ComposeFile.of(ComposeFixture.project("services: {web: {image: web, " + keys + "}}"));
   }
 
   private DeployRequest.Builder request(String keys) throws IOException {
@@ -195,7 +195,7 @@ class RouteDeployTest {
                     .collect(Collectors.joining("\\n")));
     return stack
         .guarded()
-        .setSpec(ComposeFixture.project(file).file().toSpec(DeployFixture.STACK, false));
+        .setSpec(ComposeFile.of(ComposeFixture.project(file)).toSpec(DeployFixture.STACK, false));
   }
 
   private Set<String> users() {
@@ -228,7 +228,7 @@ class RouteDeployTest {
   void rollbackThatRecreatesAnOpenServiceNeedsConsent() throws IOException {
     deploy(ROUTE);
     ComposeFile renamed =
-        ComposeFixture.project("services: {site: {image: web, " + RESTRICTED + "}}").file();
+        ComposeFile.of(ComposeFixture.project("services: {site: {image: web, " + RESTRICTED + "}}"));
     stack.deploy(
         stack.request().setPrune(true).setSpec(renamed.toSpec(DeployFixture.STACK, false)));
     stack.cluster.accept(ProxyDeployment.update());
@@ -249,7 +249,7 @@ class RouteDeployTest {
             api: {image: api, labels: {dev.swarm.domain: a.example.com/api, %1$s}}
           """
               .formatted(rule);
-      ComposeFile project = ComposeFixture.project(file).file();
+      ComposeFile project = ComposeFile.of(ComposeFixture.project(file));
       stack.deploy(stack.request().setSpec(project.toSpec(DeployFixture.STACK, false)));
       assertEquals(!rule.isEmpty(), RouteOption.anyIn(web().spec()));
     }
@@ -279,7 +279,7 @@ class RouteDeployTest {
         networks: {default: {labels: {dev.swarm.volume.kind: single}}}
         secrets: {key: {content: a, labels: {dev.swarm.system: "true"}}}
         """;
-    StackSpec spec = ComposeFixture.project(file).file().toSpec(DeployFixture.STACK, false);
+    StackSpec spec = ComposeFile.of(ComposeFixture.project(file)).toSpec(DeployFixture.STACK, false);
 
     assertLinesMatch(
         List.of(

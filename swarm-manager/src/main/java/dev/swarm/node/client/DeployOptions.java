@@ -286,7 +286,7 @@ public final class DeployOptions {
     try {
       return Optional.of(
           new ProjectDeploy(
-              file,
+              file.contents(),
               header(source, cluster).build(),
               lookups(cluster),
               resolveImage.orElse(ResolveImage.CHANGED),

@@ -67,11 +67,11 @@ public final class Projects {
     Arguments.notNull("project", project);
     ClientProjectCluster cluster = cluster(project);
     List<String> services =
-        deployed(project, new ProjectOutline(project).list("services")).stream()
+        deployed(project, new ProjectOutline(project.contents()).list("services")).stream()
             .filter(service -> ProjectStops.canStop(service.getSpec()))
             .map(Projects::name)
             .toList();
-    ProjectStops.stages(project, services, new StackNamespace(cluster.stack())::descope)
+    ProjectStops.stages(project.contents(), services, new StackNamespace(cluster.stack())::descope)
         .reversed()
         .forEach(cluster::stop);
   }
@@ -120,11 +120,11 @@ public final class Projects {
       throws IOException {
     Arguments.notNull("project", project, "options", options, "timeout", timeout);
     ClientProjectCluster cluster = cluster(project);
-    ProjectOutline outline = new ProjectOutline(project);
+    ProjectOutline outline = new ProjectOutline(project.contents());
     var _ =
         new ProjectStart<>(new Requests(cluster, timeout), restart)
             .run(
-                project,
+                project.contents(),
                 deployed(project, restart ? outline.restarted() : outline.list("services")),
                 options.projectOptions(),
                 cluster);

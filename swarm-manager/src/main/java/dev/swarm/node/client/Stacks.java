@@ -1,7 +1,6 @@
 package dev.swarm.node.client;
 
 import dev.swarm.compose.ComposeFile;
-import dev.swarm.compose.ComposeProject;
 import dev.swarm.compose.ProjectAdoption;
 import dev.swarm.compose.ProjectDeploy;
 import dev.swarm.compose.ProjectEjection;
@@ -29,6 +28,7 @@ import dev.swarm.v1.StackPlan;
 import dev.swarm.v1.StackRevision;
 import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.api.SwarmException;
+import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -37,6 +37,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -93,7 +94,7 @@ public final class Stacks {
   public StackDeploy deploy(String stack, StackSource source, DeployOptions options) {
     Arguments.notNull("stack", stack, "source", source, "options", options);
     ClientProjectCluster cluster = new ClientProjectCluster(client, connection, stack);
-    StackSource active = ComposeProject.withDeployed(source, stack, cluster::services);
+    StackSource active = withDeployed(source, stack, cluster::services);
     Optional<ProjectDeploy> project = options.projectDeploy(active, cluster);
     project.ifPresent(new DeployCalls(connection)::requireKeepsData);
     DeployResponse response;
@@ -148,7 +149,7 @@ public final class Stacks {
   public StackPlan plan(String stack, StackSource source, DeployOptions options) {
     Arguments.notNull("stack", stack, "source", source, "options", options);
     ClientProjectCluster cluster = new ClientProjectCluster(client, connection, stack);
-    StackSource active = ComposeProject.withDeployed(source, stack, cluster::services);
+    StackSource active = withDeployed(source, stack, cluster::services);
     Optional<ProjectDeploy> project = options.forPlan().projectDeploy(active, cluster);
     StackPlan plan =
         StackPlan.newBuilder()
@@ -186,7 +187,7 @@ public final class Stacks {
   public List<String> eject(String stack, ComposeFile project) throws IOException {
     Arguments.notNull("stack", stack, "project", project);
     ProjectEjection ejection =
-        new ProjectEjection(project, stack, new ClientProjectCluster(client, connection, stack));
+        new ProjectEjection(project.contents(), stack, new ClientProjectCluster(client, connection, stack));
     return Stream.concat(ejection.notes().stream(), ejection.run().stream()).toList();
   }
 
@@ -374,5 +375,13 @@ public final class Stacks {
 
   private static OptionalLong revision(long number) {
     return number == 0 ? OptionalLong.empty() : OptionalLong.of(number);
+  }
+
+  /** Activates the services of a stack's inactive profiles that are deployed already. */
+  private static StackSource withDeployed(
+      StackSource source, String stack, Supplier<List<ServiceSpec>> deployed) {
+    return source instanceof ComposeFile file && file.projectName().isEmpty()
+        ? ComposeFile.of(file.contents().withDeployed(stack, deployed))
+        : source;
   }
 }

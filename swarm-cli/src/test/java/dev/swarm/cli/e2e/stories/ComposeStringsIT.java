@@ -127,7 +127,7 @@ final class ComposeStringsIT {
       write(List.of(service));
       try {
         String json =
-            new ProjectOutline(ComposeFile.project(folder).variables(Map.of("V", variable)).read())
+            new ProjectOutline(ComposeFile.project(folder).variables(Map.of("V", variable)).read().contents())
                 .json();
         values.put(each.getKey(), valueOf(JSON.readTree(json), each.getKey(), kind));
         accepted.put(each.getKey(), service);

@@ -61,7 +61,7 @@ public final class ComposeCreateCommand {
     context.requireNativeManagers("deploy a Compose project");
     ProjectDeploy deploy =
         new ProjectDeploy(
-            file,
+            file.contents(),
             StackDeployRequest.pruning(
                     compose.plainHeader(stack).toBuilder(), flags.on("remove-orphans"), file)
                 .build(),

@@ -99,7 +99,7 @@ public final class ComposeDownCommand {
     project
         .file()
         .ifPresent(file ->
-            ProjectCopies.differences(file, project.stack(), cluster).forEach(cluster::warn));
+            ProjectCopies.differences(file.contents(), project.stack(), cluster).forEach(cluster::warn));
     if (whole) {
       HeldNameRelease.await(cluster::volumes, new DaemonPoller(context, "the project")::pause);
     }
@@ -137,6 +137,6 @@ public final class ComposeDownCommand {
     List<ServiceSpec> deployed = project.services().stream().map(Service::getSpec).toList();
     return names.isEmpty()
         ? volume -> file.ownsVolume(project.stack(), deployed, volume)
-        : new ProjectOutline(file).volumesOnlyOf(names, deployed);
+        : new ProjectOutline(file.contents()).volumesOnlyOf(names, deployed);
   }
 }

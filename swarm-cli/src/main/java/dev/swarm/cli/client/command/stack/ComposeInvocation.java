@@ -159,7 +159,7 @@ public record ComposeInvocation(CommandContext context, ParsedFlags flags, Input
   /** Reads the project without asking the swarm. */
   ComposeFile readLocally(Path directory, Consumer<ProjectReader> options) throws IOException {
     ProjectReader reader =
-        inputs.project(directory).variables(context.clientEnvironment().environment());
+        ComposeFile.project(directory, inputs).variables(context.clientEnvironment().environment());
     for (String file : flags.all("file")) {
       var _ =
           file.equals("-")

@@ -5,7 +5,6 @@ import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.compose.ComposeFile;
-import dev.swarm.compose.ComposeProject;
 import dev.swarm.compose.ProjectDeploy;
 import dev.swarm.compose.ProjectOutline;
 import dev.swarm.compose.ProjectPull;
@@ -59,7 +58,7 @@ public final class ComposeProjectCommands {
         compose.readLocally(compose.directory(), reader -> services.forEach(reader::service));
     file.warnings().forEach(context::warn);
     var _ = file.toSpec(ComposeInvocation.nameOf(file), true);
-    ProjectOutline outline = new ProjectOutline(file);
+    ProjectOutline outline = new ProjectOutline(file.contents());
     Optional<String> kind = LISTS.stream().filter(flags::on).findFirst();
     if (kind.isPresent()) {
       outline.list(kind.get()).forEach(context::line);
@@ -105,7 +104,7 @@ public final class ComposeProjectCommands {
     RemoteProjectCluster cluster =
         new RemoteProjectCluster(context, ComposeInvocation.nameOf(file), flags, true);
     cluster.prefetch();
-    var _ = ProjectDeploy.build(ComposeProject.withoutMounts(file), cluster);
+    var _ = ProjectDeploy.build(file.contents().withoutMounts(), cluster);
     return 0;
   }
 
@@ -135,7 +134,7 @@ public final class ComposeProjectCommands {
     String stack = ComposeInvocation.nameOf(file);
     ProjectPull pull =
         new ProjectPull(
-            file,
+            file.contents(),
             StackDeployRequest.lookups(context, flags.on("with-registry-auth")),
             new RemoteProjectCluster(context, stack, flags, false));
     for (Service service : compose.services(stack, List.of())) {

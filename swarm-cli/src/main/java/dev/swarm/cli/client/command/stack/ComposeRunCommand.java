@@ -108,13 +108,13 @@ public final class ComposeRunCommand {
             (flags.on("no-deps") ? reader.withoutDependencies() : reader)
                 .service(operands.getFirst()));
     if (flags.has("name")) {
-      ProjectJob.checkName(file, flags.text("name"));
+      ProjectJob.checkName(file.contents(), flags.text("name"));
     }
     RemoteProjectCluster cluster =
         new RemoteProjectCluster(context, ComposeInvocation.nameOf(file), flags, false);
     JobMounts mounts =
         new JobMounts(
-            file, cluster, flags.has("volume") ? JobMounts.clientNode(cluster) : Optional.empty());
+            file.contents(), cluster, flags.has("volume") ? JobMounts.clientNode(cluster) : Optional.empty());
     for (String volume : flags.all("volume")) {
       mounts.add(volume, compose.directory());
     }
@@ -180,7 +180,7 @@ public final class ComposeRunCommand {
     cluster.prefetch();
     ProjectDeploy deploy =
         new ProjectDeploy(
-            file,
+            file.contents(),
             compose.plainHeader(stack),
             StackDeployRequest.lookups(context, flags.on("with-registry-auth")),
             compose.pullPolicy(),

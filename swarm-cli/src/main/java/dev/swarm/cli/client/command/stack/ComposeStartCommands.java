@@ -6,6 +6,7 @@ import dev.swarm.cli.client.command.service.ServiceWaiter;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.json.TaskMoveJsonMappings;
 import dev.swarm.cli.terminal.Flag;
+import dev.swarm.compose.ComposeFile;
 import dev.swarm.compose.ProjectOptions;
 import dev.swarm.compose.internal.ProjectStart;
 import dev.swarm.v1.ApplyDataRequest;
@@ -80,7 +81,7 @@ public final class ComposeStartCommands {
     ProjectStart<ServiceWaiter.Watched> start = new ProjectStart<>(new Requests(), restart);
     if (project.file().isPresent()) {
       ProjectOptions options = new ProjectOptions(false, false, paths("send"), paths("skip"));
-      return start.run(project.file().get(), services, options, project.cluster()) ? 0 : 1;
+      return start.run(project.file().get().contents(), services, options, project.cluster()) ? 0 : 1;
     }
     if (compose.flags().hasAny("send", "skip")) {
       throw UsageError.conflict("--send and --skip need the project's files; name them with -f");
@@ -94,7 +95,7 @@ public final class ComposeStartCommands {
    */
   static boolean startUnchanged(DeployedProject project, Set<String> names) throws IOException {
     return new ProjectStart<>(new ComposeStartCommands(project, false).new Requests(), false)
-        .runUnchanged(project.file(), project.select(names));
+        .runUnchanged(project.file().map(ComposeFile::contents), project.select(names));
   }
 
   private final class Requests implements ProjectStart.Services<ServiceWaiter.Watched> {

@@ -104,7 +104,7 @@ public final class ComposeTakeoverCommands {
           ComposeFile file = compose.read(_ -> {});
           String stack = ComposeInvocation.nameOf(file);
           ProjectEjection ejection =
-              new ProjectEjection(file, stack, new RemoteTakeoverCluster(compose, stack));
+              new ProjectEjection(file.contents(), stack, new RemoteTakeoverCluster(compose, stack));
           show(context, ejection.notes(), List.of());
           if (flags.on("dry-run")) {
             return 0;

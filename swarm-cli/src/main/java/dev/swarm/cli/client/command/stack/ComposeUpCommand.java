@@ -126,7 +126,7 @@ public final class ComposeUpCommand {
     Set<String> warnings = new LinkedHashSet<>(file.warnings());
     try (EarlyBuilds builds = new EarlyBuilds()) {
       if (!flags.on("dry-run") && !flags.on("adopt")) {
-        builds.start(file, Json::fields);
+        builds.start(file.contents(), Json::fields);
       }
       return deploy(compose, file, builds, warnings);
     } finally {
@@ -152,7 +152,7 @@ public final class ComposeUpCommand {
     context.requireNativeManagers("deploy a Compose project");
     ProjectDeploy deploy =
         new ProjectDeploy(
-            file,
+            file.contents(),
             header.build(),
             StackDeployRequest.lookups(context, flags.on("with-registry-auth")),
             compose.pullPolicy(),

@@ -29,7 +29,7 @@ record DeployedProject(
   }
 
   Optional<ProjectOutline> outline() {
-    return file.map(ProjectOutline::new);
+    return file.map(found -> new ProjectOutline(found.contents()));
   }
 
   String shortName(Service service) {
@@ -53,7 +53,7 @@ record DeployedProject(
 
   /** Groups services, with dependencies before their users. */
   List<List<Service>> stages(List<Service> selected) {
-    return file.map(found -> ProjectStops.stages(found, selected, this::shortName))
+    return file.map(found -> ProjectStops.stages(found.contents(), selected, this::shortName))
         .orElse(List.of(selected));
   }
 

@@ -96,8 +96,8 @@ final class StackDeployRequest {
             : ResolveImage.ALWAYS;
     StackSpec spec =
         lookups(context, flags.on("with-registry-auth"))
-            .addTo(project.file().toSpec(stack, flags.on("ordered")), when, deployed);
-    return pruning(request, flags.on("prune"), project.file()).setSpec(spec).build();
+            .addTo(ComposeFile.of(project).toSpec(stack, flags.on("ordered")), when, deployed);
+    return pruning(request, flags.on("prune"), ComposeFile.of(project)).setSpec(spec).build();
   }
 
   static DeployRequest.Builder header(CommandContext context, ParsedFlags flags, String name) {
