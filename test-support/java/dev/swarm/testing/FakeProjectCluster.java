@@ -14,6 +14,7 @@ import dev.swarm.host.registry.ImageLookups;
 import dev.swarm.host.registry.JsonParser;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.DeployStep;
+import dev.swarm.v1.FileSync;
 import dev.swarm.v1.FileSyncResult;
 import dev.swarm.v1.ImageLookup;
 import dev.swarm.v1.ImageVolumes;
@@ -130,14 +131,20 @@ public class FakeProjectCluster implements ProjectCluster {
     throw new AssertionError("nothing is built");
   }
 
-  /** An existing volume has no record. */
+  /** An existing volume has no record, and its files are as the client expects. */
   @Override
   public ByteString sync(SyncVolumeRequest request, InputStream data) throws IOException {
     if (request.getCreate()) {
       created.put(request.getVolume().getName(), ByteString.readFrom(data));
       listing.addCopiesBuilder().setName(request.getVolume().getName()).setNodeName("one");
+      return ByteString.EMPTY;
     }
-    return FileSyncResult.getDefaultInstance().toByteString();
+    FileSyncResult.Builder result = FileSyncResult.newBuilder().setSurveyed(true);
+    FileSync.parseDelimitedFrom(data)
+        .getSurvey()
+        .getQueriesList()
+        .forEach(query -> result.addStates(query.getExpected()));
+    return result.build().toByteString();
   }
 
   @Override

@@ -16,7 +16,6 @@ import dev.swarm.host.tar.LocalTree;
 import dev.swarm.host.tar.PipedContent;
 import dev.swarm.v1.DirectoryChange;
 import dev.swarm.v1.FileChange;
-import dev.swarm.v1.FileSurvey;
 import dev.swarm.v1.FileSync;
 import dev.swarm.v1.FileSyncResult;
 import dev.swarm.v1.SentFiles;
@@ -257,21 +256,12 @@ final class SourceVolume {
       throw error("cannot replace volume %s: %s does not exist".formatted(name(), shown()));
     }
     stored = Optional.of(volume.readRecord());
-    if (!volume
-        .send(FileSync.newBuilder().setSurvey(FileSurvey.getDefaultInstance()))
-        .getSurveyed()) {
-      throw cannotReplace();
-    }
     replacement = OptionalInt.of(number);
     note =
         "replaced with the local files (%d KiB)".formatted(Math.ceilDiv(planCopy().bytes(), 1024));
     warnings.add(messages.replaced(ReplacedVolume.name(name(), number)));
   }
 
-  private ComposeError cannotReplace() {
-    return error(
-        "cannot replace volume %s: its node runs an older version; upgrade it".formatted(name()));
-  }
 
   /**
    * Finds the local edits to an existing volume.
@@ -391,9 +381,6 @@ final class SourceVolume {
           messages.notCompared("it has over %d files".formatted(LocalFiles.FILES_MAX)));
     }
     VolumeFiles files = new VolumeFiles(volume, found, SentFiles.getDefaultInstance(), List.of());
-    if (!files.isSurveyed() && !found.isEmpty()) {
-      return Optional.of(messages.oldNode());
-    }
     if (files.differences().isEmpty() && !found.isEmpty()) {
       found = LocalFiles.read(local, source, last);
       files = new VolumeFiles(volume, found, last, List.of());
@@ -425,7 +412,7 @@ final class SourceVolume {
     LocalEdits planned = new LocalEdits(found, files, send, skip, this::isOutdated, sendsOutdated);
     newestFile = found.newest();
     outdatedPaths = planned.outdated();
-    requireOneState(planned, found, files);
+    requireOneState(planned, found);
     List<FileChange> changes = planned.changes();
     if (!changes.isEmpty()) {
       requireNoConflict(volume.send(FileSync.newBuilder().addAllChanges(changes)));
@@ -437,20 +424,12 @@ final class SourceVolume {
       note = (note == null ? "" : note + "; ") + messages.keptNewer(outdatedPaths);
     }
     record = Optional.of(recordOf(planned.after()));
-    if (!files.isSurveyed()) {
-      warnOfDifference(messages.oldNode());
-    }
     warnAbout(planned, found);
   }
 
-  private void requireOneState(LocalEdits planned, LocalFiles found, VolumeFiles files) {
+  private void requireOneState(LocalEdits planned, LocalFiles found) {
     if (!planned.mixed().isEmpty()) {
       throw error(messages.mixture(planned.mixed()));
-    }
-    if (!files.isSurveyed() && !planned.sentDirectories().isEmpty()) {
-      throw error(
-          "cannot send a directory to volume %s: its node runs an older version, which cannot list the tasks' files. Upgrade the node; or, unless the directory holds a database, add --skip for it to merge the two versions"
-              .formatted(name()));
     }
     for (String path : found.unreadable()) {
       if (planned.mustSend(path)) {
@@ -500,8 +479,8 @@ final class SourceVolume {
               .formatted(shown(), name()));
     }
     begun = isChanged();
-    if (changesDirectories() && !sendDirectories()) {
-      next = next.toBuilder().setDirectories(current.getDirectories()).build();
+    if (changesDirectories()) {
+      sendDirectories();
     }
     if (replacement.isPresent()) {
       FileSync.Builder header = FileSync.newBuilder();
@@ -509,9 +488,7 @@ final class SourceVolume {
           .getReplacementBuilder()
           .setRecord(next.toByteString())
           .setNumber(replacement.getAsInt());
-      if (!volume.send(header, content).getReplaced()) {
-        throw cannotReplace();
-      }
+      var _ = volume.send(header, content);
     } else if (edits.isPresent()) {
       // After an interruption, the next deploy must not take the delivered files for tasks' writes.
       volume.writeRecord(
@@ -533,27 +510,18 @@ final class SourceVolume {
     }
   }
 
-  /** Returns false if the node is too old. */
-  private boolean sendDirectories() throws IOException {
+  private void sendDirectories() throws IOException {
     List<DirectoryChange> changes = directories.orElseThrow().changes();
     FileSyncResult result = volume.send(FileSync.newBuilder().addAllDirectories(changes));
-    if (!result.getChangedDirectories()) {
-      warnOfDifference(
-          messages.directoriesKept(
-              changes.stream()
-                  .map(change -> VolumePaths.decode(change.getAfter().getPath()))
-                  .toList(),
-              "the volume's node runs an older version"));
-    } else if (result.getConflictsCount() > 0) {
+    if (result.getConflictsCount() > 0) {
       warnOfDifference(
           messages.directoriesKept(
               result.getConflictsList().stream().map(VolumePaths::decode).toList(),
               "a task has changed them"));
     }
-    if (!result.getChangedDirectories() || result.getConflictsCount() == changes.size()) {
+    if ( result.getConflictsCount() == changes.size()) {
       directories = Optional.empty();
     }
-    return result.getChangedDirectories();
   }
 
   /** Unless the record stores a choice of the user, the next deploy can derive it again. */

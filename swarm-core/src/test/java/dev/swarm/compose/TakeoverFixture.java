@@ -305,7 +305,7 @@ final class TakeoverFixture extends FakeProjectCluster implements TakeoverCluste
     ByteString first = created.get(request.getVolume().getName());
     return first == null || request.getCreate()
         ? super.sync(request, data)
-        : FileSyncResult.newBuilder()
+        : FileSyncResult.parseFrom(super.sync(request, data)).toBuilder()
             .setRecord(FileSync.parseDelimitedFrom(first.newInput()).getRecord())
             .build()
             .toByteString();

@@ -318,15 +318,17 @@ class ProjectCheckoutsTest {
   }
 
   @Test
-  void oldNodeGetsEditsButNoDirectoryOrReplacement() throws IOException {
-    cluster.old = true;
+  void nodeThatIgnoresARequestFailsTheDeployAndKeepsItsFiles() throws IOException {
     up(first);
-    assertRejected("older version", first, "--send=data");
-    assertRejected("older version", first, "--replace=data");
-    up(checkout("second", "== main.py\n2"));
-    assertVolume("{key=live, main.py=2}");
-    up(first, "--send=data", "--skip=data");
-    assertVolume("{key=live, main.py=1}");
+    Map<String, String> before = DirectoryProjectCluster.content(volume);
+    cluster.old = true;
+    for (String flag : List.of("--send=data", "--replace=data")) {
+      IOException failure = assertThrows(IOException.class, () -> up(first, flag));
+      assertEquals(
+          "the node of volume app_dir-data ignored the request; upgrade its daemon",
+          failure.getMessage());
+    }
+    assertEquals(before, DirectoryProjectCluster.content(volume));
   }
 
   @Test

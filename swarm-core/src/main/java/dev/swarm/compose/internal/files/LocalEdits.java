@@ -61,7 +61,7 @@ public final class LocalEdits {
     keptOutdated = sendsOutdated ? Set.of() : outdated;
     for (String path : volume.paths()) {
       if (isForced(path)
-          ? isDifferent(path) || !volume.isSurveyed()
+          ? isDifferent(path) 
           : isEdit(path) && !isKept(path) && !VolumePaths.isIn(path, skip)) {
         changed.add(path);
       }
@@ -153,11 +153,6 @@ public final class LocalEdits {
     return !isForced(path)
         && after.getContent().equals(volume.sent(path).getState().getContent())
         && !after.getContent().equals(volume.state(path).getContent());
-  }
-
-  /** Returns the directories that {@code --send} changes, unless the user accepts a merge. */
-  public List<String> sentDirectories() {
-    return sentDirectories;
   }
 
   /** Whether a path is in one of those directories, and is not skipped. */

@@ -115,9 +115,6 @@ public record SourceMessages(String source, String volume, boolean isFile) {
     return "%s may differ from the tasks' copy in volume %s: %s.".formatted(source, volume, reason);
   }
 
-  public String oldNode() {
-    return notCompared("its node runs an older version, which cannot compare them");
-  }
 
   public String unreadable(IOException failure, boolean whole) {
     return "%s: some local edits may not be sent: %s%s"

@@ -25,7 +25,6 @@ public final class VolumeFiles {
   private final SortedSet<String> paths = new TreeSet<>(Entry::compare);
   private final Map<String, FileState> actual = new HashMap<>();
   private final List<String> others;
-  private final boolean surveyed;
 
   /**
    * Asks the volume's node about the local and the recorded paths.
@@ -55,10 +54,9 @@ public final class VolumeFiles {
       }
     }
     FileSyncResult result = volume.send(FileSync.newBuilder().setSurvey(survey));
-    surveyed = result.getSurveyed() && result.getStatesCount() == paths.size();
     int index = 0;
     for (String path : paths) {
-      actual.put(path, surveyed ? result.getStates(index++) : sent(path).getState());
+      actual.put(path, result.getStates(index++));
     }
     others =
         result.getOthersList().stream().map(VolumePaths::decode).filter(local::covers).toList();
@@ -76,10 +74,6 @@ public final class VolumeFiles {
     return byPath;
   }
 
-  /** False if the node is too old to report its files, which then count as recorded. */
-  public boolean isSurveyed() {
-    return surveyed;
-  }
 
   /** Returns the local and the recorded paths, each directory before its content. */
   SortedSet<String> paths() {
@@ -109,9 +103,9 @@ public final class VolumeFiles {
     return others;
   }
 
-  /** Whether the volume is known to have no file. */
+  /** Whether the volume has no file. */
   public boolean isEmpty() {
-    return surveyed && others.isEmpty() && actual.values().stream().allMatch(ABSENT::equals);
+    return others.isEmpty() && actual.values().stream().allMatch(ABSENT::equals);
   }
 
   /** Returns the paths at which the volume and the source differ. */

@@ -50,7 +50,24 @@ public record VolumeSync(Sender cluster, String name) {
           header.writeDelimitedTo(out);
           rest.write(out);
         })) {
-      return FileSyncResult.parseFrom(cluster.sync(request.build(), data));
+      FileSyncResult result = FileSyncResult.parseFrom(cluster.sync(request.build(), data));
+      if (!answers(header, result)) {
+        throw new IOException(
+            "the node of volume %s ignored the request; upgrade its daemon".formatted(name));
+      }
+      return result;
     }
+  }
+
+  /** An unsupported daemon reports success for a kind of request that it does not know. */
+  private static boolean answers(FileSync header, FileSyncResult result) {
+    if (header.hasSurvey()) {
+      return result.getSurveyed()
+          && result.getStatesCount() == header.getSurvey().getQueriesCount();
+    }
+    if (header.getDirectoriesCount() > 0) {
+      return result.getChangedDirectories();
+    }
+    return !header.hasReplacement() || result.getReplaced();
   }
 }
