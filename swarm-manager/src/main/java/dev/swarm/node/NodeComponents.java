@@ -78,7 +78,7 @@ final class NodeComponents {
             .withMeasures(settings.measures);
     unlockKeys = new UnlockKeyControl(manager, client);
     BackupCodec backupCodec = new BackupCodec(clock, random);
-    EngineHost engine = EngineHost.of(settings.docker, NodeThreads::start);
+    EngineHost engine = EngineHost.of(settings.docker.options(), NodeThreads::start);
     var repositories =
         new RepositoryStateReader(engine.socket(), dataDir.resolve("restoring"), clock, random);
     initializer = new ClusterInitializer(lifecycle, managers, backupCodec, clock, random);

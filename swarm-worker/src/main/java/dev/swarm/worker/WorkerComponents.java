@@ -12,6 +12,8 @@ import dev.swarm.worker.csi.internal.NodeClusterVolumes;
 import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.EngineOffer;
 import dev.swarm.worker.engine.GuardedEngine;
+import dev.swarm.worker.engine.internal.ExtendedEngine;
+import dev.swarm.worker.engine.internal.ExtendedImageStore;
 import dev.swarm.worker.engine.internal.MountWaits;
 import dev.swarm.worker.exec.ExecHandler;
 import dev.swarm.worker.logs.LogPublisher;
@@ -93,7 +95,8 @@ final class WorkerComponents {
             options.volumeThreads,
             options.clock,
             inventory -> loop.execute(() -> reporter.report(inventory)));
-    clusterVolumes = given.csi().map(host -> new NodeClusterVolumes(host, loop, this::mayRunWith));
+    clusterVolumes =
+        ExtendedEngine.csiOf(given).map(host -> new NodeClusterVolumes(host, loop, this::mayRunWith));
     clusterVolumes.ifPresent(present -> requests.register(DriverCalls.METHOD, present::call));
     Engine plain = new TemplatingEngine(withVolumes(given), describer::describedHostname);
     Optional<Hearsay> hearsay = Optional.ofNullable(options.hearsay);
@@ -147,7 +150,7 @@ final class WorkerComponents {
     Engine watched =
         volumes.watchAnonymousVolumes(new GuardedEngine(given, loop), loop, () -> tasks.tasks());
     MountWaits mountWaits = new MountWaits(loop, this::explain);
-    given.reportMountWaits(mountWaits);
+    ExtendedEngine.reportMountWaitsOf(given, mountWaits);
     Engine guarded = volumes.guard(watched, loop, mountWaits);
     return clusterVolumes
         .map(present -> present.guard(guarded, this::assigned, mountWaits))
@@ -168,7 +171,9 @@ final class WorkerComponents {
   private void registerRequests(Engine given, boolean allowsExec) {
     requests.register(UsageSampling.METHOD, new UsageSampler(given, loop, tasks::tasks)::sample);
     ImageHandlers.register(requests, given);
-    given.images().ifPresent(images -> images.fetchPushedThrough(session::currentLink));
+    if (given.images().orElse(null) instanceof ExtendedImageStore images) {
+      images.fetchPushedThrough(session::currentLink);
+    }
     ExecHandler execs = new ExecHandler(allowsExec, given, tasks::tasks, NodeThreads::start);
     requests.registerWithLink(ExecProtocol.INVITE, execs::accept);
     requests.register(ExecProtocol.STOP_TIMEOUT, tasks::setStopTimeout);

@@ -12,6 +12,7 @@ import dev.swarm.worker.engine.Exit;
 import dev.swarm.worker.engine.LogOptions;
 import dev.swarm.worker.engine.Unit;
 import dev.swarm.worker.engine.internal.CsiHost;
+import dev.swarm.worker.engine.internal.ExtendedEngine;
 import dev.swarm.worker.engine.internal.MountWaits;
 import dev.swarm.worker.network.Places;
 import dev.swarm.worker.task.internal.KillTimer;
@@ -49,7 +50,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A container's argument says what it does: {@code serve}, {@code start-slowly} (healthy after
  * 30 s), {@code finish}, {@code finish-slowly}, or {@code crash} until the faults end.
  */
-final class SimEngine implements Engine {
+final class SimEngine implements ExtendedEngine {
   private final Simulation simulation;
   private final SimWorkerHost host;
   private final SimRandom simRandom;

@@ -2,8 +2,6 @@ package dev.swarm.worker.engine;
 
 import dev.swarm.core.PublicApi;
 import dev.swarm.v1.ExecStart;
-import dev.swarm.worker.engine.internal.CsiHost;
-import dev.swarm.worker.engine.internal.MountWaits;
 import docker.swarmkit.v1.LogMessage;
 import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.TaskSpec;
@@ -134,24 +132,6 @@ public interface Engine extends AutoCloseable {
   default Optional<ImageStore> images() {
     return Optional.empty();
   }
-
-  /**
-   * Returns the plugins for cluster volumes. By default the engine has none.
-   *
-   * @hidden
-   */
-  @PublicApi.Excluded
-  default Optional<CsiHost> csi() {
-    return Optional.empty();
-  }
-
-  /**
-   * Sets the receiver of the calls that may wait for a task's mounts.
-   *
-   * @hidden
-   */
-  @PublicApi.Excluded
-  default void reportMountWaits(MountWaits waits) {}
 
   /** Lists the IDs of this node's tasks that exist in the engine. Must complete within 30 s. */
   CompletionStage<List<String>> list();

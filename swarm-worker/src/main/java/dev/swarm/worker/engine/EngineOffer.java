@@ -30,7 +30,10 @@ public record EngineOffer(Platform platform, Resources resources, EngineDescript
   /**
    * Returns a copy that reports node problems, such as low disk space, to {@code swarm health}.
    * Their order does not affect the result.
+   *
+   * @hidden
    */
+  @PublicApi.Excluded
   public EngineOffer withConditions(Collection<NodeCondition> conditions) {
     EngineDescription.Builder extended = engine.toBuilder();
     conditions.stream()

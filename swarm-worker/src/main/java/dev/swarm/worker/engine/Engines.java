@@ -2,6 +2,7 @@ package dev.swarm.worker.engine;
 
 import dev.swarm.v1.ExecStart;
 import dev.swarm.worker.engine.internal.CsiHost;
+import dev.swarm.worker.engine.internal.ExtendedEngine;
 import dev.swarm.worker.engine.internal.MountWaits;
 import docker.swarmkit.v1.EngineDescription;
 import docker.swarmkit.v1.LogMessage;
@@ -22,7 +23,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /** A composite engine that routes each task to the first engine that supports its runtime. */
-public final class Engines implements Engine {
+public final class Engines implements ExtendedEngine {
   private static final Comparator<PluginDescription> PLUGIN_ORDER =
       Comparator.comparing(PluginDescription::getType).thenComparing(PluginDescription::getName);
   private final List<Engine> engines;
@@ -157,12 +158,12 @@ public final class Engines implements Engine {
 
   @Override
   public void reportMountWaits(MountWaits waits) {
-    engines.forEach(engine -> engine.reportMountWaits(waits));
+    engines.forEach(engine -> ExtendedEngine.reportMountWaitsOf(engine, waits));
   }
 
   @Override
   public Optional<CsiHost> csi() {
-    return engines.stream().flatMap(engine -> engine.csi().stream()).findFirst();
+    return engines.stream().flatMap(engine -> ExtendedEngine.csiOf(engine).stream()).findFirst();
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.swarm.worker.engine;
 
 import dev.swarm.v1.ExecStart;
 import dev.swarm.worker.engine.internal.CsiHost;
+import dev.swarm.worker.engine.internal.ExtendedEngine;
 import dev.swarm.worker.engine.internal.MountWaits;
 import docker.swarmkit.v1.LogMessage;
 import docker.swarmkit.v1.Task;
@@ -13,14 +14,15 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 
 /** Base class for decorators: forwards every call to another engine. */
-public abstract class ForwardingEngine implements Engine {
+public abstract class ForwardingEngine implements ExtendedEngine, TaskThreads.Decorator {
   private final Engine engine;
 
   protected ForwardingEngine(Engine engine) {
     this.engine = engine;
   }
 
-  final Engine delegate() {
+  @Override
+  public final Engine delegate() {
     return engine;
   }
 
@@ -101,12 +103,12 @@ public abstract class ForwardingEngine implements Engine {
 
   @Override
   public void reportMountWaits(MountWaits waits) {
-    engine.reportMountWaits(waits);
+    ExtendedEngine.reportMountWaitsOf(engine, waits);
   }
 
   @Override
   public Optional<CsiHost> csi() {
-    return engine.csi();
+    return ExtendedEngine.csiOf(engine);
   }
 
   @Override

@@ -1,7 +1,6 @@
 package dev.swarm.worker.engine;
 
 import dev.swarm.core.PublicApi;
-import dev.swarm.core.port.AgentLink;
 import dev.swarm.v1.ImageLookup;
 import dev.swarm.v1.ImageVolumes;
 import dev.swarm.v1.ImageVolumesRequest;
@@ -11,10 +10,8 @@ import dev.swarm.v1.NodeImages;
 import dev.swarm.v1.RemoveImageRequest;
 import dev.swarm.v1.RemoveImageResponse;
 import dev.swarm.v1.ResolveImageRequest;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Supplier;
 
 /** An engine's container images. No method blocks, and stages may complete on any thread. */
 @PublicApi
@@ -42,7 +39,4 @@ public interface ImageStore {
   default CompletionStage<ImageVolumes> volumesOf(ImageVolumesRequest request) {
     return CompletableFuture.completedStage(ImageVolumes.getDefaultInstance());
   }
-
-  /** Receives the source of pushed images: the agent's connection, while it has a session. */
-  default void fetchPushedThrough(Supplier<Optional<AgentLink>> session) {}
 }

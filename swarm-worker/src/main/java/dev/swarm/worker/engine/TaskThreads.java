@@ -11,6 +11,11 @@ import java.util.function.Consumer;
  * Lets the node and the test kit, but not the public API, control a {@link SimpleEngine}'s threads.
  */
 public final class TaskThreads {
+  /** An engine that wraps another one, which may be a {@link SimpleEngine}. */
+  public interface Decorator {
+    Engine delegate();
+  }
+
   private TaskThreads() {}
 
   /** Returns the task threads of a {@link SimpleEngine}. Those of other engines are unknown. */
@@ -51,7 +56,7 @@ public final class TaskThreads {
   private static Optional<SimpleEngine> unwrap(Engine engine) {
     return switch (engine) {
       case SimpleEngine simple -> Optional.of(simple);
-      case ForwardingEngine decorator -> unwrap(decorator.delegate());
+      case Decorator decorator -> unwrap(decorator.delegate());
       default -> Optional.empty();
     };
   }

@@ -2,9 +2,6 @@ package dev.swarm.worker.engine;
 
 import dev.swarm.core.PublicApi;
 import dev.swarm.v1.ComposeContainer;
-import dev.swarm.worker.engine.internal.AnonymousVolumeFinder;
-import dev.swarm.worker.engine.internal.NameHolder;
-import dev.swarm.worker.engine.internal.VolumeHolder;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -54,46 +51,6 @@ public interface VolumeStore {
   /** Returns the containers of a Docker Compose project, including stopped ones. */
   default List<ComposeContainer> composeContainers(String project) {
     return List.of();
-  }
-
-  /**
-   * Returns empty if the engine's volumes cannot be backed up.
-   *
-   * @hidden
-   */
-  @PublicApi.Excluded
-  default Optional<BackupTools> backupTools() {
-    return Optional.empty();
-  }
-
-  /**
-   * Returns empty if Docker Compose cannot use the engine.
-   *
-   * @hidden
-   */
-  @PublicApi.Excluded
-  default Optional<NameHolder> nameHolder() {
-    return Optional.empty();
-  }
-
-  /**
-   * Returns empty if the engine has no prune.
-   *
-   * @hidden
-   */
-  @PublicApi.Excluded
-  default Optional<VolumeHolder> volumeHolder() {
-    return Optional.empty();
-  }
-
-  /**
-   * Returns empty if the engine has no anonymous volumes.
-   *
-   * @hidden
-   */
-  @PublicApi.Excluded
-  default Optional<AnonymousVolumeFinder> anonymousVolumes() {
-    return Optional.empty();
   }
 
   /** Creates an empty volume with a directory, or returns the volume that has the name. */

@@ -40,8 +40,7 @@ public interface EngineHost {
   void removeSwarmModeLeftovers(Path execRoot) throws IOException;
 
   /** {@code pipes} must run any number of tasks concurrently. */
-  static EngineHost of(DockerRuntime runtime, Executor pipes) {
-    DockerOptions docker = runtime.options();
+  static EngineHost of(DockerOptions docker, Executor pipes) {
     return new EngineHost() {
       // A Docker manager without a quorum needs 5 s to answer.
       private static final Duration INFO_TIMEOUT = Duration.ofSeconds(10);

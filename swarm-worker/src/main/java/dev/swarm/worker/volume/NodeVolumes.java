@@ -15,6 +15,7 @@ import dev.swarm.v1.VolumeMark;
 import dev.swarm.worker.engine.VolumeStore;
 import dev.swarm.worker.engine.VolumeStore.Use;
 import dev.swarm.worker.engine.VolumeStore.Volume;
+import dev.swarm.worker.engine.internal.ExtendedVolumeStore;
 import dev.swarm.worker.volume.MarkFiles.MarkFile;
 import dev.swarm.worker.volume.files.TreeSize;
 import java.io.IOException;
@@ -70,8 +71,8 @@ final class NodeVolumes {
     }
     if (!request.getComposeProject().isEmpty()) {
       response.addAllComposeContainers(store.composeContainers(request.getComposeProject()));
-      store
-          .nameHolder()
+      ExtendedVolumeStore.of(store)
+          .flatMap(ExtendedVolumeStore::nameHolder)
           .ifPresent(holder -> response.setHoldsNames(holder.holds(request.getComposeProject())));
       MachineId.read().ifPresent(machine -> response.putMachines("", machine));
     }

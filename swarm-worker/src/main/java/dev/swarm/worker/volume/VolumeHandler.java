@@ -27,6 +27,7 @@ import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.EngineException;
 import dev.swarm.worker.engine.VolumeStore;
 import dev.swarm.worker.engine.internal.AnonymousVolumeFinder;
+import dev.swarm.worker.engine.internal.ExtendedVolumeStore;
 import dev.swarm.worker.engine.internal.MountWaits;
 import dev.swarm.worker.engine.internal.NameHolder;
 import dev.swarm.worker.engine.internal.VolumeHolder;
@@ -59,6 +60,7 @@ public final class VolumeHandler {
   private final Set<StreamReceiver<VolumeFrame>> calls = ConcurrentHashMap.newKeySet();
 
   private final Optional<VolumeStore> store;
+  private final Optional<ExtendedVolumeStore> extensions;
   private final Optional<NodeMarks> marks;
   private final Optional<InventoryScanner> scanner;
   private final Optional<BackupJobs> backups;
@@ -85,13 +87,14 @@ public final class VolumeHandler {
     this.clock = clock;
     this.marks = marks;
     store = engine.volumes();
+    extensions = store.flatMap(ExtendedVolumeStore::of);
     pathRecords = new PathFileSystemStore(disk, loop::execute);
     fileSystems = new FileSystemGuard(pathRecords, HostMounts.OF_HOST);
     volumes = store.map(present -> new NodeVolumes(present, marks.orElseThrow(), fileSystems));
     scanner = marks.map(present -> new InventoryScanner(present, threads, report));
     backups =
-        store
-            .flatMap(VolumeStore::backupTools)
+        extensions
+            .flatMap(ExtendedVolumeStore::backupTools)
             .map(tools -> new BackupJobs(volumes(), tools, clock, threads, this::scan));
     requests.register(
         VolumeProtocol.BACKUP,
@@ -101,8 +104,8 @@ public final class VolumeHandler {
                     .orElseThrow(
                         () -> new EngineException("the node has no Docker Engine to run restic"))
                     .ask(job)));
-    nameHolder = store.flatMap(VolumeStore::nameHolder);
-    volumeHolder = store.flatMap(VolumeStore::volumeHolder);
+    nameHolder = extensions.flatMap(ExtendedVolumeStore::nameHolder);
+    volumeHolder = extensions.flatMap(ExtendedVolumeStore::volumeHolder);
     requests.register(VolumeProtocol.HOLD_NAMES, this::hold);
     requests.register(VolumeProtocol.LIST, request -> async(() -> list(request)));
     requests.register(VolumeProtocol.REMOVE, volume -> async(() -> remove(volume.getName())));
@@ -142,7 +145,7 @@ public final class VolumeHandler {
    */
   public Engine watchAnonymousVolumes(
       Engine engine, EventLoop loop, Supplier<Collection<Task>> tasks) {
-    Optional<AnonymousVolumeFinder> finder = store.flatMap(VolumeStore::anonymousVolumes);
+    Optional<AnonymousVolumeFinder> finder = extensions.flatMap(ExtendedVolumeStore::anonymousVolumes);
     if (finder.isEmpty() || scanner.isEmpty()) {
       return engine;
     }
@@ -213,7 +216,7 @@ public final class VolumeHandler {
 
   private void removeLeftovers(NodeVolumes present) {
     try {
-      store.flatMap(VolumeStore::backupTools).ifPresent(BackupTools::removeLeftovers);
+      extensions.flatMap(ExtendedVolumeStore::backupTools).ifPresent(BackupTools::removeLeftovers);
     } catch (RuntimeException e) {
       LOG.debug(
           "cannot remove an earlier backup's containers until the next one: {}", Reason.of(e));
@@ -285,7 +288,7 @@ public final class VolumeHandler {
     var _ = stream.ended().thenRun(() -> calls.remove(call));
     call.next(VolumeFrame.newBuilder().setAttach(invitation.getTransferId()).build());
     VolumeExporter exporter =
-        new VolumeExporter(present, store.flatMap(VolumeStore::backupTools), clock, threads);
+        new VolumeExporter(present, extensions.flatMap(ExtendedVolumeStore::backupTools), clock, threads);
     threads.execute(() -> run(new VolumeTransfer(present, exporter, invitation, stream), call));
     return CompletableFuture.completedFuture(VolumeAnswer.getDefaultInstance());
   }

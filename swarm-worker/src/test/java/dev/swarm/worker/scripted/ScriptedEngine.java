@@ -9,6 +9,7 @@ import dev.swarm.worker.engine.EngineOffer;
 import dev.swarm.worker.engine.Exit;
 import dev.swarm.worker.engine.LogOptions;
 import dev.swarm.worker.engine.Unit;
+import dev.swarm.worker.engine.internal.ExtendedEngine;
 import dev.swarm.worker.engine.internal.MountWaits;
 import docker.swarmkit.v1.ContainerStatus;
 import docker.swarmkit.v1.EngineDescription;
@@ -31,7 +32,7 @@ import java.util.concurrent.Flow;
 import java.util.function.Supplier;
 
 /** A fake engine with in-memory containers, whose operations take virtual time. */
-public final class ScriptedEngine implements Engine {
+public final class ScriptedEngine implements ExtendedEngine {
   public static final class FakeContainer {
     public boolean running;
     public int exitCode;

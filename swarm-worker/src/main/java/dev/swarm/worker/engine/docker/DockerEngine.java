@@ -18,6 +18,7 @@ import dev.swarm.worker.engine.TaskCommand;
 import dev.swarm.worker.engine.Unit;
 import dev.swarm.worker.engine.UsageReading;
 import dev.swarm.worker.engine.VolumeStore;
+import dev.swarm.worker.engine.internal.ExtendedEngine;
 import dev.swarm.worker.engine.internal.MountWaits;
 import dev.swarm.worker.network.EngineSwarmMode;
 import dev.swarm.worker.network.Latecomers;
@@ -44,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  * the same labels as in Docker's swarm mode, which identify them after a restart. Thread-safe.
  */
 @PublicApi
-public final class DockerEngine implements Engine {
+public final class DockerEngine implements ExtendedEngine {
   /** The environment variable that disables image pulls when set to 1, as in Docker Engine. */
   public static final String PREFER_OFFLINE_IMAGE = "DOCKER_SERVICE_PREFER_OFFLINE_IMAGE";
 
@@ -218,11 +219,7 @@ public final class DockerEngine implements Engine {
     availability.whenChanged(changed);
   }
 
-  /**
-   * @hidden
-   */
   @Override
-  @PublicApi.Excluded
   public void reportMountWaits(MountWaits waits) {
     remoteMounts.reportTo(waits);
   }

@@ -19,7 +19,7 @@ import dev.swarm.v1.RemoveImageRequest;
 import dev.swarm.v1.RemoveImageResponse;
 import dev.swarm.v1.ResolveImageRequest;
 import dev.swarm.worker.engine.EngineException;
-import dev.swarm.worker.engine.ImageStore;
+import dev.swarm.worker.engine.internal.ExtendedImageStore;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.HashMap;
@@ -39,7 +39,7 @@ record DockerImageStore(
     ImageInventory inventory,
     EngineCallRunner calls,
     ImagePuller puller)
-    implements ImageStore {
+    implements ExtendedImageStore {
   private static final Pattern BASE64 = Pattern.compile("[\\w+/=-]*");
 
   @Override

@@ -12,6 +12,7 @@ import dev.swarm.worker.engine.EngineException;
 import dev.swarm.worker.engine.VolumeStore;
 import dev.swarm.worker.engine.VolumeStore.Use;
 import dev.swarm.worker.engine.internal.AnonymousVolumeFinder;
+import dev.swarm.worker.engine.internal.ExtendedVolumeStore;
 import dev.swarm.worker.engine.internal.NameHolder;
 import dev.swarm.worker.engine.internal.OriginFile;
 import dev.swarm.worker.engine.internal.VolumeHolder;
@@ -34,7 +35,7 @@ record DockerVolumeStore(
     Optional<NameHolder> nameHolder,
     Optional<VolumeHolder> volumeHolder,
     Optional<AnonymousVolumeFinder> anonymousVolumes)
-    implements VolumeStore {
+    implements ExtendedVolumeStore {
   /** Selects the events after which the node may have other volumes or other data. */
   static final String EVENTS =
       "{\"type\":[\"volume\",\"plugin\"],\"event\":[\"create\",\"unmount\",\"destroy\",\"prune\",\"enable\",\"disable\"]}";

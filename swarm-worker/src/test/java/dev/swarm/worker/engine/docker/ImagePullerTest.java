@@ -19,6 +19,7 @@ import dev.swarm.worker.engine.ImageStore;
 import dev.swarm.worker.engine.Unit;
 import dev.swarm.worker.engine.docker.FakeDocker.Reply;
 import dev.swarm.worker.engine.docker.FakeDocker.Request;
+import dev.swarm.worker.engine.internal.ExtendedImageStore;
 import dev.swarm.worker.secret.SecretFiles;
 import docker.swarmkit.v1.Task;
 import java.io.IOException;
@@ -213,7 +214,7 @@ class ImagePullerTest {
                     ? Reply.ok(details)
                     : answer(request));
     ImageStore store = engine.images().orElseThrow();
-    store.fetchPushedThrough(() -> Optional.of(link));
+    ((ExtendedImageStore) store).fetchPushedThrough(() -> Optional.of(link));
 
     for (String digest : manifests.keySet()) {
       prepare(task("pushed.swarm/app:1@" + digest)).join();
