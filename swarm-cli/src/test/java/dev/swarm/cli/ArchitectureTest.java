@@ -148,7 +148,6 @@ class ArchitectureTest {
           "dev.swarm.cli.client.command.service.JobFollower", // blocks on the job's log
           "dev.swarm.manager.raft.ApplyLoop", // the Raft log's apply thread
           "dev.swarm.manager.raft.RaftExecutors", // the Raft library's threads
-          "dev.swarm.worker.engine.docker.DockerEngine", // blocking calls of the engine's client
           "dev.swarm.worker.engine.docker.EngineApi", // aborts calls that hang
           "dev.swarm.worker.engine.docker.PushedImagePuller", // a password for each pull
           "dev.swarm.node.DiskReserve", // incompressible bytes
