@@ -145,7 +145,7 @@ final class ManagerComponents {
     execs = new ExecBroker(threads.logEvents, ids, control, dispatcher.requests());
     control.listen(execs);
     leader = new LeaderChannel(log.log(), self, log::dial, log::dialBulk);
-    gate = new LeaderGate(this::leads, leader::get, leader::bulk, threads.memberEvents);
+    gate = new LeaderGate(() -> leads() || control.isStalled(), leader::get, leader::bulk, threads.memberEvents);
     leadershipHandler =
         new LeadershipHandler(
             control,

@@ -117,7 +117,7 @@ public final class LeftoverVolumes {
     Stream<Slot> slots =
         service.mode().isGlobal()
             ? Stream.of(new Slot.OnNode(node.id()))
-            : IntStream.rangeClosed(1, Math.clamp(service.replicas(), 1, VolumeMarks.REPORTED_MAX))
+            : IntStream.rangeClosed(1, Math.clamp(service.mode().slots(), 1, VolumeMarks.REPORTED_MAX))
                 .mapToObj(Slot.Replica::new);
     return slots.flatMap(slot -> {
       TaskTemplate template = service.at(slot).template();

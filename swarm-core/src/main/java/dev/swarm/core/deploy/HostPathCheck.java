@@ -35,7 +35,7 @@ final class HostPathCheck {
       Service service = trial.service(StackParts.name(wanted)).orElse(null);
       if (service == null
           || HostPathMount.of(service.spec()).isEmpty()
-          || service.replicas() == 0) {
+          || service.mode().slots() == 0) {
         continue;
       }
       HostPathRule rule = new HostPathRule(state, service);

@@ -200,7 +200,7 @@ record StepRunner(
   }
 
   private boolean hasExited(Service service) {
-    return !service.isJob()
+    return !service.mode().isJob()
         && cluster
             .progress(
                 ServiceProgressRequest.newBuilder().setServiceId(service.id().value()).build())

@@ -201,45 +201,4 @@ public record Service(
     return new Service(
         id, newMeta, spec, mode, specVersion, previous, endpoint, updateStatus, template, job);
   }
-
-  /**
-   * @deprecated use {@link #mode}
-   */
-  @Deprecated
-  public boolean isJob() {
-    return mode().isJob();
-  }
-
-  /**
-   * @deprecated use {@link #mode}
-   */
-  @Deprecated
-  public boolean isGlobal() {
-    return mode().isGlobal();
-  }
-
-  /**
-   * The desired replicas, the completions of a replicated job, or 0 for a global mode.
-   *
-   * @deprecated use {@link #mode}
-   */
-  @Deprecated
-  public int replicas() {
-    return switch (mode()) {
-      case ServiceMode.Replicated replicated -> replicated.replicas();
-      case ServiceMode.ReplicatedJob replicated -> replicated.completions();
-      case ServiceMode.Global global -> 0;
-      case ServiceMode.GlobalJob job -> 0;
-    };
-  }
-
-  /**
-   * The concurrency limit of a replicated job, or 0 for another mode.
-   *
-   * @deprecated use {@link #mode}
-   */
-  @Deprecated
-  public int concurrent() {
-    return mode() instanceof ServiceMode.ReplicatedJob replicated ? replicated.concurrent() : 0;
-  }
 }

@@ -114,7 +114,7 @@ final class VolumeTies {
             snapshot
                 .serviceNamed(other.service())
                 .filter(found ->
-                    runsWith(found, service) || (runsWith(service, found) && found.replicas() == 1))
+                    runsWith(found, service) || (runsWith(service, found) && found.mode().slots() == 1))
                 .isPresent());
   }
 

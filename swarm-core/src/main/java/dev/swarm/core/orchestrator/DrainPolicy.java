@@ -13,6 +13,7 @@ import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.placement.Neighbors;
 import dev.swarm.core.spec.RescheduleDelay;
+import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Delta.Changed;
 import dev.swarm.core.store.ReplacementPolicy;
@@ -107,7 +108,7 @@ public final class DrainPolicy {
     if (drain.get().isOverdue(now)) {
       return new TaskReplacementVerdict.Evicted(new Cause.DrainDeadline(node.id()));
     }
-    return task.slot() instanceof Slot.Replica && !service.isJob()
+    return task.slot() instanceof Slot.Replica && !service.mode().isJob()
         ? new TaskReplacementVerdict.Draining(drain.get().deadline())
         : new TaskReplacementVerdict.Held(drain.get().deadline());
   }
@@ -162,7 +163,7 @@ public final class DrainPolicy {
 
   private static boolean mayWait(
       Snapshot snapshot, Task task, Service service, Node node, Drain drain) {
-    if (service.isJob()) {
+    if (service.mode().isJob()) {
       return drain.paced() && isRunningJob(task);
     }
     if (task.state() != TaskState.RUNNING) {
@@ -184,7 +185,7 @@ public final class DrainPolicy {
         .filter(service -> !service.isNone())
         .anyMatch(id ->
             !snapshot.globals().contains(id)
-                || snapshot.services().find(id).filter(Service::isJob).isPresent());
+                || snapshot.services().find(id).map(Service::mode).filter(ServiceMode::isJob).isPresent());
   }
 
   /** Whether the change ended the last task that a node's global tasks waited for. */

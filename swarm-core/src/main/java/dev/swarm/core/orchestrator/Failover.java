@@ -106,7 +106,7 @@ final class Failover {
   /** Whether a job's original task may have completed during the outage, before its stand-in. */
   private boolean awaitsResult(Task original, Task standIn) {
     Node node = snapshot.nodes().get(original.node());
-    if (!service.isJob() || node == null || isCompletedJob(standIn) || ownsVolume(standIn)) {
+    if (!service.mode().isJob() || node == null || isCompletedJob(standIn) || ownsVolume(standIn)) {
       return false;
     }
     Instant until = node.isReady() ? node.status().since().plus(RESULT_WITHIN) : Instant.MAX;

@@ -167,7 +167,7 @@ final class Rescheduler {
   private boolean isRetryDue(Service version, Task ended, List<Command> shutdowns) {
     if (!SlotReconciler.shouldRestart(snapshot, version, ended)) {
       // A job's run must end. A service's original is its only chance to run again.
-      if (version.isJob() || ended.state() == TaskState.COMPLETE) {
+      if (version.mode().isJob() || ended.state() == TaskState.COMPLETE) {
         shutdowns.forEach(plan::add);
       }
       return false;

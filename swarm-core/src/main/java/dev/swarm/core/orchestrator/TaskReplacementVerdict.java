@@ -149,7 +149,7 @@ sealed interface TaskReplacementVerdict {
       until = Collections.max(List.of(until, since.plus(fence.get().stopAfter())));
     }
     // Nothing waits for a global service's task, which is never rescheduled elsewhere.
-    if (task.slot() instanceof Slot.Replica || service.isJob()) {
+    if (task.slot() instanceof Slot.Replica || service.mode().isJob()) {
       Instant delayed = VolumeRule.delay(snapshot, service, task).endsAt(since);
       until = delayed.isAfter(until) ? delayed : until;
     }

@@ -385,7 +385,7 @@ final class VolumeAffinity {
 
   private boolean takesOver(Task writer, Task task, Home data) {
     return writer.serviceId().equals(service.id())
-        ? service.replicas() > 1 && !writer.slot().equals(task.slot())
+        ? service.mode().slots() > 1 && !writer.slot().equals(task.slot())
         : writer.attempt().volumeLeftOn().equals(data.node())
             && snapshot
                 .services()

@@ -65,7 +65,7 @@ final class VolumePreferences implements Predicate<Node> {
       if (!visited.add(name)) {
         continue;
       }
-      if (service.replicas() <= 1
+      if (service.mode().slots() <= 1
           || VolumeKind.SINGLE.isChosenBy(mount)
           || (single && !companions.isEmpty())) {
         Volumes.withData(snapshot, name).forEach(copy -> withData.add(copy.node()));

@@ -35,6 +35,15 @@ public sealed interface ServiceMode {
     };
   }
 
+  /** Returns the number of replica slots: a job's completions, or 0 for a global mode. */
+  default int slots() {
+    return switch (this) {
+      case Replicated replicated -> replicated.replicas();
+      case ReplicatedJob job -> job.completions();
+      case Global _, GlobalJob _ -> 0;
+    };
+  }
+
   /** Whether tasks run to completion, and a new spec starts another run. */
   default boolean isJob() {
     return switch (this) {

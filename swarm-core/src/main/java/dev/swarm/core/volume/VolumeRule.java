@@ -425,7 +425,7 @@ public final class VolumeRule {
     }
     IntStream wanted =
         IntStream.rangeClosed(
-            1, Math.clamp(service.replicas(), 1, snapshot.table(StoredKinds.VOLUMES).size() + 1));
+            1, Math.clamp(service.mode().slots(), 1, snapshot.table(StoredKinds.VOLUMES).size() + 1));
     IntStream written =
         snapshot
             .table(StoredKinds.VOLUME_WRITERS)
@@ -443,7 +443,7 @@ public final class VolumeRule {
     return !Storage.mountsLocal(service.template().spec())
         ? List.of()
         : homes(service).stream()
-            .limit(Math.max(1, service.replicas()))
+            .limit(Math.max(1, service.mode().slots()))
             .map(
                 all -> all.stream().filter(one -> !one.inherited() && binds(service, one)).toList())
             .toList();

@@ -173,7 +173,7 @@ class WhatIfProperties {
                   .build(),
               Voters.ALONE));
       request.addDrain(node.name());
-    } else if (kind == 2 && !service.isGlobal()) {
+    } else if (kind == 2 && !service.mode().isGlobal()) {
       int replicas = random.nextInt(9);
       submit(cluster, service, replicas(service.spec(), replicas));
       request.putScale(service.name(), replicas);

@@ -3,8 +3,8 @@ package dev.swarm.manager.api;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.swarm.core.loop.Backlog;
+import dev.swarm.host.SystemClock;
 import dev.swarm.manager.Manager;
-import dev.swarm.manager.loop.SystemClock;
 import dev.swarm.v1.Prediction;
 import dev.swarm.v1.WhatIfRequest;
 import io.grpc.Status;

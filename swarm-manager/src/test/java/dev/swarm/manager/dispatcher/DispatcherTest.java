@@ -208,7 +208,7 @@ class DispatcherTest {
   }
 
   private void pauseOrchestration(boolean paused) {
-    var object = docker.swarmkit.v1.Cluster.newBuilder().setHoldsStill(paused).build();
+    var object = docker.swarmkit.v1.Cluster.newBuilder().setFeatureLevel(FeatureLevel.known()).setHoldsStill(paused).build();
     commit(List.of(new Change.PutCluster(new Cluster("cluster", Meta.NONE, object))));
   }
 

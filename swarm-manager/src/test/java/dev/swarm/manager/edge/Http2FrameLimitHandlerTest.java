@@ -2,7 +2,7 @@ package dev.swarm.manager.edge;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.swarm.manager.loop.SystemClock;
+import dev.swarm.host.SystemClock;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;

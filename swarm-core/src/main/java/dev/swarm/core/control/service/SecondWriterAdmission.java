@@ -117,6 +117,6 @@ final class SecondWriterAdmission {
    * The records outlast the replicas, and the first task may write before its node reports that.
    */
   private static boolean isOnlyWriter(Service old, long recordedWriters) {
-    return recordedWriters == 1 || (recordedWriters == 0 && old.replicas() == 1);
+    return recordedWriters == 1 || (recordedWriters == 0 && old.mode().slots() == 1);
   }
 }

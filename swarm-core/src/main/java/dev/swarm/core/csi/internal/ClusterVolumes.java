@@ -112,7 +112,7 @@ public final class ClusterVolumes {
         && state
             .services()
             .find(task.serviceId())
-            .filter(service -> service.isSystem() || service.isJob())
+            .filter(service -> service.isSystem() || service.mode().isJob())
             .isEmpty();
   }
 

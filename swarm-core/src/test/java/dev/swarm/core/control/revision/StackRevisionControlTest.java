@@ -87,7 +87,7 @@ class StackRevisionControlTest {
     stack.rollBack(0);
 
     assertEquals(restored, stack.imageOf("web"));
-    assertEquals(1, api.service("web").replicas());
+    assertEquals(1, api.service("web").mode().slots());
   }
 
   @Test
@@ -99,7 +99,7 @@ class StackRevisionControlTest {
     stack.rollBack(0);
 
     assertEquals("nginx:1", stack.imageOf("web"));
-    assertEquals(1, api.service("web").replicas());
+    assertEquals(1, api.service("web").mode().slots());
   }
 
   @Test
@@ -109,7 +109,7 @@ class StackRevisionControlTest {
 
     stack.rollBack(0);
 
-    assertEquals(1, api.service("web").replicas());
+    assertEquals(1, api.service("web").mode().slots());
   }
 
   @Test
@@ -143,7 +143,7 @@ class StackRevisionControlTest {
                 .build()));
 
     assertEquals("nginx:1", stack.imageOf("web"));
-    assertEquals(1, api.service("web").replicas());
+    assertEquals(1, api.service("web").mode().slots());
   }
 
   @Test

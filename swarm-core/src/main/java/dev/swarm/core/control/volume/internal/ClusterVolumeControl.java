@@ -253,7 +253,7 @@ public final class ClusterVolumeControl {
         volume.state().getOwnersList().stream()
             .anyMatch(owner ->
                 owner.getService().equals(service.name())
-                    && owner.getReplica() <= Math.max(1, service.replicas()));
+                    && owner.getReplica() <= Math.max(1, service.mode().slots()));
     List<Slot> slots =
         new ArrayList<>(state.tasksOf(service.id()).runnable().keys().stream().toList());
     slots.add(new Slot.Replica(1));
