@@ -3,6 +3,7 @@ package dev.swarm.manager;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.control.node.NodeAdmission;
 import dev.swarm.core.health.Diagnosis;
+import dev.swarm.core.health.HealthCheckResult;
 import dev.swarm.core.health.HealthReport;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.pki.IdentityHolder;
@@ -335,6 +336,12 @@ public final class Manager implements AutoCloseable {
     return parts.checkups.cluster().diagnose();
   }
 
+  /** Like {@link #diagnose}, with the facts that the check has gathered. */
+  @PublicApi.Excluded
+  public CompletionStage<HealthCheckResult> checkHealth() {
+    return parts.checkups.cluster().check();
+  }
+
   /** Returns the latest result of {@link #diagnose} or {@link #health}, if any. */
   public Optional<Diagnosis> lastDiagnosis() {
     return parts.checkups.cluster().lastDiagnosis();
@@ -345,7 +352,7 @@ public final class Manager implements AutoCloseable {
    * no metrics. Empty if no check has finished for a minute. Never blocks.
    */
   @PublicApi.Excluded
-  public Optional<Diagnosis> monitoredHealth() {
+  public Optional<HealthCheckResult> monitoredHealth() {
     return parts.checkups.monitor().latest();
   }
 

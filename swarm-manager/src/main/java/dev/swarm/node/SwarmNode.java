@@ -6,6 +6,7 @@ import dev.swarm.core.PublicApi;
 import dev.swarm.core.bootstrap.Copies;
 import dev.swarm.core.health.Advice;
 import dev.swarm.core.health.Diagnosis;
+import dev.swarm.core.health.HealthCheckResult;
 import dev.swarm.core.health.HealthReport;
 import dev.swarm.core.model.NodeCondition;
 import dev.swarm.core.pki.Validity;
@@ -473,9 +474,15 @@ public final class SwarmNode implements AutoCloseable {
 
   /** Like {@link #health}, with each problem's kind, object, severity, start time and remedy. */
   public Diagnosis diagnose() {
+    return checkHealth().diagnosis();
+  }
+
+  /** Like {@link #diagnose}, with the facts that the check has gathered. */
+  @PublicApi.Excluded
+  public HealthCheckResult checkHealth() {
     try {
       return Waits.await(
-          parts.manager.require().diagnose(),
+          parts.manager.require().checkHealth(),
           READ_TIMEOUT,
           "the manager did not report the swarm's health");
     } catch (IOException e) {

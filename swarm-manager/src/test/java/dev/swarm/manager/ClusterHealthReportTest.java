@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.core.health.HealthCheckResult;
 import dev.swarm.core.health.HealthReport;
 import dev.swarm.core.health.HealthReport.Quorum;
 import dev.swarm.core.health.HealthReport.Status;
@@ -25,19 +26,19 @@ class ClusterHealthReportTest {
       swarm.promote(third);
       for (Machine asked : List.of(first, second, third)) {
         LoopbackCluster.until(() -> {
-          HealthReport report = health(asked);
-          return report.quorum().equals(new Quorum(3, 3, 2))
-              && report.facts().leaderHeard()
-              && report.facts().managers().stream().allMatch(ManagerHealth::serves);
+          HealthCheckResult check = check(asked);
+          return check.report().quorum().equals(new Quorum(3, 3, 2))
+              && check.facts().leaderHeard()
+              && check.facts().managers().stream().allMatch(ManagerHealth::serves);
         });
       }
       ManagerHealth.Answer answer =
-          health(second).facts().managers().getFirst().answer().orElseThrow();
+          check(second).facts().managers().getFirst().answer().orElseThrow();
       assertTrue(answer.disk().freeBytes() > 0 && answer.disk().logBytes() > 0, answer.toString());
 
       swarm.stop(third);
       LoopbackCluster.until(
-          () -> health(first).facts().managers().stream().anyMatch(ManagerHealth::serves));
+          () -> check(first).facts().managers().stream().anyMatch(ManagerHealth::serves));
       HealthReport degraded = health(first);
       assertEquals(new Quorum(3, 2, 2), degraded.quorum());
       assertNotEquals(Status.NO_QUORUM, degraded.status());
@@ -52,5 +53,9 @@ class ClusterHealthReportTest {
 
   private static HealthReport health(Machine asked) {
     return LoopbackCluster.done(asked.running().health());
+  }
+
+  private static HealthCheckResult check(Machine asked) {
+    return LoopbackCluster.done(asked.running().checkHealth());
   }
 }

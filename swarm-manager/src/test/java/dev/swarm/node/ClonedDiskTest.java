@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.core.health.HealthFacts;
 import dev.swarm.core.health.HealthReport;
 import dev.swarm.core.model.Node;
 import dev.swarm.worker.api.NodeStateException;
@@ -35,7 +36,7 @@ class ClonedDiskTest {
           new NodeDirectory.State(
               nodes.address("copy"), state.advertise(), state.dataPath(), state.managers()));
       SwarmNode original = nodes.start("second");
-      await("the original is back", () -> isReady(first.health(), "second"));
+      await("the original is back", () -> isReady(first.checkHealth().facts(), "second"));
 
       SwarmNode copy = nodes.start("copy");
       await("the copy knows", () -> copy.status().error().contains("is a copy of node second"));
@@ -46,14 +47,14 @@ class ClonedDiskTest {
       assertThrows(NodeStateException.class, () -> copy.changeAddress(nodes.address("copy"), ""));
 
       copy.leave(true);
-      await("the original is ready", () -> isReady(first.health(), "second"));
+      await("the original is ready", () -> isReady(first.checkHealth().facts(), "second"));
       assertEquals(2, first.health().quorum().managers());
       assertTrue(original.manager().isPresent());
     }
   }
 
-  private static boolean isReady(HealthReport report, String name) {
-    return report.facts().nodes().stream()
+  private static boolean isReady(HealthFacts facts, String name) {
+    return facts.nodes().stream()
         .anyMatch(node ->
             node.name().equals(name)
                 && node.state() == Node.State.READY

@@ -18,7 +18,7 @@ class HostReportSimulationTest {
   private List<String> problemsAfter(int seconds) {
     simulation.runFor(Duration.ofSeconds(seconds));
     SimManager.Process leader = simulation.leader().orElseThrow();
-    HealthFacts facts = leader.api().diagnose(_ -> true).report().facts();
+    HealthFacts facts = leader.api().health(_ -> true);
     return SimHostReports.diagnose(facts, leader).problems().stream()
         .map(ProblemKind::key)
         .toList();

@@ -154,7 +154,7 @@ final class SimApi {
   }
 
   /** Returns the input of a health report. Certificates, disks and clocks are not simulated. */
-  private HealthFacts health(Predicate<SimManager> reachable) {
+  HealthFacts health(Predicate<SimManager> reachable) {
     Snapshot state = process.control().snapshot();
     ManagerHealth.Trial works = new ManagerHealth.Trial(Duration.ZERO, "");
     List<ManagerHealth> managers =

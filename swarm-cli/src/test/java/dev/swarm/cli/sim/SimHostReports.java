@@ -28,7 +28,7 @@ final class SimHostReports {
     heard
         .all()
         .forEach((node, beat) ->
-            heartbeats.put(node, new NodeHealth.Beat(beat.ago(), Optional.empty())));
+            heartbeats.put(node, new NodeHealth.Beat(beat.ago(), Optional.empty(), List.of())));
     Set<NodeId> known = facts.nodes().stream().map(NodeHealth::id).collect(Collectors.toSet());
     List<NodeHealth> nodes =
         NodeHealth.of(state, heartbeats).stream()

@@ -58,14 +58,6 @@ public enum Grant {
     message.setField(field(message, prefix), names);
   }
 
-  /** Returns an error message if a manager of an older release has ignored a requested grant. */
-  public static Optional<String> ignored(
-      MessageOrBuilder request, String prefix, MessageOrBuilder stored) {
-    return Stream.of(SECRET, CONFIG, VOLUME, SETTING)
-        .filter(kind -> !kind.get(stored, "").containsAll(kind.get(request, prefix)))
-        .findFirst()
-        .map(kind -> "cannot grant a " + kind.noun() + ": upgrade all managers first");
-  }
 
   private FieldDescriptor field(MessageOrBuilder message, String prefix) {
     return message.getDescriptorForType().findFieldByName(prefix + noun() + "s");

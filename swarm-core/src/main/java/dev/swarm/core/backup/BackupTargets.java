@@ -106,14 +106,14 @@ public final class BackupTargets {
       if (!keys.getRepository().getUrl().equals(given.getRepository())) {
         work.setFormerAddress(keys.getRepository().getUrl());
       }
-      target.mergeFrom(of(state, keys));
-      inherited = !BackupCatalog.owns(state, of(keys));
+      target.mergeFrom(of(keys));
+      inherited = !BackupCatalog.owns(state, asFiled(keys));
     }
     if (isFor(plan.getTarget(), given)) {
       target.mergeFrom(plan.getTarget());
       inherited |= !BackupCatalog.owns(state, plan.getTarget());
     }
-    target.setSettings(merged(state, target.getSettings(), given));
+    target.setSettings(merged(target.getSettings(), given));
     refuseIfInherited(inherited);
     return target.setGeneration(Generations.of(state)).setForkId(plan.getForkId()).build();
   }
@@ -162,13 +162,12 @@ public final class BackupTargets {
                       + filed
                   : FOREIGN_FILE));
     }
-    return merged(state, old, request.getSettings());
+    return merged(old, request.getSettings());
   }
 
-  static BackupSettings merged(Snapshot state, BackupSettings old, BackupSettings given)
+  static BackupSettings merged( BackupSettings old, BackupSettings given)
       throws RejectedException {
     BackupSettings.Builder settings = old.toBuilder().mergeFrom(given);
-    settings.setImage(DefaultImage.RESTIC.stored(settings.getImage(), state.featureLevel()));
     if (given.hasPauseLimit()) {
       settings.setPauseLimit(given.getPauseLimit());
     }
@@ -196,17 +195,17 @@ public final class BackupTargets {
   }
 
   /** A recovery file names the default image, so that any release can use the file. */
-  static BackupTarget of(Snapshot state, RecoveryKeys keys) {
-    BackupTarget.Builder target = of(keys).toBuilder();
+  static BackupTarget of(RecoveryKeys keys) {
+    BackupTarget.Builder target = asFiled(keys).toBuilder();
     target
         .getSettingsBuilder()
         .setImage(
-            DefaultImage.RESTIC.settingFor(keys.getRepository().getImage(), state.featureLevel()));
+            DefaultImage.RESTIC.settingFor(keys.getRepository().getImage()));
     return target.build();
   }
 
   /** Returns the part of a target that its recovery file has. */
-  private static BackupTarget of(RecoveryKeys keys) {
+  private static BackupTarget asFiled(RecoveryKeys keys) {
     BackupRepository repository = keys.getRepository();
     return BackupTarget.newBuilder()
         .setSettings(

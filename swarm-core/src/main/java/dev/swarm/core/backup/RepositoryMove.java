@@ -57,7 +57,7 @@ public record RepositoryMove(String id, Map<String, Boolean> listed, BackupJobSt
         request.getSettings().toBuilder().setRepository(request.getNewAddress()).build();
     work.setFormerAddress(old.getRepository())
         .setForce(request.getForce())
-        .setSettings(BackupTargets.merged(state, old.build(), changes));
+        .setSettings(BackupTargets.merged( old.build(), changes));
   }
 
   private static Optional<String> obstacle(Snapshot state) {

@@ -58,7 +58,7 @@ public final class SwarmRecovery {
     }
     BackupPlan.Builder plan = BackupCatalog.plan(kept).toBuilder();
     kept.nodes().keys().stream().sorted().forEach(id -> plan.addRestoredNodes(id.value()));
-    BackupTarget filed = BackupTargets.of(kept, keys);
+    BackupTarget filed = BackupTargets.of(keys);
     BackupHistory.keepCredentials(plan, filed.getSettings());
     plan.getTargetBuilder().getSettingsBuilder().clearCredentials();
     plan.getTargetBuilder().mergeFrom(filed);

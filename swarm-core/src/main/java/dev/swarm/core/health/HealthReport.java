@@ -10,7 +10,7 @@ import java.util.List;
  *     lost quorum, come first, then those of managers, nodes, services and networks
  */
 @PublicApi
-public record HealthReport(Status status, Quorum quorum, List<String> problems, HealthFacts facts) {
+public record HealthReport(Status status, Quorum quorum, List<String> problems) {
   /** The overall status, from best to worst. */
   public enum Status {
     HEALTHY,

@@ -29,42 +29,20 @@ public final class HealthRules {
     return diagnose(facts, Snapshot.EMPTY, Optional.empty()).report();
   }
 
-  /** Finds all problems, if the managers have every pushed image. */
+  /** Finds the problems that the facts and the cluster state show. */
   public static Diagnosis diagnose(
-      HealthFacts facts, Snapshot state, Optional<Diagnosis> previous) {
-    return diagnose(facts, state, ImageCopies.NONE, previous);
-  }
-
-  /** Finds all problems. Those that {@code previous} also has keep their start times. */
-  public static Diagnosis diagnose(
-      HealthFacts facts, Snapshot state, ImageCopies images, Optional<Diagnosis> previous) {
-    return diagnose(facts, state, images, List.of(), previous);
+      HealthFacts facts, Snapshot state, Optional<HealthCheckResult> previous) {
+    return diagnose(
+        facts, state, ImageCopies.NONE, List.of(), RaftObservations.NONE, Map.of(), previous);
   }
 
   /**
-   * Also reports {@code foreignHosts}, whose nodes have the same bootstrap peers but another swarm.
+   * Finds all problems. Those that {@code previous} also has keep their start times.
+   *
+   * @param foreignHosts the hosts whose nodes have the same bootstrap peers but another swarm
+   * @param raft shows the manager to recover from, and a split by a forced new cluster
+   * @param hosts the failed paths and the memory in the nodes' last heartbeats
    */
-  public static Diagnosis diagnose(
-      HealthFacts facts,
-      Snapshot state,
-      ImageCopies images,
-      List<String> foreignHosts,
-      Optional<Diagnosis> previous) {
-    return diagnose(facts, state, images, foreignHosts, RaftObservations.NONE, previous);
-  }
-
-  /** Also names the manager to recover from, and reports a split by a forced new cluster. */
-  public static Diagnosis diagnose(
-      HealthFacts facts,
-      Snapshot state,
-      ImageCopies images,
-      List<String> foreignHosts,
-      RaftObservations raft,
-      Optional<Diagnosis> previous) {
-    return diagnose(facts, state, images, foreignHosts, raft, Map.of(), previous);
-  }
-
-  /** Also reports the failed paths and the low memory in the nodes' last heartbeats. */
   public static Diagnosis diagnose(
       HealthFacts facts,
       Snapshot state,
@@ -72,7 +50,7 @@ public final class HealthRules {
       List<String> foreignHosts,
       RaftObservations raft,
       Map<NodeId, HostReport> hosts,
-      Optional<Diagnosis> previous) {
+      Optional<HealthCheckResult> previous) {
     Quorum quorum = QuorumHealthRules.quorum(facts.managers());
     boolean changes = QuorumHealthRules.isReached(quorum) && facts.managers().stream().anyMatch(ManagerHealth::serves);
     ProblemOrigins origins = new ProblemOrigins(facts, state, previous);
@@ -129,7 +107,7 @@ public final class HealthRules {
             ? problems.messages().isEmpty() ? Status.HEALTHY : Status.DEGRADED
             : Status.NO_QUORUM;
     return new Diagnosis(
-        new HealthReport(status, quorum, problems.messages(), facts),
+        new HealthReport(status, quorum, problems.messages()),
         problems.problems(),
         LastBackup.of(state));
   }

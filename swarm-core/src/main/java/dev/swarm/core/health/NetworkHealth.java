@@ -37,11 +37,6 @@ public record NetworkHealth(
   /** The number of unallocatable addresses in a subnet: network, gateway and broadcast. */
   private static final BigInteger RESERVED = BigInteger.valueOf(3);
 
-  /** Describes a network that overlaps no host network. */
-  public NetworkHealth(
-      String name, int nodes, long addressesTaken, long addresses, boolean removed) {
-    this(name, nodes, addressesTaken, addresses, removed, Optional.empty());
-  }
 
   /**
    * An overlay subnet that overlaps a host's network.

@@ -54,57 +54,6 @@ public record NodeHealth(
     conditions = List.copyOf(conditions);
   }
 
-  /** Creates the health data of a node whose address and role are unknown. */
-  public NodeHealth(
-      NodeId id,
-      String name,
-      Node.State state,
-      Instant since,
-      boolean drained,
-      boolean engineAway,
-      Optional<Beat> beat,
-      Optional<Instant> certificateUntil,
-      Duration certificateLife,
-      List<NodeCondition> conditions) {
-    this(
-        id,
-        name,
-        state,
-        since,
-        drained,
-        engineAway,
-        beat,
-        certificateUntil,
-        certificateLife,
-        conditions,
-        "",
-        Optional.empty(),
-        false);
-  }
-
-  /** Creates the health data of a node that reports no problems. */
-  public NodeHealth(
-      NodeId id,
-      String name,
-      Node.State state,
-      Instant since,
-      boolean drained,
-      boolean engineAway,
-      Optional<Beat> beat,
-      Optional<Instant> certificateUntil,
-      Duration certificateLife) {
-    this(
-        id,
-        name,
-        state,
-        since,
-        drained,
-        engineAway,
-        beat,
-        certificateUntil,
-        certificateLife,
-        List.of());
-  }
 
   /**
    * A node's last heartbeat.
@@ -119,10 +68,6 @@ public record NodeHealth(
       copies = List.copyOf(copies);
     }
 
-    /** Creates the last heartbeat of a node that has no copies. */
-    public Beat(Duration ago, Optional<Duration> clockAhead) {
-      this(ago, clockAhead, List.of());
-    }
   }
 
   /**

@@ -37,7 +37,7 @@ final class ProblemOrigins {
   /** The objects of the nodes that are reported as down, or are under maintenance. */
   private final Map<NodeId, String> absent = new LinkedHashMap<>();
 
-  ProblemOrigins(HealthFacts facts, Snapshot state, Optional<Diagnosis> previous) {
+  ProblemOrigins(HealthFacts facts, Snapshot state, Optional<HealthCheckResult> previous) {
     this.facts = facts;
     this.state = state;
     nodesByName =
@@ -53,8 +53,8 @@ final class ProblemOrigins {
       }
     }
     previous
-        .filter(last -> last.report().facts().at().plus(GAP_MAX).isAfter(facts.at()))
-        .ifPresent(last -> last.problems().forEach(this::remember));
+        .filter(last -> last.facts().at().plus(GAP_MAX).isAfter(facts.at()))
+        .ifPresent(last -> last.diagnosis().problems().forEach(this::remember));
     state.table(StoredKinds.ALERT_RECEIVERS).stream()
         .flatMap(receiver -> receiver.info().getOutbox().getAlertsList().stream())
         .filter(alert -> !alert.hasEndedAt())

@@ -39,27 +39,6 @@ public record ServiceHealth(
     List<String> stuckTasks,
     Optional<String> failedRun,
     Optional<String> missedRun) {
-  /** Creates the health of a service whose tasks all stop when asked. */
-  public ServiceHealth(
-      String name,
-      int desired,
-      int running,
-      int overdue,
-      int crashLooping,
-      String reason,
-      Optional<String> pausedUpdate) {
-    this(
-        name,
-        desired,
-        running,
-        overdue,
-        crashLooping,
-        reason,
-        pausedUpdate,
-        List.of(),
-        Optional.empty(),
-        Optional.empty());
-  }
 
   /** Returns the health of every service, sorted by name. */
   public static List<ServiceHealth> of(Snapshot state, Instant now) {

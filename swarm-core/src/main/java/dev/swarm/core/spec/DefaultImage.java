@@ -27,16 +27,10 @@ public enum DefaultImage {
     return setting.equals(SETTING) ? reference : setting;
   }
 
-  public String stored(String setting, int featureLevel) {
-    return setting;
-  }
 
   /** Returns the setting for an image that may have been written down as the default. */
   public String settingFor(String image) {
     return image.equals(atLevel9) ? SETTING : image;
   }
 
-  public String settingFor(String image, int featureLevel) {
-    return settingFor(image);
-  }
 }

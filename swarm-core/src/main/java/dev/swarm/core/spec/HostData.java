@@ -24,10 +24,6 @@ public final class HostData {
 
   private HostData() {}
 
-  /** Earlier releases offered this. New code uses {@link TaskData#named}. */
-  public static boolean isPath(String name) {
-    return TaskData.named(name) instanceof TaskData.HostPath;
-  }
 
   /** Returns, for example, {@code volume data} or {@code host path /srv}. */
   public static String describe(String name) {

@@ -12,23 +12,26 @@ public final class Diagnoses {
   private Diagnoses() {}
 
   public static Diagnosis of(ClusterFixture cluster) {
+    return check(cluster).diagnosis();
+  }
+
+  static HealthCheckResult check(ClusterFixture cluster) {
     return after(Optional.empty(), cluster);
   }
 
-  static Diagnosis after(Optional<Diagnosis> previous, ClusterFixture cluster) {
+  static HealthCheckResult after(Optional<HealthCheckResult> previous, ClusterFixture cluster) {
     Snapshot state = cluster.snapshot();
     var works = new ManagerHealth.Trial(Duration.ZERO, "");
     var answer = new ManagerHealth.Answer(works, works, ManagerHealth.Disk.NONE);
     var manager = new ManagerHealth("m", "m", "", true, Optional.of(answer), "");
-    return HealthRules.diagnose(
+    HealthFacts facts =
         HealthFacts.of(
             cluster.now(),
             state,
             List.of(manager),
             NodeHealth.of(state, Map.of()),
             List.of(),
-            false),
-        state,
-        previous);
+            false);
+    return new HealthCheckResult(facts, HealthRules.diagnose(facts, state, previous));
   }
 }

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -73,11 +74,11 @@ class HealthRulesTest {
         away,
         Optional.of(heartbeat),
         Optional.of(until),
-        LIFE);
+        LIFE, List.of(), "", Optional.empty(), false);
   }
 
   private static Beat heartbeat(int clockAheadMillis) {
-    return new Beat(Duration.ofMillis(100), Optional.of(Duration.ofMillis(clockAheadMillis)));
+    return new Beat(Duration.ofMillis(100), Optional.of(Duration.ofMillis(clockAheadMillis)), List.of());
   }
 
   private static HealthFacts facts(List<ManagerHealth> managers) {
@@ -103,12 +104,12 @@ class HealthRulesTest {
       List<NetworkHealth> networks,
       List<String> quarantined) {
     return new HealthFacts(
-        NOW, managers, nodes, tasks, networks, quarantined, false, Instant.MIN, true);
+        NOW, managers, nodes, tasks, networks, quarantined, false, Instant.MIN, true, List.of(), List.of(), false, List.of(), NOW, Optional.empty(), Map.of());
   }
 
   private static HealthFacts still(boolean holdsStill, Instant tasksStayUntil) {
     return new HealthFacts(
-        NOW, three(), List.of(), List.of(), List.of(), List.of(), holdsStill, tasksStayUntil, true);
+        NOW, three(), List.of(), List.of(), List.of(), List.of(), holdsStill, tasksStayUntil, true, List.of(), List.of(), false, List.of(), NOW, Optional.empty(), Map.of());
   }
 
   static Stream<Row> rows() {
@@ -248,13 +249,13 @@ class HealthRulesTest {
             with(new PendingTasks("web", "", 1, NOW.minusSeconds(60))),
             Status.DEGRADED,
             "1 task is pending: not scheduled yet"),
-        new Row("a network", with(new NetworkHealth("n", 3, 12, 253, false)), Status.HEALTHY),
+        new Row("a network", with(new NetworkHealth("n", 3, 12, 253, false, Optional.empty())), Status.HEALTHY),
         new Row(
             "a network full",
-            with(new NetworkHealth("n", 3, 250, 253, false)),
+            with(new NetworkHealth("n", 3, 250, 253, false, Optional.empty())),
             Status.DEGRADED,
             "3 of 253 addresses left"),
-        new Row("a network going", with(new NetworkHealth("n", 3, 253, 253, true)), Status.HEALTHY),
+        new Row("a network going", with(new NetworkHealth("n", 3, 253, 253, true, Optional.empty())), Status.HEALTHY),
         new Row(
             "set aside",
             facts(three(), List.of(), List.of(), List.of(), List.of("service web")),
@@ -311,7 +312,7 @@ class HealthRulesTest {
             false,
             Optional.empty(),
             Optional.empty(),
-            LIFE);
+            LIFE, List.of(), "", Optional.empty(), false);
     HealthFacts sole =
         facts(List.of(manager("m1", WELL)), List.of(lost), List.of(), List.of(), List.of());
     assertTrue(
@@ -373,7 +374,7 @@ class HealthRulesTest {
 
   private static List<String> problems(HealthFacts facts, RaftObservations raft) {
     return HealthRules.diagnose(
-            facts, Snapshot.EMPTY, ImageCopies.NONE, List.of(), raft, Optional.empty())
+            facts, Snapshot.EMPTY, ImageCopies.NONE, List.of(), raft, Map.of(), Optional.empty())
         .report()
         .problems();
   }

@@ -41,7 +41,7 @@ class HostHealthTest {
   private final Map<NodeId, NodeHealth.Beat> heartbeats = new HashMap<>();
   private final NodeId a = node("a");
   private final NodeId b = node("b");
-  private Optional<Diagnosis> previous = Optional.empty();
+  private Optional<HealthCheckResult> previous = Optional.empty();
 
   @BeforeEach
   void waitUntilTheNodesAreLongReady() {
@@ -60,7 +60,7 @@ class HostHealthTest {
   }
 
   private void lastHeartbeat(NodeId node, int secondsAgo) {
-    heartbeats.put(node, new NodeHealth.Beat(Duration.ofSeconds(secondsAgo), Optional.empty()));
+    heartbeats.put(node, new NodeHealth.Beat(Duration.ofSeconds(secondsAgo), Optional.empty(), List.of()));
   }
 
   private void change(NodeId node, Consumer<HostReport.Builder> change) {
@@ -87,17 +87,18 @@ class HostHealthTest {
   }
 
   private Diagnosis diagnose() {
+    return check().diagnosis();
+  }
+
+  private HealthCheckResult check() {
     Snapshot state = cluster.snapshot();
-    List<ManagerHealth> managers = Diagnoses.of(cluster).report().facts().managers();
-    return HealthRules.diagnose(
-        HealthFacts.of(
-            cluster.now(), state, managers, NodeHealth.of(state, heartbeats), List.of(), false),
-        state,
-        ImageCopies.NONE,
+    List<ManagerHealth> managers = Diagnoses.check(cluster).facts().managers();
+    HealthFacts facts = HealthFacts.of(
+            cluster.now(), state, managers, NodeHealth.of(state, heartbeats), List.of(), false);
+    return new HealthCheckResult(facts, HealthRules.diagnose(facts, state, ImageCopies.NONE,
         List.of(),
         RaftObservations.NONE,
-        reports,
-        previous);
+        reports, previous));
   }
 
   private List<String> problems() {
@@ -121,7 +122,7 @@ class HostHealthTest {
         problem::toString);
     assertTrue(problem.getRemedy().contains(remedy), problem::toString);
 
-    previous = Optional.of(diagnose());
+    previous = Optional.of(check());
     reports.clear();
     assertEquals(List.of(), problems());
   }
@@ -171,7 +172,7 @@ class HostHealthTest {
   @Test
   void knownProblemContinuesWhenTheNodesRegisterWithANewLeader() {
     fail(a, b, Cause.BLOCKED, 600);
-    previous = Optional.of(diagnose());
+    previous = Optional.of(check());
     cluster.state(b, Node.State.READY);
     assertEquals(BLOCKED, problems());
   }

@@ -78,11 +78,11 @@ class ProblemOriginsTest {
         .getEngineBuilder()
         .addPlugins(new NodeCondition(NodeCondition.Kind.LOW_DISK, "/").toPlugin());
     cluster.apply(new Change.PutNode(cluster.node(a).withDescription(description.build())));
-    Diagnosis first = Diagnoses.of(cluster);
+    HealthCheckResult first = Diagnoses.check(cluster);
     cluster.advanceTime(Duration.ofMinutes(1));
     assertEquals(
-        first.problems().getFirst(),
-        Diagnoses.after(Optional.of(first), cluster).problems().getFirst());
+        first.diagnosis().problems().getFirst(),
+        Diagnoses.after(Optional.of(first), cluster).diagnosis().problems().getFirst());
   }
 
   @Test

@@ -34,21 +34,24 @@ class ServiceHealthTest {
   private final NodeId node = clusterFixture.node("a");
 
   private HealthReport report() {
+    return HealthRules.judge(facts());
+  }
+
+  private HealthFacts facts() {
     var trial = new ManagerHealth.Trial(Duration.ZERO, "");
     var answer = new ManagerHealth.Answer(trial, trial, ManagerHealth.Disk.NONE);
     var manager = new ManagerHealth("m", "m", "m:2377", true, Optional.of(answer), "");
-    return HealthRules.judge(
-        HealthFacts.of(
+    return HealthFacts.of(
             clusterFixture.now(),
             clusterFixture.snapshot(),
             List.of(manager),
             List.of(),
             List.of(),
-            true));
+            true);
   }
 
   private ServiceHealth health() {
-    return report().facts().services().getFirst();
+    return facts().services().getFirst();
   }
 
   private void assertHealthy() {

@@ -40,7 +40,7 @@ class SnapshotHealthFactsTest {
     NodeId b = clusterFixture.node("b");
     NodeId a = clusterFixture.node("a");
     clusterFixture.state(b, Node.State.DOWN);
-    var heartbeat = new NodeHealth.Beat(Duration.ofMillis(300), Optional.empty());
+    var heartbeat = new NodeHealth.Beat(Duration.ofMillis(300), Optional.empty(), List.of());
     List<NodeHealth> nodes = NodeHealth.of(clusterFixture.snapshot(), Map.of(a, heartbeat));
     assertEquals(List.of(a, b), nodes.stream().map(NodeHealth::id).toList());
     assertEquals(

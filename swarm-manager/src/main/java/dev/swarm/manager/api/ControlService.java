@@ -6,6 +6,7 @@ import dev.swarm.core.control.network.NetworkControl;
 import dev.swarm.core.control.node.NodeControl;
 import dev.swarm.core.control.node.NodeQueries;
 import dev.swarm.core.control.secret.SecretControl;
+import dev.swarm.core.control.service.DeclarationControl;
 import dev.swarm.core.control.service.ServiceControl;
 import dev.swarm.core.control.service.ServiceQueries;
 import dev.swarm.core.control.task.TaskControl;
@@ -192,7 +193,7 @@ public final class ControlService extends UnsupportedControlMethods {
   @Override
   public void createService(
       CreateServiceRequest request, StreamObserver<CreateServiceResponse> observer) {
-    submitSpec(request.getSpec(), ServiceControl.create(request), observer);
+    submitSpec(request.getSpec(), DeclarationControl.createService(request), observer);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.swarm.manager.health;
 
 import dev.swarm.core.health.Diagnosis;
+import dev.swarm.core.health.HealthCheckResult;
 import dev.swarm.core.health.HealthFacts;
 import dev.swarm.core.health.HealthReport;
 import dev.swarm.core.health.HealthRules;
@@ -71,8 +72,8 @@ public final class Checkup {
   private final Clock clock;
   private final Executor blocking;
   private final Promises promises = new Promises();
-  private @Nullable CompletableFuture<Diagnosis> inProgress;
-  private volatile Optional<Diagnosis> last = Optional.empty();
+  private @Nullable CompletableFuture<HealthCheckResult> inProgress;
+  private volatile Optional<HealthCheckResult> last = Optional.empty();
 
   /**
    * Creates a health checker on the manager with node ID {@code self}.
@@ -105,14 +106,19 @@ public final class Checkup {
     this.blocking = blocking;
   }
 
-  /** Returns a fresh report. Concurrent callers share one check. */
+  /** Returns a fresh report. */
   public CompletionStage<HealthReport> report() {
-    return diagnose().thenApply(Diagnosis::report);
+    return check().thenApply(HealthCheckResult::report);
   }
 
   /** Like {@link #report}, with the details of the problems. */
-  public synchronized CompletionStage<Diagnosis> diagnose() {
-    CompletableFuture<Diagnosis> running = inProgress;
+  public CompletionStage<Diagnosis> diagnose() {
+    return check().thenApply(HealthCheckResult::diagnosis);
+  }
+
+  /** Checks the cluster's health. Concurrent callers share one check. */
+  public synchronized CompletionStage<HealthCheckResult> check() {
+    CompletableFuture<HealthCheckResult> running = inProgress;
     if (running == null || running.isDone()) {
       running = begin();
       inProgress = running;
@@ -120,7 +126,7 @@ public final class Checkup {
     return promises.follow(running);
   }
 
-  private CompletableFuture<Diagnosis> begin() {
+  private CompletableFuture<HealthCheckResult> begin() {
     try {
       return CompletableFuture.supplyAsync(this::examine, blocking);
     } catch (RejectedExecutionException e) {
@@ -136,14 +142,14 @@ public final class Checkup {
 
   /** Returns the most recent report, if any. Never blocks. */
   public Optional<HealthReport> last() {
-    return last.map(Diagnosis::report);
+    return last.map(HealthCheckResult::report);
   }
 
   public Optional<Diagnosis> lastDiagnosis() {
-    return last;
+    return last.map(HealthCheckResult::diagnosis);
   }
 
-  private Diagnosis examine() {
+  private HealthCheckResult examine() {
     CompletableFuture<Optional<ListBeatsResponse>> leaderResponse =
         CompletableFuture.supplyAsync(this::askLeader, blocking);
     Findings findings = new Findings();
@@ -160,23 +166,26 @@ public final class Checkup {
     Optional<ListBeatsResponse> response = leaderResponse.join();
     findings.logs.addAll(knownLogs.get());
     Snapshot now = state.get();
-    Diagnosis report =
-        HealthRules.diagnose(
-            HealthFacts.of(
+    HealthFacts facts =
+        HealthFacts.of(
                 clock.now().truncatedTo(ChronoUnit.MILLIS),
                 now,
                 managers,
                 NodeHealth.of(now, response.map(Checkup::heartbeats).orElse(Map.of())),
                 response.<List<String>>map(ListBeatsResponse::getSetAsideList).orElse(List.of()),
-                response.isPresent()),
+                response.isPresent());
+    Diagnosis diagnosis =
+        HealthRules.diagnose(
+            facts,
             now,
             copies,
             List.copyOf(findings.foreignHosts),
             findings.raft(),
             response.map(Checkup::hosts).orElse(Map.of()),
             last);
-    last = Optional.of(report);
-    return report;
+    var result = new HealthCheckResult(facts, diagnosis);
+    last = Optional.of(result);
+    return result;
   }
 
   private Optional<ListBeatsResponse> askLeader() {
@@ -235,7 +244,7 @@ public final class Checkup {
 
   private ManagerHealth ask(Peer peer, Findings findings) {
     try {
-      CheckManagerResponse response = check(peer);
+      CheckManagerResponse response = request(peer);
       findings.add(peer, response);
       return healthOf(peer, Optional.of(answer(response)), "");
     } catch (StatusRuntimeException e) {
@@ -252,7 +261,7 @@ public final class Checkup {
     }
   }
 
-  private CheckManagerResponse check(Peer peer) {
+  private CheckManagerResponse request(Peer peer) {
     if (peer.id().equals(self)) {
       return own.check().toCompletableFuture().join();
     }

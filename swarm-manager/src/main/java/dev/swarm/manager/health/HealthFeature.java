@@ -37,7 +37,7 @@ public final class HealthFeature {
             localChannel,
             context.clock(),
             context.blocking());
-    monitor = new HealthMonitor(cluster::diagnose, context.memberEvents(), context.clock());
+    monitor = new HealthMonitor(cluster::check, context.memberEvents(), context.clock());
   }
 
   public HealthMonitor monitor() {

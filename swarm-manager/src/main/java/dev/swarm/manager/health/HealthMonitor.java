@@ -1,6 +1,6 @@
 package dev.swarm.manager.health;
 
-import dev.swarm.core.health.Diagnosis;
+import dev.swarm.core.health.HealthCheckResult;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.EventLoop;
 import java.time.Duration;
@@ -23,16 +23,16 @@ public final class HealthMonitor {
   /** If checks fail or hang, no result is better than an old one that may say "healthy". */
   private static final Duration VALID_FOR = Duration.ofMinutes(1);
 
-  private record Result(Diagnosis diagnosis, long atNanos) {}
+  private record Latest(HealthCheckResult result, long atNanos) {}
 
-  private final Supplier<CompletionStage<Diagnosis>> diagnose;
+  private final Supplier<CompletionStage<HealthCheckResult>> checkup;
   private final EventLoop events;
   private final Clock clock;
   private final AtomicBoolean started = new AtomicBoolean();
-  private volatile Optional<Result> last = Optional.empty();
+  private volatile Optional<Latest> last = Optional.empty();
 
-  HealthMonitor(Supplier<CompletionStage<Diagnosis>> diagnose, EventLoop events, Clock clock) {
-    this.diagnose = diagnose;
+  HealthMonitor(Supplier<CompletionStage<HealthCheckResult>> checkup, EventLoop events, Clock clock) {
+    this.checkup = checkup;
     this.events = events;
     this.clock = clock;
   }
@@ -45,21 +45,21 @@ public final class HealthMonitor {
   }
 
   /** Starts the checks, and returns the latest result if it is recent. Never blocks. */
-  public Optional<Diagnosis> latest() {
+  public Optional<HealthCheckResult> latest() {
     start();
-    return last.filter(result -> clock.nanoTime() - result.atNanos() < VALID_FOR.toNanos())
-        .map(Result::diagnosis);
+    return last.filter(latest -> clock.nanoTime() - latest.atNanos() < VALID_FOR.toNanos())
+        .map(Latest::result);
   }
 
   private void check() {
-    var _ = diagnose.get().whenComplete(this::checked);
+    var _ = checkup.get().whenComplete(this::checked);
   }
 
-  private void checked(@Nullable Diagnosis diagnosis, @Nullable Throwable failure) {
-    if (diagnosis == null) {
+  private void checked(@Nullable HealthCheckResult result, @Nullable Throwable failure) {
+    if (result == null) {
       LOG.debug("the health check for the metrics failed", failure);
     } else {
-      last = Optional.of(new Result(diagnosis, clock.nanoTime()));
+      last = Optional.of(new Latest(result, clock.nanoTime()));
     }
     events.schedule(PAUSE, this::check);
   }

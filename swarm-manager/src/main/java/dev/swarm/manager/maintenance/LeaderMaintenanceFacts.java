@@ -47,7 +47,7 @@ public final class LeaderMaintenanceFacts implements MaintenanceFacts {
   @Override
   public HealthFacts health() {
     if (health == null) {
-      health = checkup.report().toCompletableFuture().join().facts();
+      health = checkup.check().toCompletableFuture().join().facts();
     }
     return health;
   }

@@ -3,6 +3,7 @@ package dev.swarm.manager.micrometer;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.health.Advice;
 import dev.swarm.core.health.Diagnosis;
+import dev.swarm.core.health.HealthCheckResult;
 import dev.swarm.core.health.HealthReport;
 import dev.swarm.core.health.ManagerHealth;
 import dev.swarm.core.health.ProblemKind;
@@ -156,51 +157,51 @@ public final class ClusterGauges implements MeterBinder {
         registry,
         "status",
         "Swarm health status: 0 healthy, 1 degraded, 2 no quorum",
-        report -> Optional.of(report.status().ordinal()));
+        check -> Optional.of(check.report().status().ordinal()));
     health(
         registry,
         "problems",
         "Number of problems that 'swarm health' reports",
-        report -> Optional.of(report.problems().size()));
+        check -> Optional.of(check.report().problems().size()));
     health(
         registry,
         "managers",
         "Managers that are voting members of the Raft group",
-        report -> Optional.of(report.quorum().managers()));
+        check -> Optional.of(check.report().quorum().managers()));
     health(
         registry,
         "managers.answering",
         "Managers that responded to the health check",
-        report -> Optional.of(report.quorum().answering()));
+        check -> Optional.of(check.report().quorum().answering()));
     health(
         registry,
         "managers.spare",
         "Managers that can fail without loss of quorum",
-        report -> Optional.of(report.quorum().spare()));
+        check -> Optional.of(check.report().quorum().spare()));
     health(
         registry,
         "tasks.pending",
         "Tasks that cannot be scheduled",
-        report ->
-            Optional.of(report.facts().pending().stream().mapToLong(one -> one.count()).sum()));
+        check ->
+            Optional.of(check.facts().pending().stream().mapToLong(one -> one.count()).sum()));
     health(
         registry,
         "tasks.waiting",
         "Tasks that wait for their Down node to return instead of being rescheduled",
-        report ->
-            Optional.of(report.facts().waits().stream().mapToLong(wait -> wait.tasks()).sum()));
+        check ->
+            Optional.of(check.facts().waits().stream().mapToLong(wait -> wait.tasks()).sum()));
     health(
         registry,
         "volumes.unresolved",
         "Copies of volumes on which a task started without its latest data",
-        report -> Optional.of(report.facts().missingData().size()));
+        check -> Optional.of(check.facts().missingData().size()));
     health(
         registry,
         "commit.seconds",
         "Time that the slowest manager took to get an empty Raft entry committed during the health"
             + " check",
-        report ->
-            report.facts().managers().stream()
+        check ->
+            check.facts().managers().stream()
                 .filter(ManagerHealth::serves)
                 .flatMap(one -> one.answer().stream())
                 .map(response -> seconds(response.commit().took()))
@@ -209,18 +210,18 @@ public final class ClusterGauges implements MeterBinder {
         registry,
         "certificate.left.seconds",
         "Time until the earliest node certificate expiry, excluding Down nodes",
-        report ->
-            report.facts().nodes().stream()
+        check ->
+            check.facts().nodes().stream()
                 .filter(node -> node.state() != Node.State.DOWN)
                 .flatMap(node -> node.certificateUntil().stream())
-                .map(until -> seconds(Duration.between(report.facts().at(), until)))
+                .map(until -> seconds(Duration.between(check.facts().at(), until)))
                 .min(Double::compare));
     health(
         registry,
         "clock.skew.seconds",
         "Largest offset between a node's clock and the leader's clock",
-        report ->
-            report.facts().nodes().stream()
+        check ->
+            check.facts().nodes().stream()
                 .flatMap(node -> node.beat().stream())
                 .flatMap(heartbeat -> heartbeat.clockAhead().stream())
                 .map(ahead -> seconds(ahead.abs()))
@@ -229,12 +230,12 @@ public final class ClusterGauges implements MeterBinder {
         registry,
         "disk.free.bytes",
         "Free space on the disk that holds the Raft log, on the manager with the least free space",
-        report -> disks(report).map(ManagerHealth.Disk::freeBytes).min(Long::compare));
+        check -> disks(check).map(ManagerHealth.Disk::freeBytes).min(Long::compare));
     health(
         registry,
         "log.bytes",
         "Size of the largest Raft log among the managers",
-        report -> disks(report).map(ManagerHealth.Disk::logBytes).max(Long::compare));
+        check -> disks(check).map(ManagerHealth.Disk::logBytes).max(Long::compare));
   }
 
   private void problems(MeterRegistry registry) {
@@ -242,7 +243,7 @@ public final class ClusterGauges implements MeterBinder {
       Gauge.builder(
               "swarm.health.problem",
               () ->
-                  diagnosis()
+                  lastCheck().map(HealthCheckResult::diagnosis)
                       .map(found ->
                           AdviceLabels.KINDS.contains(kind.id()) ? advice() : found.problems())
                       .map(found -> (double) found.stream().filter(kind::matches).count())
@@ -255,17 +256,16 @@ public final class ClusterGauges implements MeterBinder {
         registry,
         "backup.age.seconds",
         "Time since the last backup of the swarm",
-        report ->
-            diagnosis()
-                .flatMap(Diagnosis::lastBackup)
-                .map(at -> seconds(Duration.between(at, report.facts().at()))));
+        check ->
+            check.diagnosis().lastBackup()
+                .map(at -> seconds(Duration.between(at, check.facts().at()))));
   }
 
   private List<Problem> advice() {
     return manager.get().map(own -> Advice.of(own.requests().snapshot())).orElse(List.of());
   }
 
-  private Optional<Diagnosis> diagnosis() {
+  private Optional<HealthCheckResult> lastCheck() {
     return manager.get().flatMap(Manager::monitoredHealth);
   }
 
@@ -275,7 +275,7 @@ public final class ClusterGauges implements MeterBinder {
         registry,
         "services." + name,
         description,
-        report -> Optional.of(report.facts().services().stream().filter(affected).count()));
+        check -> Optional.of(check.facts().services().stream().filter(affected).count()));
   }
 
   private void nodesWith(
@@ -284,15 +284,15 @@ public final class ClusterGauges implements MeterBinder {
         registry,
         "nodes." + name,
         description,
-        report ->
+        check ->
             Optional.of(
-                report.facts().nodes().stream()
+                check.facts().nodes().stream()
                     .filter(node -> node.conditions().stream().anyMatch(c -> c.kind() == kind))
                     .count()));
   }
 
-  private static Stream<ManagerHealth.Disk> disks(HealthReport report) {
-    return report.facts().managers().stream()
+  private static Stream<ManagerHealth.Disk> disks(HealthCheckResult check) {
+    return check.facts().managers().stream()
         .flatMap(one -> one.answer().stream())
         .map(ManagerHealth.Answer::disk)
         .filter(disk -> disk.sizeBytes() > 0);
@@ -306,15 +306,14 @@ public final class ClusterGauges implements MeterBinder {
       MeterRegistry registry,
       String name,
       String description,
-      Function<HealthReport, Optional<? extends Number>> metric) {
+      Function<HealthCheckResult, Optional<? extends Number>> metric) {
     gauge(
         registry,
         "swarm.health." + name,
         description,
         () ->
-            diagnosis()
-                .map(Diagnosis::report)
-                .<Number>flatMap(report -> metric.apply(report).map(number -> number))
+            lastCheck()
+                .<Number>flatMap(check -> metric.apply(check).map(number -> number))
                 .orElse(Double.NaN));
   }
 }

@@ -42,14 +42,9 @@ record VolumeFinder(Requests state, AgentRequests agents, Clock clock) {
   private static final int CONCURRENT_REQUESTS_MAX = 64;
   private static final int NAMED_NODES_MAX = 5;
 
-  /** Returns the latest state, if its feature level has volumes. */
-  Snapshot read() throws RejectedException {
-    Snapshot snapshot = state.read().toCompletableFuture().join();
-    Optional<Rejection> tooOld = VolumeChanges.refusalOfLevel(snapshot);
-    if (tooOld.isPresent()) {
-      throw new RejectedException(tooOld.get());
-    }
-    return snapshot;
+  /** Returns the latest state. */
+  Snapshot read() {
+    return state.read().toCompletableFuture().join();
   }
 
   ListVolumesResponse list(Snapshot snapshot, ListVolumesRequest request) throws RejectedException {

@@ -70,13 +70,7 @@ public final class Users {
             .setExpiresAfter(Durations.toWire(expiresAfter))
             .setRequestId(UUID.randomUUID().toString())
             .build();
-    CreateUserResponse created = call(users -> users.createUser(request));
-    Optional<String> ignored = Grant.ignored(spec, "", created.getUser().getSpec());
-    if (ignored.isPresent()) {
-      remove(spec.getName());
-      throw new InvalidRequestException(ignored.get());
-    }
-    return created.getCredential();
+    return call(users -> users.createUser(request)).getCredential();
   }
 
   /**
@@ -112,12 +106,7 @@ public final class Users {
    */
   public UserInfo update(UpdateUserRequest change) {
     Arguments.notNull("change", change);
-    UserInfo updated = call(users -> users.updateUser(change));
-    Optional<String> ignored = Grant.ignored(change, "add_", updated.getSpec());
-    if (ignored.isPresent()) {
-      throw new InvalidRequestException(ignored.get());
-    }
-    return updated;
+    return call(users -> users.updateUser(change));
   }
 
   /**

@@ -1,6 +1,7 @@
 package dev.swarm.node.spring;
 
 import dev.swarm.core.health.Diagnosis;
+import dev.swarm.core.health.HealthCheckResult;
 import dev.swarm.host.NodeThreads;
 import dev.swarm.manager.Manager;
 import dev.swarm.node.SwarmNode;
@@ -71,7 +72,7 @@ final class CopyHealth {
     }
     node.manager()
         .flatMap(Manager::monitoredHealth)
-        .map(Diagnosis::report)
+        .map(HealthCheckResult::report)
         .ifPresent(report -> {
           details.put("cluster", report.status());
           details.put("managers", report.quorum().managers());

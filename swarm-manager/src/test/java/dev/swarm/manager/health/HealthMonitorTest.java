@@ -3,7 +3,7 @@ package dev.swarm.manager.health;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.core.health.Diagnosis;
+import dev.swarm.core.health.HealthCheckResult;
 import dev.swarm.core.sim.VirtualTime;
 import dev.swarm.manager.Manager;
 import java.time.Duration;
@@ -16,17 +16,17 @@ import org.junit.jupiter.api.Test;
 
 class HealthMonitorTest {
   private final VirtualTime time = new VirtualTime();
-  private final List<CompletableFuture<Diagnosis>> checks = new ArrayList<>();
+  private final List<CompletableFuture<HealthCheckResult>> checks = new ArrayList<>();
   private final HealthMonitor monitor = new HealthMonitor(this::check, time, time);
 
-  private CompletionStage<Diagnosis> check() {
+  private CompletionStage<HealthCheckResult> check() {
     checks.add(new CompletableFuture<>());
     return checks.getLast();
   }
 
-  private static Diagnosis diagnosis() {
+  private static HealthCheckResult result() {
     try (Manager manager = Manager.inMemory()) {
-      return manager.ready().thenCompose(ready -> manager.diagnose()).toCompletableFuture().join();
+      return manager.ready().thenCompose(ready -> manager.checkHealth()).toCompletableFuture().join();
     }
   }
 
@@ -45,14 +45,14 @@ class HealthMonitorTest {
 
   @Test
   void checksContinueAfterAFailureAndAnOldResultExpires() {
-    Diagnosis diagnosis = diagnosis();
+    HealthCheckResult result = result();
     monitor.start();
     time.pass(Duration.ofSeconds(1));
     checks.getLast().completeExceptionally(new IllegalStateException("a bug"));
     time.pass(Duration.ofSeconds(6));
 
-    checks.getLast().complete(diagnosis);
-    assertEquals(Optional.of(diagnosis), monitor.latest());
+    checks.getLast().complete(result);
+    assertEquals(Optional.of(result), monitor.latest());
 
     time.pass(Duration.ofMinutes(2));
     assertEquals(3, checks.size());

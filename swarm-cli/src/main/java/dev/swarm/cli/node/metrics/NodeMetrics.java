@@ -2,6 +2,7 @@ package dev.swarm.cli.node.metrics;
 
 import dev.swarm.cli.node.engineapi.http.Route;
 import dev.swarm.core.health.Diagnosis;
+import dev.swarm.core.health.HealthCheckResult;
 import dev.swarm.manager.Manager;
 import dev.swarm.manager.metrics.Measures;
 import dev.swarm.manager.micrometer.ClusterGauges;
@@ -163,10 +164,10 @@ public final class NodeMetrics implements AutoCloseable {
             : List.of(
                 MultiGauge.Row.of(Tags.of("swarm_id", now.swarm(), "node_id", now.node()), 1)),
         true);
-    Optional<Diagnosis> health = now.manager().flatMap(Manager::monitoredHealth);
+    Optional<HealthCheckResult> health = now.manager().flatMap(Manager::monitoredHealth);
     services.ifPresent(gauges -> {
-      gauges.update(health.map(found -> found.report().facts().services()).orElse(List.of()));
-      gauges.updateProblems(health.map(Diagnosis::problems).orElse(List.of()));
+      gauges.update(health.map(found -> found.facts().services()).orElse(List.of()));
+      gauges.updateProblems(health.map(found -> found.diagnosis().problems()).orElse(List.of()));
     });
     return registry.scrape();
   }

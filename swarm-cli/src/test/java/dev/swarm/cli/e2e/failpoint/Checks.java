@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.core.health.HealthCheckResult;
 import dev.swarm.core.health.HealthReport;
 import dev.swarm.core.health.ManagerHealth;
 import dev.swarm.node.LocalRole;
@@ -63,11 +64,12 @@ record Checks(TrialSwarm swarm, Operator operator, Workload workload) {
       swarm.await(
           "health on " + manager + " is true",
           () -> {
-            HealthReport report = manager.node().health();
+            HealthCheckResult check = manager.node().checkHealth();
+            HealthReport report = check.report();
             assertEquals(expected, report.quorum());
             assertEquals(
                 ids(running()),
-                report.facts().managers().stream()
+                check.facts().managers().stream()
                     .filter(ManagerHealth::serves)
                     .map(ManagerHealth::id)
                     .sorted()

@@ -206,7 +206,7 @@ final class Scenarios {
               "health misses only the lost node",
               () -> {
                 List<ManagerHealth> managers =
-                    swarm.machine("m2").node().health().facts().managers();
+                    swarm.machine("m2").node().checkHealth().facts().managers();
                 assertEquals(
                     List.of(lost),
                     managers.stream()

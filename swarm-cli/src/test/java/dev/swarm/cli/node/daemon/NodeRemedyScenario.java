@@ -12,6 +12,7 @@ import dev.swarm.cli.remedy.RemedyScenario;
 import dev.swarm.cli.remedy.Terminal;
 import dev.swarm.cli.terminal.Sleeper;
 import dev.swarm.core.health.Diagnosis;
+import dev.swarm.core.health.HealthCheckResult;
 import dev.swarm.core.health.HealthFacts;
 import dev.swarm.core.health.HealthRules;
 import dev.swarm.core.health.ProblemKind;
@@ -221,11 +222,11 @@ abstract class NodeRemedyScenario extends RemedyScenario {
   }
 
   private Diagnosis diagnose() {
-    Diagnosis now = manager.node().diagnose();
+    HealthCheckResult now = manager.node().checkHealth();
     if (later.isZero()) {
-      return now;
+      return now.diagnosis();
     }
-    HealthFacts facts = now.report().facts();
+    HealthFacts facts = now.facts();
     Snapshot state = state();
     return HealthRules.diagnose(
         HealthFacts.of(facts.at().plus(later), state, facts.managers(), List.of(), List.of(), true),

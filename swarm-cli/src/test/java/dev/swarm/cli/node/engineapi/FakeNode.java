@@ -4,6 +4,7 @@ import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.routes.backend.LocalSwarmOperations;
 import dev.swarm.cli.node.engineapi.users.ManagerUsers;
 import dev.swarm.core.health.Diagnosis;
+import dev.swarm.core.health.HealthCheckResult;
 import dev.swarm.core.health.HealthFacts;
 import dev.swarm.core.health.HealthRules;
 import dev.swarm.core.store.Snapshot;
@@ -57,14 +58,13 @@ final class FakeNode implements LocalSwarmOperations {
   }
 
   @Override
-  public Diagnosis health() {
+  public HealthCheckResult health() {
     if (!status.controlAvailable()) {
       throw ApiErrorException.unavailable(status.whyNoManager());
     }
-    return HealthRules.diagnose(
-        HealthFacts.of(Instant.EPOCH, Snapshot.EMPTY, List.of(), List.of(), List.of(), false),
-        Snapshot.EMPTY,
-        Optional.empty());
+    HealthFacts facts = HealthFacts.of(Instant.EPOCH, Snapshot.EMPTY, List.of(), List.of(), List.of(), false);
+    return new HealthCheckResult(facts, HealthRules.diagnose(facts, Snapshot.EMPTY,
+        Optional.empty()));
   }
 
   @Override

@@ -94,7 +94,7 @@ class NodeMetricsTest {
   }
 
   private static ServiceHealth service(String name, int running) {
-    return new ServiceHealth(name, 3, running, 3 - running, 0, "", Optional.empty());
+    return new ServiceHealth(name, 3, running, 3 - running, 0, "", Optional.empty(), List.of(), Optional.empty(), Optional.empty());
   }
 
   @Test

@@ -46,9 +46,6 @@ public final class ServiceControl {
 
   /** Stores a new service with its ports allocated. The orchestrator creates its tasks. */
   public static Decision<CreateServiceResponse> create(CreateServiceRequest request) {
-    if (request.hasDeclaration()) {
-      return DeclarationControl.createService(request);
-    }
     return DataGate.guard(
         request.getKeepData(),
         create(request, Origin.REQUEST, RollbackAccess.ROLLBACK_ACCESS_REFUSE));

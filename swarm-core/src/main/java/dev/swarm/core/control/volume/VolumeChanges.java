@@ -40,12 +40,6 @@ import java.util.stream.Stream;
 public final class VolumeChanges {
   private VolumeChanges() {}
 
-  /** Rejects a volume request while a manager cannot store volumes. */
-  public static Optional<Rejection> refusalOfLevel(Snapshot snapshot) {
-    return snapshot.has(ClusterFeature.VOLUMES)
-        ? Optional.empty()
-        : Optional.of(Refuse.precondition(ClusterFeature.VOLUMES.refusal()));
-  }
 
   /** The data was copied: all writers follow it, and the source is left behind. */
   public static List<Change> moved(Snapshot snapshot, String name, NodeId from, NodeId to) {

@@ -10,6 +10,7 @@ import dev.swarm.core.net.HostPort;
 import dev.swarm.core.setup.SwarmFacts;
 import dev.swarm.core.spec.DataPathEncryption;
 import dev.swarm.core.spec.HostData;
+import dev.swarm.core.spec.internal.TaskData;
 import dev.swarm.core.text.Printable;
 import dev.swarm.v1.VolumeCopy;
 import docker.swarmkit.v1.Node;
@@ -76,6 +77,6 @@ final class SwarmFactsReader {
         .valueStream()
         .filter(saved -> saved.path("NodeID").asText().equals(nodeId))
         .map(saved -> saved.path("Name").asText())
-        .filter(HostData::isPath);
+        .filter(name -> TaskData.named(name) instanceof TaskData.HostPath);
   }
 }

@@ -48,10 +48,4 @@ final class GrantFlags {
     }
   }
 
-  static void requireStored(Message request, String prefix, UserInfo user) throws IOException {
-    Optional<String> ignored = Grant.ignored(request, prefix, user.getSpec());
-    if (ignored.isPresent()) {
-      throw new IOException(ignored.get());
-    }
-  }
 }

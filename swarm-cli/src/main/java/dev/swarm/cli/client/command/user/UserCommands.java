@@ -51,14 +51,11 @@ public final class UserCommands {
                 "nothing to change: use a flag such as --stack-add or --stack-rm");
           }
           String name = operands.getFirst();
-          JsonNode user =
-              context
+          context
                   .api()
                   .post(
                       RequestTarget.of("swarm", "users", name, "update"),
                       UserJsonMappings.UPDATE.write(request));
-          GrantFlags.requireStored(
-              request, "add_", UserJsonMappings.USER.readResponse(UserInfo.class, user));
           context.line(name);
           return 0;
         });

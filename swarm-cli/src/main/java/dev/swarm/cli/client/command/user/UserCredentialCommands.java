@@ -85,7 +85,6 @@ public final class UserCredentialCommands {
             UserJsonMappings.CREATE.write(request),
             file);
     try {
-      GrantFlags.requireStored(request.getSpec(), "", created.getUser());
       write(file, created);
     } catch (IOException e) {
       IOException failure = undoCreation(context, name, e);

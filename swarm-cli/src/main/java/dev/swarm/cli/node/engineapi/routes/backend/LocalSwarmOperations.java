@@ -3,6 +3,7 @@ package dev.swarm.cli.node.engineapi.routes.backend;
 import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.users.ManagerUsers;
 import dev.swarm.core.health.Diagnosis;
+import dev.swarm.core.health.HealthCheckResult;
 import dev.swarm.node.Backup;
 import dev.swarm.node.InitRequest;
 import dev.swarm.node.RestoreRequest;
@@ -25,7 +26,7 @@ public interface LocalSwarmOperations extends LocalSwarmStatus {
    * Returns the cluster's health, even without a leader. Fails unless this node is a running
    * manager.
    */
-  Diagnosis health();
+  HealthCheckResult health();
 
   /** Returns the advice that accompanies {@link #health}. */
   List<Problem> advice();

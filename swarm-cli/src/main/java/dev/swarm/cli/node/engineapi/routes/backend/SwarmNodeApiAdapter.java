@@ -4,6 +4,7 @@ import dev.swarm.cli.node.engineapi.http.ApiErrorException;
 import dev.swarm.cli.node.engineapi.http.SwarmExceptionMapper;
 import dev.swarm.cli.node.engineapi.users.ManagerUsers;
 import dev.swarm.core.health.Diagnosis;
+import dev.swarm.core.health.HealthCheckResult;
 import dev.swarm.core.port.Clock;
 import dev.swarm.node.Backup;
 import dev.swarm.node.InitRequest;
@@ -120,8 +121,8 @@ public final class SwarmNodeApiAdapter implements LocalSwarmOperations {
   }
 
   @Override
-  public Diagnosis health() {
-    return call(node::diagnose);
+  public HealthCheckResult health() {
+    return call(node::checkHealth);
   }
 
   @Override

@@ -13,6 +13,8 @@ import dev.swarm.cli.node.engineapi.http.ApiExchange;
 import dev.swarm.cli.node.engineapi.routes.backend.LocalSwarmOperations;
 import dev.swarm.core.access.Role;
 import dev.swarm.core.health.Diagnosis;
+import dev.swarm.core.health.HealthCheckResult;
+import dev.swarm.core.health.HealthFacts;
 import dev.swarm.core.health.HealthReport;
 import dev.swarm.core.health.ManagerHealth;
 import dev.swarm.core.health.MissingData;
@@ -92,11 +94,13 @@ public final class HealthRoutes {
     return value.isTextual() ? TextNode.valueOf(ResponseFilter.text(value.asText())) : value;
   }
 
-  static ObjectNode json(Diagnosis diagnosis) {
+  static ObjectNode json(HealthCheckResult check) {
+    HealthFacts facts = check.facts();
+    Diagnosis diagnosis = check.diagnosis();
     HealthReport report = diagnosis.report();
     ObjectNode out = JsonNodeFactory.instance.objectNode();
     out.put("Status", word(report.status()));
-    out.put("At", report.facts().at().toString());
+    out.put("At", facts.at().toString());
     report.problems().forEach(out.putArray("Problems")::add);
     diagnosis.problems().stream()
         .map(AlertJsonMappings.PROBLEM::write)
@@ -108,20 +112,20 @@ public final class HealthRoutes {
         .put("Needed", report.quorum().needed())
         .put("Spare", report.quorum().spare());
     ArrayNode managers = out.putArray("Managers");
-    report.facts().managers().forEach(manager -> add(manager, managers.addObject()));
+    facts.managers().forEach(manager -> add(manager, managers.addObject()));
     ArrayNode nodes = out.putArray("Nodes");
-    report.facts().nodes().forEach(each -> add(each, report, nodes.addObject()));
+    facts.nodes().forEach(each -> add(each, facts.at(), nodes.addObject()));
     ArrayNode services = out.putArray("Services");
-    report.facts().services().forEach(service -> add(service, services.addObject()));
+    facts.services().forEach(service -> add(service, services.addObject()));
     ArrayNode waiting = out.putArray("Waiting");
-    report.facts().waits().forEach(wait -> add(wait, waiting.addObject()));
+    facts.waits().forEach(wait -> add(wait, waiting.addObject()));
     ArrayNode pending = out.putArray("Pending");
-    report.facts().pending().forEach(tasks -> add(tasks, pending.addObject()));
+    facts.pending().forEach(tasks -> add(tasks, pending.addObject()));
     ArrayNode networks = out.putArray("Networks");
-    report.facts().networks().forEach(network -> add(network, networks.addObject()));
+    facts.networks().forEach(network -> add(network, networks.addObject()));
     ArrayNode missing = out.putArray("MissingData");
-    report.facts().missingData().forEach(copy -> add(copy, missing.addObject()));
-    report.facts().setAside().forEach(out.putArray("SetAside")::add);
+    facts.missingData().forEach(copy -> add(copy, missing.addObject()));
+    facts.setAside().forEach(out.putArray("SetAside")::add);
     return out;
   }
 
@@ -157,8 +161,7 @@ public final class HealthRoutes {
     }
   }
 
-  private static void add(NodeHealth node, HealthReport report, ObjectNode out) {
-    Instant now = report.facts().at();
+  private static void add(NodeHealth node, Instant now, ObjectNode out) {
     boolean invalid = node.hasInvalidCertificate(now);
     out.setAll(
         RecordJson.write(

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.json.ApiViews;
 import dev.swarm.cli.json.RecordJson;
+import dev.swarm.core.health.HealthCheckResult;
 import dev.swarm.core.health.HealthFacts;
 import dev.swarm.core.health.HealthRules;
 import dev.swarm.core.health.NodeHealth;
@@ -40,12 +41,9 @@ class HealthRoutesTest {
             Optional.of(from),
             false);
 
-    JsonNode json =
-        HealthRoutes.json(
-            HealthRules.diagnose(
-                HealthFacts.of(NOW, Snapshot.EMPTY, List.of(), List.of(node), List.of(), true),
-                Snapshot.EMPTY,
-                Optional.empty()));
+    HealthFacts facts = HealthFacts.of(NOW, Snapshot.EMPTY, List.of(), List.of(node), List.of(), true);
+    JsonNode json = HealthRoutes.json(new HealthCheckResult(facts, HealthRules.diagnose(facts, Snapshot.EMPTY,
+                Optional.empty())));
     assertEquals("CertificateInvalid", json.at("/ProblemDetails/1/Kind").asText());
     assertEquals("node/a", json.at("/ProblemDetails/1/Object").asText());
 
