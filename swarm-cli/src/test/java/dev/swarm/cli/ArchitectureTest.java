@@ -171,6 +171,7 @@ class ArchitectureTest {
           "dev.swarm.testkit.ObservedEngine", // engines work in real time
           // composition roots
           "dev.swarm.manager.Manager",
+          "dev.swarm.manager.ManagerThreads",
           "dev.swarm.worker.Worker",
           "dev.swarm.worker.lifecycle.NodeLifecycle",
           "dev.swarm.cli.node.daemon.Daemon",
@@ -181,7 +182,7 @@ class ArchitectureTest {
           "dev.swarm.worker.runtime.OverlayNetworking",
           "dev.swarm.worker.network.names.internal.NodeDns",
           "dev.swarm.worker.network.names.internal.DnsStandIn",
-          "dev.swarm.node.SwarmNode",
+          "dev.swarm.node.NodeComponents",
           "dev.swarm.testkit.TestCluster",
           "dev.swarm.cli.node.demo.Demo",
           "dev.swarm.cli.node.demo.WebServer");
