@@ -2,7 +2,7 @@ package dev.swarm.cli;
 
 import dev.swarm.cli.client.command.CommandDispatcher;
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.cli.config.ArgumentAndEnvDecoder;
+import dev.swarm.cli.config.ProcessInput;
 import dev.swarm.cli.context.EndpointSelector;
 import dev.swarm.cli.http.Endpoint;
 import dev.swarm.cli.terminal.ExitCode;
@@ -47,10 +47,9 @@ public final class Main {
     Runtime.getRuntime().halt(code);
   }
 
-  static int run(String[] decoded) throws Exception {
-    String[] arguments;
+  static int run(String[] arguments) throws Exception {
     try {
-      arguments = ArgumentAndEnvDecoder.SELF.arguments(decoded);
+      ProcessInput.checkArguments(arguments);
     } catch (IOException e) {
       System.err.println("swarm: " + e.getMessage());
       return ExitCode.FLAGS;
@@ -92,7 +91,7 @@ public final class Main {
               out,
               err,
               System.in,
-              ArgumentAndEnvDecoder.SELF.environment(System.getenv()),
+              ProcessInput.environment(System.getenv()),
               InstantSource.system(),
               Sleeper.real(),
               Terminal.current().showsOutput());

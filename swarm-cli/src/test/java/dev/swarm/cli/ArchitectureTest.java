@@ -159,7 +159,6 @@ class ArchitectureTest {
           "dev.swarm.cli.terminal.Sleeper", // a terminal's clock
           "dev.swarm.cli.terminal.WindowsConsole", // polls the window's size
           "dev.swarm.cli.client.command.framework.InterruptHook", // a shutdown hook
-          "dev.swarm.cli.client.command.framework.LocalTerminal", // a shutdown hook
           "dev.swarm.cli.client.command.exec.ExecStreams", // blocks on standard input
           "dev.swarm.cli.client.command.exec.PeekedInput", // the same
           "dev.swarm.node.client.Stacks", // the IDs of requests
@@ -508,6 +507,7 @@ class ArchitectureTest {
                         "javax.net.ssl",
                         "javax.security.auth.x500",
                         "jdk.net",
+                        "org.jline..",
                         "org.jspecify..",
                         "com.fasterxml.jackson..",
                         "org.snakeyaml.engine..",

@@ -322,8 +322,7 @@ final class ProjectImages {
     if (InputFiles.isPipe(file)) {
       throw new IOException("only the build may read the pipe " + file);
     }
-    // Docker accepts comments in any encoding.
-    return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+    return DockerfileImages.read(file);
   }
 
   /** Builds a service's image, and returns its name in the client's engine. */

@@ -24,7 +24,7 @@ public final class HelpPageFormatter {
 
   /**
    * Returns a formatter for the width in {@code COLUMNS}, or else the terminal's, or else 80. This
-   * can start a process, so call it only to print help.
+   * can load JLine, so call it only to print help.
    *
    * @param terminal whether standard output is a terminal
    */
@@ -33,7 +33,7 @@ public final class HelpPageFormatter {
     if (columns.matches("[1-9][0-9]{0,3}")) {
       return new HelpPageFormatter(Integer.parseInt(columns));
     }
-    return new HelpPageFormatter(terminal ? Terminal.current().size().columns() : WIDTH_DEFAULT);
+    return new HelpPageFormatter(terminal ? Terminal.current().columns() : WIDTH_DEFAULT);
   }
 
   /** Returns the page of the command {@code path}: its usage, summary, example and options. */

@@ -4,6 +4,7 @@ import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
+import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
@@ -15,7 +16,11 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
 
-/** Controls the console of Windows through {@code kernel32}. */
+/**
+ * Controls the console of Windows through {@code kernel32}. Every command calls {@link
+ * #showsOutput}, and with JLine 4.7, {@code node ls} took 1.2 s instead of 0.9 s under Wine. The
+ * limit for a replacement is 15% more.
+ */
 @SuppressWarnings("restricted") // the launcher enables native access
 final class WindowsConsole implements Terminal {
   private static final int STD_INPUT_HANDLE = -10;
@@ -48,32 +53,41 @@ final class WindowsConsole implements Terminal {
   }
 
   @Override
-  public Optional<String> settings() {
-    return mode(STD_INPUT_HANDLE).stream()
-        .mapToObj(mode -> mode + " " + call("GetConsoleCP") + " " + call("GetConsoleOutputCP"))
-        .findAny();
+  public boolean suppliesInput() {
+    return mode(STD_INPUT_HANDLE).isPresent();
   }
 
   @Override
-  public boolean enterRawMode() {
+  public Runnable enterRawMode() throws IOException {
+    Runnable restore =
+        changeInput(
+            "switch the terminal to raw mode",
+            ENABLE_VIRTUAL_TERMINAL_INPUT,
+            ENABLE_PROCESSED_INPUT | ENABLE_LINE_INPUT | ENABLE_ECHO_INPUT);
     // Programs in containers read and write UTF-8.
     setCodePages(CP_UTF8, CP_UTF8);
-    return changeMode(
-        STD_INPUT_HANDLE,
-        ENABLE_VIRTUAL_TERMINAL_INPUT,
-        ENABLE_PROCESSED_INPUT | ENABLE_LINE_INPUT | ENABLE_ECHO_INPUT);
+    return restore;
   }
 
   @Override
-  public boolean disableEcho() {
-    return changeMode(STD_INPUT_HANDLE, 0, ENABLE_ECHO_INPUT);
+  public Runnable disableEcho() throws IOException {
+    return changeInput("turn off the terminal's echo", 0, ENABLE_ECHO_INPUT);
   }
 
-  @Override
-  public void restore(String settings) {
-    int[] values = Stream.of(settings.split(" ")).mapToInt(Integer::parseInt).toArray();
-    var _ = call("SetConsoleMode", handle(STD_INPUT_HANDLE), values[0]);
-    setCodePages(values[1], values[2]);
+  private Runnable changeInput(String operation, int set, int clear) throws IOException {
+    int mode = mode(STD_INPUT_HANDLE).orElseThrow(() -> new IOException("cannot " + operation));
+    int inputPage = call("GetConsoleCP");
+    int outputPage = call("GetConsoleOutputCP");
+    Runnable restore =
+        () -> {
+          var _ = call("SetConsoleMode", handle(STD_INPUT_HANDLE), mode);
+          setCodePages(inputPage, outputPage);
+        };
+    Runtime.getRuntime().addShutdownHook(new Thread(restore));
+    if (!changeMode(STD_INPUT_HANDLE, set, clear)) {
+      throw new IOException("cannot " + operation);
+    }
+    return restore;
   }
 
   private void setCodePages(int input, int output) {

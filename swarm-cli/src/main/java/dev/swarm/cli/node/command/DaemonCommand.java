@@ -1,6 +1,6 @@
 package dev.swarm.cli.node.command;
 
-import dev.swarm.cli.config.ArgumentAndEnvDecoder;
+import dev.swarm.cli.config.ProcessInput;
 import dev.swarm.cli.config.ConfigError;
 import dev.swarm.cli.config.DaemonConfigSources;
 import dev.swarm.cli.config.DaemonOption;
@@ -58,7 +58,7 @@ public final class DaemonCommand {
       return DnsStandInCommand.run(arguments);
     }
     Optional<EnginePlugin> handedIn = SystemdPluginSocketServer.serve();
-    Map<String, String> environment = ArgumentAndEnvDecoder.SELF.environment(System.getenv());
+    Map<String, String> environment = ProcessInput.environment(System.getenv());
     var command =
         new DaemonCommand(environment, handedIn, NativeCryptoInstaller::installInBackground);
     int code = ServerCommandRunner.run(ServerCommand.DAEMON, arguments, command::call);

@@ -7,10 +7,10 @@ import dev.swarm.cli.config.DaemonSettings;
 import dev.swarm.cli.node.log.ProgramLog;
 import dev.swarm.cli.node.options.DaemonOptions;
 import dev.swarm.cli.node.options.DaemonOptionsParser;
-import dev.swarm.cli.terminal.Signals;
 import dev.swarm.core.port.Reason;
 import java.io.IOException;
 import java.util.List;
+import org.jline.utils.Signals;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,7 +40,7 @@ public final class ConfigReloader {
   }
 
   public void onHangup(Target daemon) {
-    Signals.handle("HUP", () -> reload(daemon));
+    var _ = Signals.register("HUP", () -> reload(daemon));
   }
 
   synchronized void reload(Target daemon) {

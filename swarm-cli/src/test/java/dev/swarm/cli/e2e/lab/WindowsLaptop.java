@@ -62,7 +62,9 @@ public final class WindowsLaptop implements AutoCloseable {
             List.of("busybox", "unzip", "-q", zip.toString(), "-d", directory.toString()))
         .ok();
     if (Files.readString(JDK.resolve("release")).contains("JAVA_VERSION=\"24")) {
-      markAsJava24(client.resolve("lib/swarm-cli-" + SwarmVersion.CURRENT + "-client.jar"));
+      for (String jar : List.of("cli-%s-client", "core-%s", "proto-%s")) {
+        markAsJava24(client.resolve("lib/swarm-" + jar.formatted(SwarmVersion.CURRENT) + ".jar"));
+      }
     }
     // The JDK's own random generator lists the network interfaces, which crashes under Wine 8.
     String security = Files.readString(JDK.resolve("conf/security/java.security"));

@@ -7,7 +7,6 @@ import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.ConfirmationPrompt;
 import dev.swarm.cli.client.command.framework.KeyReader;
-import dev.swarm.cli.client.command.framework.LocalTerminal;
 import dev.swarm.cli.client.command.node.Archives;
 import dev.swarm.cli.client.command.node.SshFlags;
 import dev.swarm.cli.client.render.AdoptionCheckFormatter;
@@ -22,6 +21,7 @@ import dev.swarm.cli.json.AdoptionBodies.Status;
 import dev.swarm.cli.json.RecordJson;
 import dev.swarm.cli.json.SwarmBodies.State;
 import dev.swarm.cli.terminal.Flag;
+import dev.swarm.cli.terminal.Terminal;
 import dev.swarm.core.text.DurationParser;
 import dev.swarm.core.text.InvalidValueException;
 import java.io.IOException;
@@ -103,7 +103,7 @@ public final class AdoptCommand {
   }
 
   public static Command command() {
-    return command(() -> LocalTerminal.settings().isPresent());
+    return command(() -> Terminal.current().suppliesInput());
   }
 
   /**

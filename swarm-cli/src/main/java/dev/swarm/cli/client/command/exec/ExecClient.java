@@ -4,7 +4,6 @@ import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.DaemonPoller;
-import dev.swarm.cli.client.command.framework.LocalTerminal;
 import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.ExecFrame;
 import dev.swarm.cli.http.RequestTarget;
@@ -34,7 +33,6 @@ public final class ExecClient {
   private final CommandContext context;
   private final boolean input;
   private final boolean tty;
-  private final Optional<String> terminalSettings;
   private ExecOptions options = NO_OPTIONS;
   private Optional<String> node = Optional.empty();
 
@@ -43,8 +41,7 @@ public final class ExecClient {
     this.context = context;
     this.input = input;
     this.tty = tty;
-    terminalSettings = input && tty ? LocalTerminal.settings() : Optional.empty();
-    if (input && tty && terminalSettings.isEmpty()) {
+    if (input && tty && !Terminal.current().suppliesInput()) {
       throw UsageError.flag("standard input is not a terminal: use -i without -t in a pipe");
     }
   }
@@ -175,8 +172,8 @@ public final class ExecClient {
   private int relay(UpgradedConnection connection, InputStream in) throws IOException {
     Runnable restore = () -> {};
     try (connection) {
-      if (terminalSettings.isPresent()) {
-        restore = LocalTerminal.enterRawMode(terminalSettings.get());
+      if (input && tty) {
+        restore = Terminal.current().enterRawMode();
       }
       ExecStreams streams = new ExecStreams(connection);
       if (tty) {

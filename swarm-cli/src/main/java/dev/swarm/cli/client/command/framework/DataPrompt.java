@@ -4,6 +4,7 @@ import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.http.DaemonErrorException;
 import dev.swarm.cli.http.RequestTarget;
 import dev.swarm.cli.terminal.Flag;
+import dev.swarm.cli.terminal.Terminal;
 import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.text.Printable;
 import java.io.IOException;
@@ -102,7 +103,7 @@ public final class DataPrompt {
   public static boolean hasUser(CommandContext context) {
     CommandContext.ClientEnvironment environment = context.clientEnvironment();
     return environment.terminal()
-        && (environment.in() != System.in || LocalTerminal.settings().isPresent());
+        && (environment.in() != System.in || Terminal.current().suppliesInput());
   }
 
   /** Shows a loss, and throws unless the user accepts it. */

@@ -1,5 +1,6 @@
 package dev.swarm.cli.client.command.framework;
 
+import dev.swarm.cli.terminal.Terminal;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.text.TextDecoder;
 import java.io.IOException;
@@ -47,11 +48,11 @@ public final class KeyReader {
    */
   public static String ask(CommandContext context, String name) throws IOException {
     InputStream in = context.clientEnvironment().in();
-    Optional<String> settings = LocalTerminal.settings();
-    if (settings.isEmpty()) {
+    Terminal terminal = Terminal.current();
+    if (!terminal.suppliesInput()) {
       return TextDecoder.firstNonBlankLine(in, name, BYTES_MAX);
     }
-    Runnable restore = LocalTerminal.disableEcho(settings.get());
+    Runnable restore = terminal.disableEcho();
     try {
       // Standard output may be redirected to a file.
       context.err().print("Enter " + name + ": ");

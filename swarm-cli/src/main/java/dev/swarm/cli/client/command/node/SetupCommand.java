@@ -7,12 +7,12 @@ import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.ConfirmationPrompt;
-import dev.swarm.cli.client.command.framework.LocalTerminal;
 import dev.swarm.cli.client.render.SetupPlanFormatter;
 import dev.swarm.cli.context.ContextStore;
 import dev.swarm.cli.context.SshLogin;
 import dev.swarm.cli.http.SshTarget;
 import dev.swarm.cli.terminal.Flag;
+import dev.swarm.cli.terminal.Terminal;
 import dev.swarm.core.net.Subnet;
 import dev.swarm.core.port.Reason;
 import dev.swarm.core.setup.HostFacts;
@@ -120,7 +120,7 @@ public final class SetupCommand {
     if (flags.on("yes")) {
       return;
     }
-    if (LocalTerminal.settings().isEmpty()) {
+    if (!Terminal.current().suppliesInput()) {
       throw new IOException(
           "cannot ask for confirmation, because standard input is not a terminal: add --yes."
               + " Nothing was changed.");

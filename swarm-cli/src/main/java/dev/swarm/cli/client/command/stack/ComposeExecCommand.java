@@ -5,8 +5,8 @@ import dev.swarm.cli.client.command.exec.ExecCommand;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.cli.client.command.framework.LocalTerminal;
 import dev.swarm.cli.terminal.Flag;
+import dev.swarm.cli.terminal.Terminal;
 import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.text.NumberParser;
 import java.io.IOException;
@@ -59,7 +59,7 @@ public final class ComposeExecCommand {
     }
     return flags.has("tty")
         ? flags.on("tty")
-        : context.clientEnvironment().terminal() && LocalTerminal.settings().isPresent();
+        : context.clientEnvironment().terminal() && Terminal.current().suppliesInput();
   }
 
   static Flag indexFlag() {

@@ -6,7 +6,6 @@ import dev.swarm.cli.client.command.exec.PeekedInput;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.InterruptHook;
-import dev.swarm.cli.client.command.framework.LocalTerminal;
 import dev.swarm.cli.client.command.service.JobFollower;
 import dev.swarm.cli.client.command.service.JobTask;
 import dev.swarm.cli.http.DaemonErrorException;
@@ -65,7 +64,7 @@ record ComposeJobRunner(
   int run(ExecClient client) throws IOException {
     InputStream in =
         client.hasInput() ? context.clientEnvironment().in() : InputStream.nullInputStream();
-    boolean typed = client.hasInput() && in == System.in && LocalTerminal.settings().isPresent();
+    boolean typed = client.hasInput() && in == System.in && Terminal.current().suppliesInput();
     PeekedInput piped = PeekedInput.of(typed ? InputStream.nullInputStream() : in);
     if (!typed && !client.hasTerminal() && piped.endsEmptyWithin(EMPTY_INPUT_WAIT)) {
       return runLogged(false, piped);

@@ -59,12 +59,14 @@ class InputEncodingTest {
   }
 
   @Test
-  void byteOrderMarksAreStrippedFromConcatenatedEnvFiles() throws IOException {
+  void concatenatedEnvFilesWithByteOrderMarksAreRejected() throws IOException {
     Path file = Files.writeString(folder.resolve("a.env"), MARK + "A=1\n" + MARK + "B=2\n");
 
-    String sent = create("--env-file", file.toString()).changes();
+    Outcome outcome = create("--env-file", file.toString());
 
-    assertTrue(sent.contains("\"Env\":[\"A=1\",\"B=2\"]"), sent);
+    assertTrue(
+        outcome.err().contains(file + " has an extra byte order mark on line 2"), outcome.err());
+    assertEquals("", outcome.changes());
   }
 
   @Test
