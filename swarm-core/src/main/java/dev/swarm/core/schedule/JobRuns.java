@@ -10,7 +10,6 @@ import dev.swarm.v1.JobRun.State;
 import dev.swarm.v1.ScheduleStatus;
 import dev.swarm.v1.ScheduleStatusOrBuilder;
 import docker.swarmkit.v1.JobStatus;
-import docker.swarmkit.v1.ServiceSpec;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -27,11 +26,6 @@ public final class JobRuns {
   public static boolean isScheduled(Service service) {
     return of(service).isPresent()
         && service.spec().getAnnotations().containsLabels(Schedule.LABEL);
-  }
-
-  /** Whether an update to {@code spec} runs a job. */
-  public static boolean runsOnChange(Snapshot snapshot, ServiceSpec spec) {
-    return Schedule.runsOnChange(spec);
   }
 
   /** Returns the run that is pending or running. */

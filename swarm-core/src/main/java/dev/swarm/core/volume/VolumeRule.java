@@ -273,10 +273,6 @@ public final class VolumeRule {
     return copy.isLatest();
   }
 
-  public boolean needsConsent(Service service, Home home) {
-    return needsConsent(home);
-  }
-
   /** Whether a replica of the service mounts the volume. */
   public boolean mounts(Service service, Home home) {
     return Volumes.users(snapshot, home.volume()).stream()

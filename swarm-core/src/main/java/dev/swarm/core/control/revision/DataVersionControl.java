@@ -14,8 +14,8 @@ import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.port.IdSource;
-import dev.swarm.core.schedule.JobRuns;
 import dev.swarm.core.spec.LabelScope;
+import dev.swarm.core.spec.Schedule;
 import dev.swarm.core.store.Lookups;
 import dev.swarm.v1.ApplyDataRequest;
 import dev.swarm.v1.ApplyDataResponse;
@@ -219,7 +219,7 @@ public final class DataVersionControl {
             .sorted(Comparator.comparing(Service::name))
             .toList();
     for (Service service : users) {
-      if (JobRuns.runsOnChange(staged.snapshot(), service.spec()) && !rerunJobs) {
+      if (Schedule.runsOnChange(service.spec()) && !rerunJobs) {
         reply.addWarnings(
             ("job %s keeps an older version of %s %s, because updating a job runs it: rotate again"
                     + " with --rerun-jobs to update it")

@@ -7,7 +7,7 @@ import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Payload;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.VersionNames;
-import dev.swarm.core.schedule.JobRuns;
+import dev.swarm.core.spec.Schedule;
 import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.core.spec.StoppedServices;
 import dev.swarm.core.store.Snapshot;
@@ -50,7 +50,7 @@ final class RollbackTarget {
         .forEach(service -> extra.put(service.name(), service));
     for (ServiceSpec spec : revision.getServicesList()) {
       Optional<Service> live = Optional.ofNullable(extra.remove(spec.getAnnotations().getName()));
-      if (JobRuns.runsOnChange(snapshot, spec) && !rerunJobs) {
+      if (Schedule.runsOnChange(spec) && !rerunJobs) {
         skipJob(spec, live);
       } else {
         restore(spec, live);

@@ -7,7 +7,7 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.plan.Decision;
 import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.plan.Verdict;
-import dev.swarm.core.schedule.JobRuns;
+import dev.swarm.core.spec.Schedule;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.wire.ToWire;
@@ -92,7 +92,7 @@ public final class StagedChanges {
   ServiceOutcome outcomeOfUpdate(Service before) {
     Service after = snapshot.services().getOrDefault(before.id(), before);
     boolean same =
-        after.spec().equals(before.spec()) && !JobRuns.runsOnChange(snapshot, after.spec());
+        after.spec().equals(before.spec()) && !Schedule.runsOnChange(after.spec());
     return ServiceOutcome.newBuilder()
         .setAction(same ? ServiceOutcome.Action.UNCHANGED : ServiceOutcome.Action.UPDATED)
         .setService(ToWire.service(after))

@@ -186,11 +186,11 @@ final class VolumeAdmission {
       departures.put(id(home), earlier.get());
     } else if (trial.has(ClusterFeature.DATA_SAFETY)
         && isChosenNow(home)
-        && new VolumeRule(trial).needsConsent(service, home)) {
+        && new VolumeRule(trial).needsConsent(home)) {
       return moveOrRefuse(home);
     } else if (isChosenNow(home)
         || undoesLoss(home)
-        || !new VolumeRule(trial).needsConsent(service, home)) {
+        || !new VolumeRule(trial).needsConsent(home)) {
       departures.put(id(home), Departure.WITHOUT_DATA);
     } else {
       warnings.add(
