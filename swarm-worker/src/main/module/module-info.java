@@ -43,12 +43,8 @@ open module swarm.worker {
   // The packages that contain @PublicApi types
   exports dev.swarm.worker;
   exports dev.swarm.worker.api;
-  exports dev.swarm.worker.disk;
   exports dev.swarm.worker.engine;
   exports dev.swarm.worker.engine.docker;
-  exports dev.swarm.worker.network;
   exports dev.swarm.worker.node;
   exports dev.swarm.worker.runtime;
-  exports dev.swarm.worker.secret;
-  exports dev.swarm.worker.session;
 }

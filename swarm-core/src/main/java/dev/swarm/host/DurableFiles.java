@@ -1,6 +1,5 @@
 package dev.swarm.host;
 
-import dev.swarm.core.PublicApi;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedByInterruptException;
@@ -16,7 +15,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
 /** Writes files durably (with fsync) and replaces them atomically. */
-@PublicApi
 public final class DurableFiles {
   /** The suffix of a temporary file that is being written. A crash may leave such a file behind. */
   public static final String UNFINISHED = "~";

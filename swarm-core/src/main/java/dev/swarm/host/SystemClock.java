@@ -1,11 +1,9 @@
 package dev.swarm.host;
 
-import dev.swarm.core.PublicApi;
 import dev.swarm.core.port.Clock;
 import java.time.Instant;
 
 /** A {@code Clock} that reads the system's wall clock and monotonic clock. */
-@PublicApi
 public final class SystemClock implements Clock {
   @Override
   public Instant now() {

@@ -59,6 +59,7 @@ import java.util.function.Predicate;
  * a fatal error, {@link #ended} and a pending {@link #ready} fail with that error instead.
  */
 @PublicApi
+@PublicApi.Only({"admitWorker", "close", "diagnose", "inMemory", "link", "localChannel", "ready", "start", "when"})
 public final class Manager implements AutoCloseable {
   private final ManagerLifecycle lifecycle;
   private final ManagerComponents parts;
@@ -181,7 +182,6 @@ public final class Manager implements AutoCloseable {
   }
 
   /** Returns this leader's fencing token, if a quorum confirms its leadership now. Blocks. */
-  @PublicApi.Excluded
   public OptionalLong confirmLeadership() throws InterruptedException {
     return leads() ? parts.confirmer.confirm() : OptionalLong.empty();
   }
@@ -222,19 +222,16 @@ public final class Manager implements AutoCloseable {
   }
 
   /** Sets a listener for when this manager begins to follow a leader. It must not block. */
-  @PublicApi.Excluded
   public void onFollowing(Runnable listener) {
     parts.leadershipHandler.onFollowing(listener);
   }
 
   /** Dials another manager at its present address, until Raft has recorded that. */
-  @PublicApi.Excluded
   public void relocate(Peer found) {
     parts.relocate(found);
   }
 
   /** Records for the health report whether a node that asked this peer is in another swarm. */
-  @PublicApi.Excluded
   public void recordBootstrapQuestion(String machine, String host, boolean foreign) {
     parts.checkups.own().foreignNodes().record(machine, host, foreign);
   }
@@ -242,7 +239,6 @@ public final class Manager implements AutoCloseable {
   /**
    * Returns whether this manager has stored any part of the Raft log. Works after it has stopped.
    */
-  @PublicApi.Excluded
   public boolean hasStoredLog() throws IOException {
     Optional<Path> entries = parts.options.directory().map(ManagerRaftLog::entries);
     return entries.isPresent()
@@ -250,13 +246,11 @@ public final class Manager implements AutoCloseable {
   }
 
   /** Returns the Raft voters, whose reachability only the leader knows. */
-  @PublicApi.Excluded
   public LogVoters voters() {
     return parts.voters;
   }
 
   /** Opens an in-process channel for this node's agent, which the caller must shut down. */
-  @PublicApi.Excluded
   public ManagedChannel openLocalChannel() {
     return InProcessChannelBuilder.forName(parts.localName)
         .intercept(CallerAddress.ofThisMachine())
@@ -264,7 +258,6 @@ public final class Manager implements AutoCloseable {
   }
 
   /** Returns what a server outside the library needs to authenticate this swarm's users. */
-  @PublicApi.Excluded
   public UserAuthenticator users() {
     return parts.users;
   }
@@ -283,7 +276,6 @@ public final class Manager implements AutoCloseable {
   }
 
   /** Returns the configured address of the gRPC port, if this manager has one. */
-  @PublicApi.Excluded
   public Optional<InetSocketAddress> listenAddress() {
     return parts.options.listen();
   }
@@ -337,7 +329,6 @@ public final class Manager implements AutoCloseable {
   }
 
   /** Like {@link #diagnose}, with the facts that the check has gathered. */
-  @PublicApi.Excluded
   public CompletionStage<HealthCheckResult> checkHealth() {
     return parts.checkups.cluster().check();
   }
@@ -351,7 +342,6 @@ public final class Manager implements AutoCloseable {
    * Returns the result of the periodic health check, which the first call starts if the manager has
    * no metrics. Empty if no check has finished for a minute. Never blocks.
    */
-  @PublicApi.Excluded
   public Optional<HealthCheckResult> monitoredHealth() {
     return parts.checkups.monitor().latest();
   }

@@ -1,6 +1,5 @@
 package dev.swarm.manager;
 
-import dev.swarm.core.PublicApi;
 import dev.swarm.core.pki.Base36;
 import dev.swarm.core.port.IdSource;
 import java.security.SecureRandom;
@@ -9,7 +8,6 @@ import java.security.SecureRandom;
  * Generates IDs from a secure random source. Each has about 129 random bits, so collisions are
  * negligible. Thread-safe.
  */
-@PublicApi
 public final class RandomIds implements IdSource {
   private static final int BYTES = 17;
   private static final int DRAWN_DIGITS = 27;

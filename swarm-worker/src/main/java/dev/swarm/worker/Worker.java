@@ -230,6 +230,7 @@ public final class Worker implements AutoCloseable {
    * Builds a {@link Worker}. The node ID, hostname, engine and either {@link #links} or {@link
    * #manager} are required.
    */
+  @PublicApi.Only({"build", "clock", "engine", "eventLoop", "hostname", "manager", "nodeId", "random"})
   public static final class Builder {
     @Nullable Supplier<String> nodeId;
     @Nullable Supplier<String> hostname;
@@ -406,7 +407,6 @@ public final class Worker implements AutoCloseable {
     }
 
     /** Replaces the files that identify the engine's volumes, and the threads that access them. */
-    @PublicApi.Excluded
     public Builder volumeMarks(NodeMarks marks, Executor threads) {
       this.marks = Optional.of(marks);
       volumeThreads = threads;
@@ -414,7 +414,6 @@ public final class Worker implements AutoCloseable {
     }
 
     /** Sets what the heartbeats report about the host. The suppliers must not block. */
-    @PublicApi.Excluded
     public Builder hostReport(
         Supplier<Optional<HostMemory>> memory, Supplier<Optional<PathReport>> paths) {
       hostMemory = memory;
@@ -423,7 +422,6 @@ public final class Worker implements AutoCloseable {
     }
 
     /** Sets what ends the tasks with {@code --on-disconnect} if this worker cannot. */
-    @PublicApi.Excluded
     public Builder killTimer(KillTimer timer) {
       killTimer = timer;
       return this;

@@ -1,6 +1,5 @@
 package dev.swarm.core.constraint;
 
-import dev.swarm.core.PublicApi;
 import docker.swarmkit.v1.NodeRole;
 import java.net.InetAddress;
 import java.util.ArrayList;
@@ -18,7 +17,6 @@ import java.util.regex.Pattern;
  * @param equal whether an equal value matches: true for {@code ==}, {@code <=} and {@code >=}
  * @param order which other versions match, if the operator is an ordered comparison
  */
-@PublicApi
 public record Constraint(String key, boolean equal, String value, Order order) {
   /** The key of the engine's version, which supports ordered comparison. */
   public static final String ENGINE_VERSION = "node.engine.version";

@@ -1,12 +1,10 @@
 package dev.swarm.core.constraint;
 
-import dev.swarm.core.PublicApi;
 import docker.swarmkit.v1.NodeDescription;
 import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.NodeSpec;
 
 /** The node attributes that placement constraints are matched against. */
-@PublicApi
 public interface Subject {
   String idText();
 

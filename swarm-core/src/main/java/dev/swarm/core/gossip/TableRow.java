@@ -2,7 +2,6 @@ package dev.swarm.core.gossip;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import dev.swarm.core.PublicApi;
 import docker.libnetwork.v1.ServiceRow;
 
 /**
@@ -12,7 +11,6 @@ import docker.libnetwork.v1.ServiceRow;
  * @param table the table's name
  * @param key the entry's key, stable for the life of the endpoint
  */
-@PublicApi
 public record TableRow(String table, String key, ByteString value) {
   /** The table of DNS names and service backends. */
   public static final String SERVICES = "endpoint_table";

@@ -1,6 +1,5 @@
 package dev.swarm.core.health;
 
-import dev.swarm.core.PublicApi;
 import dev.swarm.core.orchestrator.MassFailure;
 import dev.swarm.core.orchestrator.NodeWaits;
 import dev.swarm.core.store.OrchestrationPause;
@@ -29,7 +28,6 @@ import java.util.Optional;
  * @param rootCaUntil when the root CA expires; empty if unknown
  * @param expiringUsers when each user who expires soon does so, by name
  */
-@PublicApi
 public record HealthFacts(
     Instant at,
     List<ManagerHealth> managers,

@@ -1,6 +1,5 @@
 package dev.swarm.core.health;
 
-import dev.swarm.core.PublicApi;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -11,7 +10,6 @@ import java.util.Optional;
  * @param answer its response; empty if it did not respond
  * @param silence a message that explains why it did not respond
  */
-@PublicApi
 public record ManagerHealth(
     String id,
     String name,

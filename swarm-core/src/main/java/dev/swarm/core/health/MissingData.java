@@ -1,6 +1,5 @@
 package dev.swarm.core.health;
 
-import dev.swarm.core.PublicApi;
 import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
@@ -21,7 +20,6 @@ import java.util.List;
  * @param outdated whether the task started on older data, rather than without its data
  * @param recoverable whether the copy with the latest data still exists
  */
-@PublicApi
 public record MissingData(
     String volume,
     String node,

@@ -1,6 +1,5 @@
 package dev.swarm.core.health;
 
-import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeHosts;
@@ -26,7 +25,6 @@ import java.util.stream.Stream;
  * @param removed whether the network was removed, but is still in use on some nodes
  * @param overlap a host network that overlaps one of the subnets
  */
-@PublicApi
 public record NetworkHealth(
     String name,
     int nodes,

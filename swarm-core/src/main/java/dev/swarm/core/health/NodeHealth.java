@@ -1,6 +1,5 @@
 package dev.swarm.core.health;
 
-import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeCondition;
 import dev.swarm.core.model.NodeId;
@@ -34,7 +33,6 @@ import java.util.Optional;
  * @param certificateFrom when its newest certificate becomes valid; empty if unknown
  * @param manager whether it is a manager or is being promoted
  */
-@PublicApi
 public record NodeHealth(
     NodeId id,
     String name,

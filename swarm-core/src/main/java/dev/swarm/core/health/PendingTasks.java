@@ -1,6 +1,5 @@
 package dev.swarm.core.health;
 
-import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.store.Snapshot;
@@ -16,7 +15,6 @@ import java.util.TreeMap;
  * @param reason the scheduler's explanation; empty until it has tried to place them
  * @param since when the oldest task was created
  */
-@PublicApi
 public record PendingTasks(String service, String reason, long count, Instant since) {
 
   /** Returns all pending tasks, grouped and sorted by service and reason. */

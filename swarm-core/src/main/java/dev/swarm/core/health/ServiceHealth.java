@@ -1,6 +1,5 @@
 package dev.swarm.core.health;
 
-import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.store.Snapshot;
@@ -27,7 +26,6 @@ import java.util.Optional;
  * @param failedRun a scheduled job's latest failure since its last successful run
  * @param missedRun the latest time at which a scheduled job could not run, since its last success
  */
-@PublicApi
 public record ServiceHealth(
     String name,
     int desired,

@@ -1,6 +1,5 @@
 package dev.swarm.core.model;
 
-import dev.swarm.core.PublicApi;
 import java.util.List;
 
 /**
@@ -9,7 +8,6 @@ import java.util.List;
  * @param network the network's ID
  * @param addresses in CIDR notation, such as {@code 10.0.1.5/24}; empty on a node-local network
  */
-@PublicApi
 public record Attachment(String network, List<String> addresses) {
   public Attachment {
     addresses = List.copyOf(addresses);

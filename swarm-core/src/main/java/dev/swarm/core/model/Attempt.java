@@ -1,6 +1,5 @@
 package dev.swarm.core.model;
 
-import dev.swarm.core.PublicApi;
 import java.time.Duration;
 
 /**
@@ -16,7 +15,6 @@ import java.time.Duration;
  * @param volumeLeftOn the node that last held the slot's node-local volume, if the task was
  *     assigned to another; otherwise {@link NodeId#NONE}
  */
-@PublicApi
 public record Attempt(
     boolean restart,
     int failures,

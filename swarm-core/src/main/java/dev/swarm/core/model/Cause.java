@@ -1,6 +1,5 @@
 package dev.swarm.core.model;
 
-import dev.swarm.core.PublicApi;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -12,7 +11,6 @@ import java.util.function.Function;
  * compactly with the task and is mostly for display. Failover, and the return of a drained task to
  * its local volume, depend on it.
  */
-@PublicApi
 public sealed interface Cause {
   /**
    * Describes the cause for users. The key fact comes first, because clients show 30 characters.

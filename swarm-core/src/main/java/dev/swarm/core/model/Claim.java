@@ -1,6 +1,5 @@
 package dev.swarm.core.model;
 
-import dev.swarm.core.PublicApi;
 
 /**
  * A generic resource, such as a GPU, that a task holds on its node: either one named resource or a
@@ -9,5 +8,4 @@ import dev.swarm.core.PublicApi;
  * @param name empty for discrete units
  * @param count the number of units; 1 for a named resource
  */
-@PublicApi
 public record Claim(String kind, String name, int count) {}

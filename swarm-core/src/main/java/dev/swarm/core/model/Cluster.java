@@ -1,6 +1,5 @@
 package dev.swarm.core.model;
 
-import dev.swarm.core.PublicApi;
 import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.spec.DataPathEncryption;
 import dev.swarm.core.spec.ImagePrunePolicy;
@@ -12,7 +11,6 @@ import java.util.Optional;
  *
  * @param object the SwarmKit message; its own ID and meta fields are ignored
  */
-@PublicApi
 public record Cluster(String id, Meta meta, docker.swarmkit.v1.Cluster object) {
   public String name() {
     return object.getSpec().getAnnotations().getName();
@@ -35,13 +33,11 @@ public record Cluster(String id, Meta meta, docker.swarmkit.v1.Cluster object) {
   }
 
   /** Returns the swarm's default for {@code --reschedule-after}, if the operator has set one. */
-  @PublicApi.Excluded
   public Optional<RescheduleDelay> rescheduleDelay() {
     return  RescheduleDelay.configured(object.getSpec().getAnnotations());
   }
 
   /** Returns when unused images are removed automatically. */
-  @PublicApi.Excluded
   public ImagePrunePolicy imagePrunePolicy() {
     return  ImagePrunePolicy.of(object.getSpec().getAnnotations());
   }
@@ -54,7 +50,6 @@ public record Cluster(String id, Meta meta, docker.swarmkit.v1.Cluster object) {
   }
 
   /** Whether all overlay networks are encrypted. */
-  @PublicApi.Excluded
   public boolean encryptsDataPath() {
     return dataPathEncryption().equals(Optional.of(DataPathEncryption.ON));
   }

@@ -1,7 +1,6 @@
 package dev.swarm.core.model;
 
 import com.google.protobuf.ByteString;
-import dev.swarm.core.PublicApi;
 import dev.swarm.v1.DataVersion;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.ConfigSpec;
@@ -13,7 +12,6 @@ import java.util.Map;
  *
  * @param object the SwarmKit message; its own ID and meta fields are ignored
  */
-@PublicApi
 public record Config(String id, Meta meta, docker.swarmkit.v1.Config object)
     implements Payload<Config> {
   /** Creates a config that has no ID yet. */

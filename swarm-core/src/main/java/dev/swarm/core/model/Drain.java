@@ -1,6 +1,5 @@
 package dev.swarm.core.model;
 
-import dev.swarm.core.PublicApi;
 import java.time.Duration;
 import java.time.Instant;
 
@@ -19,7 +18,6 @@ import java.time.Instant;
  *     feature level 12, without {@code keepVolumes}, only the volumes of services that wait
  *     indefinitely move
  */
-@PublicApi
 public record Drain(
     Instant startedAt,
     Instant deadline,
@@ -53,7 +51,6 @@ public record Drain(
   /**
    * Returns the drain that begins when a node update has the label {@code dev.swarm.leave-volumes}.
    */
-  @PublicApi.Excluded
   public static Drain withoutData(Instant now) {
     return new Drain(now, now.plus(DEFAULT_DEADLINE), true, true, false, false);
   }

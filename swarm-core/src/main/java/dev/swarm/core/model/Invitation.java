@@ -1,6 +1,5 @@
 package dev.swarm.core.model;
 
-import dev.swarm.core.PublicApi;
 import docker.swarmkit.v1.NodeSpec;
 import java.time.Instant;
 import java.util.Optional;
@@ -14,7 +13,6 @@ import java.util.Optional;
  * @param usesMax how many nodes may join with the token; 0 for unlimited
  * @param node the initial role, availability and labels of joining nodes
  */
-@PublicApi
 public record Invitation(
     String id,
     Meta meta,

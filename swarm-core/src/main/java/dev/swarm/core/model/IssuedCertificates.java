@@ -1,6 +1,5 @@
 package dev.swarm.core.model;
 
-import dev.swarm.core.PublicApi;
 import docker.swarmkit.v1.Certificate;
 import docker.swarmkit.v1.NodeRole;
 import java.io.ByteArrayInputStream;
@@ -21,7 +20,6 @@ import java.util.Optional;
  *     known
  * @param asManager the certificates with the manager role, oldest first
  */
-@PublicApi
 public record IssuedCertificates(Instant until, List<ManagerCertificate> asManager) {
   public static final IssuedCertificates NONE = new IssuedCertificates(Instant.EPOCH, List.of());
 

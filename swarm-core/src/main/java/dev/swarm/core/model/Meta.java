@@ -1,6 +1,5 @@
 package dev.swarm.core.model;
 
-import dev.swarm.core.PublicApi;
 import java.time.Instant;
 
 /**
@@ -9,7 +8,6 @@ import java.time.Instant;
  * @param version the Raft log sequence number of the last change, which an update must supply
  * @param createdAtMillis in epoch milliseconds, like the update time
  */
-@PublicApi
 public record Meta(long version, long createdAtMillis, long updatedAtMillis) {
   public static final Meta NONE = new Meta(0, 0, 0);
 

@@ -1,6 +1,5 @@
 package dev.swarm.core.model;
 
-import dev.swarm.core.PublicApi;
 
 /**
  * The replacement of a slot's task under its service's update policy, without a change to the spec.
@@ -11,7 +10,6 @@ import dev.swarm.core.PublicApi;
  * @param target the node for the replacement; {@link NodeId#NONE} for any node
  * @param started false while the move waits for the update parallelism to allow it
  */
-@PublicApi
 public record Move(Kind kind, TaskId task, NodeId from, NodeId target, boolean started) {
   /** The purpose of a move, which decides what happens if the replacement cannot run. */
   public enum Kind {

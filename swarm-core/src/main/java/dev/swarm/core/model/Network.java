@@ -1,6 +1,5 @@
 package dev.swarm.core.model;
 
-import dev.swarm.core.PublicApi;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
@@ -10,7 +9,6 @@ import java.util.OptionalInt;
  *
  * @param object the SwarmKit message; its own ID and meta fields are ignored
  */
-@PublicApi
 public record Network(String id, Meta meta, docker.swarmkit.v1.Network object) {
   public static final String PREDEFINED_LABEL = "com.docker.swarm.predefined";
 
@@ -56,7 +54,6 @@ public record Network(String id, Meta meta, docker.swarmkit.v1.Network object) {
    * Returns a copy that follows the swarm's setting. The option goes into the driver's state, from
    * which Docker Engine nodes create their networks, and never into the spec.
    */
-  @PublicApi.Excluded
   public Network withSwarmEncryption(boolean on) {
     if (isEncrypted()) {
       return this;

@@ -1,6 +1,5 @@
 package dev.swarm.core.model;
 
-import dev.swarm.core.PublicApi;
 import dev.swarm.core.constraint.Subject;
 import dev.swarm.core.spec.TaskPolicy;
 import docker.swarmkit.v1.Certificate;
@@ -25,7 +24,6 @@ import java.util.Optional;
  * @param issued the node's certificate history; only the store updates it
  * @param drain how the node is or was last drained; empty for an active node
  */
-@PublicApi
 public record Node(
     NodeId id,
     Meta meta,
@@ -140,7 +138,6 @@ public record Node(
   }
 
   /** Whether the node runs the Swarm daemon, and not only Docker Engine. */
-  @PublicApi.Excluded
   public boolean runsDaemon() {
     return description().getEngine().getPluginsList().stream()
         .anyMatch(plugin -> plugin.getType().equals(RUNTIME_PLUGIN));
@@ -150,13 +147,11 @@ public record Node(
    * Whether the node's daemon supports the minimum feature level. An older daemon gets only the
    * work that a Docker Engine node can do.
    */
-  @PublicApi.Excluded
   public boolean runsSupportedDaemon() {
     return description().getFeatureLevel() >= FeatureLevel.MINIMUM;
   }
 
   /** A drain of a node that is already Down is the operator's word that the node is off. */
-  @PublicApi.Excluded
   public boolean isDrainedWhileDown() {
     return isDown()
         && isDrained()
@@ -164,7 +159,6 @@ public record Node(
   }
 
   /** Whether the operator has drained the node with {@code --leave-volumes}. */
-  @PublicApi.Excluded
   public boolean isDrainedWithoutData() {
     return isDrained()
         && drain().filter(drain -> drain.paced() && !drain.keepVolumes()).isPresent();
@@ -209,10 +203,7 @@ public record Node(
   /**
    * Whether the node supports a task's runtime. A node whose container engine is unresponsive still
    * counts as supporting containers, so that it keeps its tasks.
-   *
-   * @hidden
    */
-  @PublicApi.Excluded
   public boolean supportsRuntime(String runtime) {
     return offers(runtime) || (runtime.equals(TaskPolicy.CONTAINER) && lacksItsEngine());
   }
@@ -273,7 +264,6 @@ public record Node(
   }
 
   /** Returns the address for overlay traffic: the reported one, or else the connection's source. */
-  @PublicApi.Excluded
   public String dataPathAddress() {
     String reported = description.getDataPathAddr();
     return reported.isEmpty() ? address() : reported;

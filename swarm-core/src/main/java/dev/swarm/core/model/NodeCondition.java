@@ -1,6 +1,5 @@
 package dev.swarm.core.model;
 
-import dev.swarm.core.PublicApi;
 import docker.swarmkit.v1.EngineDescription;
 import docker.swarmkit.v1.PluginDescription;
 import java.util.Arrays;
@@ -17,7 +16,6 @@ import java.util.Optional;
  *
  * @param detail the affected object or the cause; cut to one line of at most 300 characters
  */
-@PublicApi
 public record NodeCondition(Kind kind, String detail) {
   /** The most conditions that a node reports, and that are read from a description. */
   public static final int COUNT_MAX = 32;

@@ -1,14 +1,12 @@
 package dev.swarm.core.model;
 
 import com.google.protobuf.ByteString;
-import dev.swarm.core.PublicApi;
 import dev.swarm.v1.DataVersion;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.Driver;
 import java.util.Map;
 
 /** The common interface of secrets and configs, which follow the same rules. */
-@PublicApi
 public sealed interface Payload<T extends Payload<T>> permits Secret, Config {
   String id();
 

@@ -1,7 +1,6 @@
 package dev.swarm.core.model;
 
 import com.google.protobuf.ByteString;
-import dev.swarm.core.PublicApi;
 import dev.swarm.v1.DataVersion;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.Driver;
@@ -14,7 +13,6 @@ import java.util.Map;
  *
  * @param object the SwarmKit message; its own ID and meta fields are ignored
  */
-@PublicApi
 public record Secret(String id, Meta meta, docker.swarmkit.v1.Secret object)
     implements Payload<Secret> {
   /** Creates a secret that has no ID yet. */

@@ -1,6 +1,5 @@
 package dev.swarm.core.model;
 
-import dev.swarm.core.PublicApi;
 import dev.swarm.core.spec.ServiceMode;
 import dev.swarm.core.spec.SystemService;
 import docker.swarmkit.v1.Endpoint;
@@ -29,7 +28,6 @@ import java.util.OptionalLong;
  * @param stable during a canary update, the service as its other replicas run it; derived from the
  *     previous spec and the update status
  */
-@PublicApi
 public record Service(
     ServiceId id,
     Meta meta,
@@ -169,7 +167,6 @@ public record Service(
   }
 
   /** Returns a copy with the same spec, whose tasks count their restarts from zero. */
-  @PublicApi.Excluded
   public Service withSpecVersion(long version) {
     return withSpec(spec, endpoint, version, previous);
   }

@@ -1,9 +1,7 @@
 package dev.swarm.core.model;
 
-import dev.swarm.core.PublicApi;
 
 /** Identifies a service. IDs sort by their text, which keeps decisions deterministic. */
-@PublicApi
 public record ServiceId(String value) implements Comparable<ServiceId> {
   /** Stands for an absent or not yet known service. */
   public static final ServiceId NONE = new ServiceId("");

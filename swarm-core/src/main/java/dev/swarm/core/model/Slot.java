@@ -1,12 +1,10 @@
 package dev.swarm.core.model;
 
-import dev.swarm.core.PublicApi;
 
 /**
  * A task's position in its service: a replica number, or a node for a global service. Replica slots
  * sort first, by number.
  */
-@PublicApi
 public sealed interface Slot extends Comparable<Slot> {
   /**
    * The numbered slot of one replica of a service.

@@ -1,6 +1,5 @@
 package dev.swarm.core.model;
 
-import dev.swarm.core.PublicApi;
 import dev.swarm.core.spec.QuotedValues;
 import java.time.Instant;
 import java.util.List;
@@ -15,7 +14,6 @@ import java.util.List;
  * @param claims generic resources, assigned together with the node; empty for most tasks
  * @param attempt the restart history
  */
-@PublicApi
 public record Task(
     TaskId id,
     Meta meta,
@@ -80,7 +78,6 @@ public record Task(
    * Returns the task's error for a report. Once the task is on its node, the error can quote
    * values.
    */
-  @PublicApi.Excluded
   public String maskedError() {
     return state().isBefore(TaskState.PREPARING)
         ? status.err()

@@ -1,9 +1,7 @@
 package dev.swarm.core.model;
 
-import dev.swarm.core.PublicApi;
 
 /** Identifies a task. IDs sort by their text, which keeps decisions deterministic. */
-@PublicApi
 public record TaskId(String value) implements Comparable<TaskId> {
   /** Stands for an absent or not yet known task. */
   public static final TaskId NONE = new TaskId("");

@@ -1,6 +1,5 @@
 package dev.swarm.core.model;
 
-import dev.swarm.core.PublicApi;
 import java.util.List;
 
 /**
@@ -8,7 +7,6 @@ import java.util.List;
  * #ASSIGNED}, and the agent from there on. Managers can also end a task, for example as {@link
  * #ORPHANED}.
  */
-@PublicApi
 public enum TaskState {
   NEW(0),
   PENDING(64),

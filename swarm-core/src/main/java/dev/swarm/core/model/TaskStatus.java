@@ -1,6 +1,5 @@
 package dev.swarm.core.model;
 
-import dev.swarm.core.PublicApi;
 import docker.swarmkit.v1.PortStatus;
 import java.time.Instant;
 
@@ -11,7 +10,6 @@ import java.time.Instant;
  * @param err the error; empty if there is none
  * @param run the container's runtime details
  */
-@PublicApi
 public record TaskStatus(TaskState state, Instant at, String message, String err, Run run) {
   /** The error of a task that waits for a free IP address; adding nodes would not help. */
   public static final String NO_ADDRESS =

@@ -1,6 +1,5 @@
 package dev.swarm.core.model;
 
-import dev.swarm.core.PublicApi;
 import dev.swarm.core.spec.ContainerOption;
 import dev.swarm.core.spec.ExecLabels;
 import dev.swarm.core.spec.KeptMounts;
@@ -27,7 +26,6 @@ import java.util.Set;
  * @param jobIteration the job run that the tasks belong to; absent if the service is not a job
  * @param runtimeSpec the settings that {@link #runsLike} compares
  */
-@PublicApi
 public record TaskTemplate(
     ServiceId serviceId,
     long specVersion,
@@ -94,7 +92,6 @@ public record TaskTemplate(
   /**
    * Returns the slot number that engines and clients see. They count a job's completions from 0.
    */
-  @PublicApi.Excluded
   public int slotNumber(Slot slot) {
     return slot instanceof Slot.Replica(int number)
         ? number - (jobIteration.isPresent() ? 1 : 0)

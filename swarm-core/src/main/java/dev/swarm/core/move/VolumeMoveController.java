@@ -91,7 +91,7 @@ public final class VolumeMoveController implements Controller<SourceKey> {
       if (move.isTransferring()) {
         Stream.of(move.source(), move.destination())
             .filter(id -> !id.isNone())
-            .flatMap(id -> MoveObstacles.ofNode(snapshot, id).stream())
+            .flatMap(id -> MoveObstacles.ofRunningTransfer(snapshot, id).stream())
             .findFirst()
             .ifPresent(why -> make(VolumeOperations.end(move, Phase.FAILED, why), plan));
       } else if (move.phase() == Phase.STARTING) {

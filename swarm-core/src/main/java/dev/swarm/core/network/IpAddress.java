@@ -1,13 +1,11 @@
 package dev.swarm.core.network;
 
-import dev.swarm.core.PublicApi;
 import dev.swarm.core.net.IpLiteral;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /** An IPv4 or IPv6 address. {@code toString} returns the form that iproute2 and nftables print. */
-@PublicApi
 public sealed interface IpAddress permits Ipv4, Ipv6 {
   /** Numeric order, with IPv4 addresses first. */
   static int compare(IpAddress first, IpAddress second) {

@@ -1,6 +1,5 @@
 package dev.swarm.core.network;
 
-import dev.swarm.core.PublicApi;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
@@ -9,7 +8,6 @@ import java.util.Optional;
  *
  * @param bits the four bytes, big-endian
  */
-@PublicApi
 public record Ipv4(int bits) implements IpAddress, Comparable<Ipv4> {
   private static final int BYTES = 4;
 

@@ -1,6 +1,5 @@
 package dev.swarm.core.network;
 
-import dev.swarm.core.PublicApi;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -9,7 +8,6 @@ import java.util.regex.Pattern;
  *
  * @param length the prefix length in bits
  */
-@PublicApi
 public record Ipv4Prefix(Ipv4 address, int length) implements Comparable<Ipv4Prefix> {
   private static final Pattern LENGTH = Pattern.compile("\\d|[12]\\d|3[0-2]");
 

@@ -1,6 +1,5 @@
 package dev.swarm.core.network;
 
-import dev.swarm.core.PublicApi;
 import java.nio.ByteBuffer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -11,7 +10,6 @@ import java.util.stream.IntStream;
  * @param high the first eight bytes
  * @param low the last eight bytes
  */
-@PublicApi
 public record Ipv6(long high, long low) implements IpAddress, Comparable<Ipv6> {
   static final int BYTES = 16;
   private static final int GROUPS = 8;

@@ -1,6 +1,5 @@
 package dev.swarm.core.network;
 
-import dev.swarm.core.PublicApi;
 import java.util.HexFormat;
 import java.util.Optional;
 
@@ -9,7 +8,6 @@ import java.util.Optional;
  *
  * @param bits the six bytes, big-endian
  */
-@PublicApi
 public record MacAddress(long bits) implements Comparable<MacAddress> {
   private static final int BYTES = 6;
 

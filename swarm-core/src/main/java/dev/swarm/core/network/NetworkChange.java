@@ -1,6 +1,5 @@
 package dev.swarm.core.network;
 
-import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.TaskId;
@@ -15,7 +14,6 @@ import java.util.TreeMap;
  * The endpoints, services and nodes that changed on one overlay network, and its new configuration,
  * if any. Each map entry holds the new value, or is empty for a removal.
  */
-@PublicApi
 public record NetworkChange(
     Optional<NetworkShape> shape,
     SortedMap<TaskId, Optional<NetworkEndpoint>> endpoints,

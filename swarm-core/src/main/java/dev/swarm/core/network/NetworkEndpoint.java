@@ -1,6 +1,5 @@
 package dev.swarm.core.network;
 
-import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.TaskId;
@@ -17,7 +16,6 @@ import java.util.Optional;
  * @param draining the task is shutting down: it keeps its connections but gets no new ones
  * @param healthy the task is running and passes its health check, if it has one
  */
-@PublicApi
 public record NetworkEndpoint(
     TaskId task,
     Ipv4 address,

@@ -1,6 +1,5 @@
 package dev.swarm.core.network;
 
-import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.NodeId;
 import java.util.Optional;
 
@@ -12,7 +11,6 @@ import java.util.Optional;
  * @param address the node's own address on the network, used for load balancing and DNS
  * @param stock whether it is a Docker Engine node, which learns endpoints by gossip
  */
-@PublicApi
 public record NetworkNode(
     NodeId id, IpAddress tunnelEndpoint, Optional<Ipv4> address, boolean stock) {
   static final Ipv4 NOWHERE = new Ipv4(0);

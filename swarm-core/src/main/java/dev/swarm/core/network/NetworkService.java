@@ -1,6 +1,5 @@
 package dev.swarm.core.network;
 
-import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.ServiceId;
 import java.util.List;
 import java.util.Optional;
@@ -11,7 +10,6 @@ import java.util.Optional;
  * @param virtualIp the VIP; absent with DNS round-robin
  * @param ports the routing mesh ports; only used on the ingress network
  */
-@PublicApi
 public record NetworkService(
     ServiceId id, String name, Optional<Ipv4> virtualIp, List<PublishedPort> ports) {
   public NetworkService {

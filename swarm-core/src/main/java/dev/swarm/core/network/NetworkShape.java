@@ -1,6 +1,5 @@
 package dev.swarm.core.network;
 
-import dev.swarm.core.PublicApi;
 import java.util.List;
 import java.util.OptionalInt;
 
@@ -15,7 +14,6 @@ import java.util.OptionalInt;
  * @param internal whether it has no external connectivity
  * @param encrypted whether traffic between nodes is encrypted with IPsec
  */
-@PublicApi
 public record NetworkShape(
     String id,
     String name,

@@ -1,6 +1,5 @@
 package dev.swarm.core.network;
 
-import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.TaskId;
@@ -12,7 +11,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** The configuration, endpoints, services and nodes of one overlay network. */
-@PublicApi
 public record NetworkState(
     NetworkShape shape,
     Table<TaskId, NetworkEndpoint> endpoints,

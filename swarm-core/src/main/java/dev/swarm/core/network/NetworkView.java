@@ -1,6 +1,5 @@
 package dev.swarm.core.network;
 
-import dev.swarm.core.PublicApi;
 import java.util.Collections;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -12,7 +11,6 @@ import java.util.TreeMap;
  * @param index the last Raft log index that is included
  * @param networks the states by network ID
  */
-@PublicApi
 public record NetworkView(long index, SortedMap<String, NetworkState> networks) {
   public static final NetworkView EMPTY = new NetworkView(0, new TreeMap<>());
 

@@ -1,6 +1,5 @@
 package dev.swarm.core.network;
 
-import dev.swarm.core.PublicApi;
 import java.util.Optional;
 
 /**
@@ -11,7 +10,6 @@ import java.util.Optional;
  * @param hostAddress the only destination address on which the port is open; empty for all of a
  *     node's addresses. A node that does not have this address does not open the port.
  */
-@PublicApi
 public record PublishedPort(
     Transport transport, int published, int target, Optional<Ipv4> hostAddress) {
   /** Creates a routing mesh port that is open on all of a node's IP addresses. */

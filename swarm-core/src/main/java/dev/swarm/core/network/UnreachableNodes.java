@@ -1,6 +1,5 @@
 package dev.swarm.core.network;
 
-import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.TaskId;
@@ -19,7 +18,6 @@ import java.util.TreeMap;
  * their tasks from DNS and load balancing. Used while no manager is available to report failed
  * nodes. Not thread-safe.
  */
-@PublicApi
 public final class UnreachableNodes {
   /** A node is unreachable after this many consecutive unanswered probes. */
   public static final int MISSES = 3;

@@ -1,6 +1,5 @@
 package dev.swarm.core.network;
 
-import dev.swarm.core.PublicApi;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -11,7 +10,6 @@ import java.util.TreeMap;
  * @param index the last Raft log index that the update includes
  * @param networks the updates by network ID
  */
-@PublicApi
 public record ViewChange(long index, SortedMap<String, News> networks) {
 
   /**

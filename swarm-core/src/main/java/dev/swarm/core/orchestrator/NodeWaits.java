@@ -1,6 +1,5 @@
 package dev.swarm.core.orchestrator;
 
-import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
@@ -16,7 +15,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /** Lists the replicas on Down nodes that are not yet rescheduled, with the reason and deadline. */
-@PublicApi
 public final class NodeWaits {
   private static final Comparator<Wait> ORDER =
       Comparator.comparing(Wait::serviceName)

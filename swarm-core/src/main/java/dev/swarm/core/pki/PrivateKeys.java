@@ -1,6 +1,5 @@
 package dev.swarm.core.pki;
 
-import dev.swarm.core.PublicApi;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
@@ -35,7 +34,6 @@ import org.bouncycastle.util.io.pem.PemGenerationException;
 /**
  * Generates private keys and converts them to and from PEM, optionally encrypted with a passphrase.
  */
-@PublicApi
 public final class PrivateKeys {
   /** The largest key file accepted, in bytes: an 8192-bit RSA key needs less than half of it. */
   public static final int BYTES_MAX = 16 * 1024;

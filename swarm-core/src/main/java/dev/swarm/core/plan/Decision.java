@@ -1,6 +1,5 @@
 package dev.swarm.core.plan;
 
-import dev.swarm.core.PublicApi;
 import dev.swarm.core.port.IdSource;
 import dev.swarm.core.store.Snapshot;
 import java.time.Instant;
@@ -11,7 +10,6 @@ import java.time.Instant;
  * more than once.
  */
 @FunctionalInterface
-@PublicApi
 public interface Decision<R> {
   Verdict<R> decide(Snapshot draft, Context context);
 

@@ -1,13 +1,11 @@
 package dev.swarm.core.plan;
 
-import dev.swarm.core.PublicApi;
 
 /**
  * The error with which a request is rejected. A rejected request changes nothing.
  *
  * @param message one line that states the problem and, unless it is obvious, the remedy
  */
-@PublicApi
 public record Rejection(Kind kind, String message) {
   /** The machine-readable error category, similar to a gRPC status code. */
   public enum Kind {

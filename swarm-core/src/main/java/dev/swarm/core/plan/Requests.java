@@ -1,6 +1,5 @@
 package dev.swarm.core.plan;
 
-import dev.swarm.core.PublicApi;
 import dev.swarm.core.store.Snapshot;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -9,7 +8,6 @@ import java.util.concurrent.CompletionStage;
  * Reads the cluster state and submits write requests to the leader's control loop. Code outside
  * that loop has no other way to change the state. Thread-safe.
  */
-@PublicApi
 public interface Requests {
   /** The newest committed state that this manager knows. Never blocks. */
   Snapshot snapshot();

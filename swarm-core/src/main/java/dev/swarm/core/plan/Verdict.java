@@ -1,13 +1,11 @@
 package dev.swarm.core.plan;
 
-import dev.swarm.core.PublicApi;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import java.util.List;
 import java.util.function.Function;
 
 /** Outcome of deciding a request: rejected, or accepted with the changes to commit. */
-@PublicApi
 public sealed interface Verdict<R> {
   /** A rejected request, which changes nothing. */
   record Rejected<R>(Rejection rejection) implements Verdict<R> {}

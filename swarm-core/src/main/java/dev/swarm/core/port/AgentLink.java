@@ -39,6 +39,7 @@ import java.util.concurrent.CompletionStage;
  * stages.
  */
 @PublicApi
+@PublicApi.Only({})
 public interface AgentLink extends AutoCloseable {
   /** SwarmKit's error text with which a manager ends the session of an unknown node. */
   String UNKNOWN_NODE = "node not registered";

@@ -1,6 +1,5 @@
 package dev.swarm.core.port;
 
-import dev.swarm.core.PublicApi;
 import java.io.IOException;
 import java.util.Map;
 
@@ -8,7 +7,6 @@ import java.util.Map;
  * A small durable key-value store. A {@link #put} or {@link #remove} is on disk when it returns.
  * Names have at most 128 characters: letters, digits, {@code .}, {@code _} and {@code -}.
  */
-@PublicApi
 public interface Disk {
   void put(String name, byte[] value) throws IOException;
 

@@ -1,6 +1,5 @@
 package dev.swarm.core.port;
 
-import dev.swarm.core.PublicApi;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -11,7 +10,6 @@ import java.util.concurrent.CompletionStage;
  * The Raft log: an ordered log of opaque entries on which the managers agree. An acknowledged entry
  * is on disk on a majority of managers and is never lost.
  */
-@PublicApi
 public interface ReplicatedLog extends AutoCloseable {
   /** The maximum entry size, in bytes. */
   int ENTRY_BYTES_MAX = 2 << 20;

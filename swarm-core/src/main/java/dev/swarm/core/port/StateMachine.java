@@ -1,6 +1,5 @@
 package dev.swarm.core.port;
 
-import dev.swarm.core.PublicApi;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -10,7 +9,6 @@ import java.util.Optional;
  * State machine that a {@link ReplicatedLog} feeds with committed entries. All calls come from one
  * thread of the log, in log order.
  */
-@PublicApi
 public interface StateMachine {
   /** Applies one committed entry. Must be deterministic and must not block on the network. */
   void committed(byte[] entry);

@@ -1,9 +1,7 @@
 package dev.swarm.core.port;
 
-import dev.swarm.core.PublicApi;
 
 /** The receiving end of a stream of messages. Calls come one at a time, in order. */
-@PublicApi
 public interface StreamReceiver<T> {
   void next(T message);
 

@@ -1,13 +1,11 @@
 package dev.swarm.core.spec;
 
-import dev.swarm.core.PublicApi;
 import java.time.Duration;
 
 /**
  * Default values of spec fields, used by the managers and in the client's help. They match SwarmKit
  * ({@code api/defaults/service.go}) and Docker.
  */
-@PublicApi
 public final class Defaults {
   /** The replica count of a service whose spec has no mode. */
   public static final int REPLICAS = 1;

@@ -1,6 +1,5 @@
 package dev.swarm.core.spec;
 
-import dev.swarm.core.PublicApi;
 import docker.swarmkit.v1.PortConfig;
 
 /**
@@ -8,7 +7,6 @@ import docker.swarmkit.v1.PortConfig;
  *
  * @param address the node's IP address to bind; empty for all addresses
  */
-@PublicApi
 public record NodePort(int port, PortConfig.Protocol protocol, String address) {
   /** Creates a port that is bound on all of the node's IP addresses. */
   public NodePort(int port, PortConfig.Protocol protocol) {

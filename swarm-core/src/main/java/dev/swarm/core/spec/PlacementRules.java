@@ -1,6 +1,5 @@
 package dev.swarm.core.spec;
 
-import dev.swarm.core.PublicApi;
 import dev.swarm.core.text.Glob;
 import docker.swarmkit.v1.Annotations;
 import java.util.List;
@@ -17,7 +16,6 @@ import java.util.stream.Stream;
  * @param conflicts name patterns, with {@code *} and {@code ?}, of the services to stay away from
  * @param with the names of the services that must have a task on the same node
  */
-@PublicApi
 public record PlacementRules(String stack, List<String> conflicts, List<String> with) {
   /** The service label with the comma-separated patterns of {@code --conflicts}. */
   public static final String CONFLICTS_LABEL = "dev.swarm.conflicts";

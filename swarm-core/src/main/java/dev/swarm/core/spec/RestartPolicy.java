@@ -1,6 +1,5 @@
 package dev.swarm.core.spec;
 
-import dev.swarm.core.PublicApi;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -11,7 +10,6 @@ import java.util.List;
  * @param maxAttempts replacements allowed within {@code window}; 0 means unlimited
  * @param window how far back attempts count; zero means forever
  */
-@PublicApi
 public record RestartPolicy(Condition condition, Duration delay, int maxAttempts, Duration window) {
   /** The condition under which an ended task is replaced. */
   public enum Condition {

@@ -1,10 +1,8 @@
 package dev.swarm.core.spec;
 
-import dev.swarm.core.PublicApi;
 import docker.swarmkit.v1.ServiceSpec;
 
 /** The parsed mode of a service: replicated or global, and long-running or a job. */
-@PublicApi
 public sealed interface ServiceMode {
   /** A fixed number of long-running tasks, on any suitable nodes. */
   record Replicated(int replicas) implements ServiceMode {}

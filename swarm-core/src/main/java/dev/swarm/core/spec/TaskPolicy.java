@@ -1,6 +1,5 @@
 package dev.swarm.core.spec;
 
-import dev.swarm.core.PublicApi;
 import dev.swarm.core.constraint.Constraint;
 import dev.swarm.core.docker.PushedReference;
 import dev.swarm.core.template.TaskContext;
@@ -36,7 +35,6 @@ import java.util.TreeMap;
  * @param runtime {@code container} or the kind of a generic runtime
  * @param usesHostAddresses whether a port is published on one host address
  */
-@PublicApi
 public record TaskPolicy(
     long nanoCpus,
     long memoryBytes,
@@ -124,7 +122,6 @@ public record TaskPolicy(
   }
 
   /** Returns a policy for tasks that also need a node that offers {@code more}. */
-  @PublicApi.Excluded
   public TaskPolicy needingPlugins(List<PluginDescription> more) {
     if (more.isEmpty()) {
       return this;

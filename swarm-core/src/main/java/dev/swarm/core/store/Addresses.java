@@ -1,6 +1,5 @@
 package dev.swarm.core.store;
 
-import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.NodeId;
 import java.util.Optional;
@@ -15,7 +14,6 @@ import java.util.Optional;
  * @param present all tasks per node, including those that are shutting down
  * @param removed the network, if it was removed while addresses are still in use
  */
-@PublicApi
 public record Addresses(
     Table<String, Integer> taken,
     String last,

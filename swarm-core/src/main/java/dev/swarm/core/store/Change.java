@@ -1,6 +1,5 @@
 package dev.swarm.core.store;
 
-import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.Attachment;
 import dev.swarm.core.model.Attempt;
 import dev.swarm.core.model.Cause;
@@ -30,7 +29,6 @@ import java.util.Optional;
  * One mutation of the cluster state, as stored in the Raft log. A change that no longer applies,
  * for example because its task is gone, is a no-op on every manager.
  */
-@PublicApi
 public sealed interface Change {
   /** Creates an object, or replaces the object with the same ID. The store sets its version. */
   record Put<T>(StoredKind<T> kind, T object) implements Change {}
@@ -40,7 +38,6 @@ public sealed interface Change {
   /** Another way to write a {@link Put} or a {@link Remove}. A new kind of object needs none. */
   sealed interface Shorthand extends Change {
     /** Returns the change that this one stands for, and that decoding it gives. */
-    @PublicApi.Excluded
     default Change expand() {
       return switch (this) {
         case PutNetwork put -> new Put<>(StoredKinds.NETWORKS, put.network());

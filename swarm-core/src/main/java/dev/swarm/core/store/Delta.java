@@ -1,6 +1,5 @@
 package dev.swarm.core.store;
 
-import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.Config;
 import dev.swarm.core.model.Network;
@@ -21,7 +20,6 @@ import java.util.stream.Stream;
  * @param massReceded whether {@link Snapshot#massDownAt} is earlier than before
  * @param moves the services in which the move of a slot was set or cleared
  */
-@PublicApi
 public record Delta(
     List<Changed<Cluster>> clusters,
     List<Changed<Node>> nodes,
@@ -73,7 +71,6 @@ public record Delta(
   }
 
   /** Returns the changes to the objects of one kind. */
-  @PublicApi.Excluded
   public <T> List<Changed<T>> of(StoredKind<T> kind) {
     if (objects.isEmpty()) {
       return List.of();

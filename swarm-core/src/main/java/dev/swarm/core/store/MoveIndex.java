@@ -1,6 +1,5 @@
 package dev.swarm.core.store;
 
-import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.Move;
 import dev.swarm.core.model.Slot;
 import java.util.Optional;
@@ -12,7 +11,6 @@ import java.util.Optional;
  * @param active the started moves and the queued moves of drains
  * @param backlog the other queued moves
  */
-@PublicApi
 public record MoveIndex(Table<Slot, Move> active, Table<Slot, Move> backlog) {
   static final MoveIndex NONE = new MoveIndex(Table.empty(), Table.empty());
 

@@ -1,6 +1,5 @@
 package dev.swarm.core.store;
 
-import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.Claim;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.spec.NodePort;
@@ -15,7 +14,6 @@ import dev.swarm.core.spec.NodePort;
  * @param ports how many tasks that may be running hold each port
  * @param generic the amount held of each generic resource; each key has a count of 1
  */
-@PublicApi
 public record NodeLoad(
     long nanoCpus,
     long memoryBytes,

@@ -1,6 +1,5 @@
 package dev.swarm.core.store;
 
-import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
@@ -18,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  *     node was removed and tasks remain
  * @param failures newest last, at most {@link #FAILURES_MAX}
  */
-@PublicApi
 public record NodeTasks(
     @Nullable Node node, Table<TaskId, TaskId> tasks, NodeLoad load, List<Failure> failures) {
   private static final int FAILURES_MAX = 16;

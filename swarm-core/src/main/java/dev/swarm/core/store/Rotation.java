@@ -1,6 +1,5 @@
 package dev.swarm.core.store;
 
-import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.spec.NodePort;
@@ -18,7 +17,6 @@ import java.util.Set;
  * @param vxlanId the last allocated VXLAN ID; initially 0
  * @param port the last allocated routing mesh port; initially 0
  */
-@PublicApi
 public record Rotation(String subnet, int vxlanId, int port) {
   public static final Rotation START = new Rotation("", 0, 0);
 

@@ -1,6 +1,5 @@
 package dev.swarm.core.store;
 
-import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.TaskId;
@@ -19,7 +18,6 @@ import dev.swarm.core.model.TaskId;
  * @param update the progress of the current rolling update
  * @param moves the slots whose task is being moved or restarted
  */
-@PublicApi
 public record ServiceTasks(
     Table<Slot, SlotTasks> slots,
     Table<Slot, Slot> runnable,

@@ -1,6 +1,5 @@
 package dev.swarm.core.store;
 
-import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.Slot;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -12,7 +11,6 @@ import java.util.List;
  * @param last the highest number in use; 0 for none
  * @param gaps the free numbers below {@code last}
  */
-@PublicApi
 public record SlotNumbers(int last, Table<Slot, Slot> gaps) {
   static final SlotNumbers NONE = new SlotNumbers(0, Table.empty());
 

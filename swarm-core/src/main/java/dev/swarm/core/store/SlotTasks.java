@@ -1,6 +1,5 @@
 package dev.swarm.core.store;
 
-import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.Move;
 import dev.swarm.core.model.TaskId;
 import java.time.Instant;
@@ -17,7 +16,6 @@ import java.util.Optional;
  *     most {@link #RESTARTS_MAX}
  * @param move the queued or ongoing replacement of the slot's task
  */
-@PublicApi
 public record SlotTasks(
     List<TaskId> tasks, List<Instant> restarts, long restartVersion, Optional<Move> move) {
   /** The most restart times kept per slot. A higher restart limit is never reached. */

@@ -52,6 +52,7 @@ import java.util.stream.Stream;
  * @param volumeIndex the recorded volumes by name and by node, and their writers
  */
 @PublicApi
+@PublicApi.Only({})
 public record Snapshot(
     long index,
     Instant at,
@@ -240,7 +241,6 @@ public record Snapshot(
   }
 
   /** Returns the objects of one kind, by ID. */
-  @PublicApi.Excluded
   public <T> Table<String, T> table(StoredKind<T> kind) {
     return kind.typed(objects.get(kind));
   }
@@ -276,7 +276,6 @@ public record Snapshot(
   }
 
   /** Whether all managers support the feature, so that it may be used. */
-  @PublicApi.Excluded
   public boolean has(ClusterFeature feature) {
     return feature.isIn(featureLevel());
   }

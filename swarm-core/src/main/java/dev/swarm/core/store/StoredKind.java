@@ -1,6 +1,5 @@
 package dev.swarm.core.store;
 
-import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.Meta;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -10,7 +9,6 @@ import org.jspecify.annotations.Nullable;
  * A kind of object that the managers store by ID, such as secrets. It identifies the kind's table
  * in a {@link Snapshot}.
  */
-@PublicApi
 public final class StoredKind<T> {
   final Class<T> type;
   private final int featureLevel;
@@ -35,12 +33,10 @@ public final class StoredKind<T> {
   }
 
   /** Returns the lowest feature level at which a leader may change objects of this kind. */
-  @PublicApi.Excluded
   public int featureLevel() {
     return featureLevel;
   }
 
-  @PublicApi.Excluded
   public KindCodec<T, ?> codec() {
     return codec;
   }

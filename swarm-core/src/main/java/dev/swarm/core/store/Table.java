@@ -1,6 +1,5 @@
 package dev.swarm.core.store;
 
-import dev.swarm.core.PublicApi;
 import dev.swarm.core.store.internal.TableIndex;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -17,7 +16,6 @@ import org.jspecify.annotations.Nullable;
  * An immutable, persistent hash map (HAMT) whose versions share unchanged parts. No other class
  * depends on the underlying library. Iteration is in hash order, so sort before making decisions.
  */
-@PublicApi
 public final class Table<K, V> {
   private static final Table<?, ?> EMPTY = new Table<>(ExtensionsKt.persistentHashMapOf());
 
@@ -88,19 +86,16 @@ public final class Table<K, V> {
    * Returns the values in one group of an index, in unspecified order. The first use of an index
    * reads the whole table. Later versions of the table then update the index with each edit.
    */
-  @PublicApi.Excluded
   public <G> Stream<V> in(TableIndex<? super V, G> index, G group) {
     return built(index).getOrDefault(group, empty()).keys().stream().map(map::get);
   }
 
   /** Returns the number of values in one group of an index. */
-  @PublicApi.Excluded
   public <G> int count(TableIndex<? super V, G> index, G group) {
     return built(index).getOrDefault(group, empty()).size();
   }
 
   /** Returns the groups of an index that have values, in unspecified order. */
-  @PublicApi.Excluded
   public <G> Collection<G> groups(TableIndex<? super V, G> index) {
     return built(index).keys();
   }

@@ -1,6 +1,5 @@
 package dev.swarm.core.store;
 
-import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.Payload;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +10,6 @@ import org.jspecify.annotations.Nullable;
  * @param bearers the number of objects with each name; request validation enforces uniqueness, the
  *     store does not
  */
-@PublicApi
 public record TakenNames(Table<String, Integer> bearers) {
   static final TakenNames NONE = new TakenNames(Table.empty());
 

@@ -1,6 +1,5 @@
 package dev.swarm.core.store;
 
-import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.store.SlotProgress.Stage;
@@ -21,7 +20,6 @@ import org.pcollections.TreePSet;
  * of the number of slots; {@link #next} also scans failed slots that are still in the update delay.
  * Only the orchestrator uses the queries.
  */
-@PublicApi
 public final class UpdateProgress {
   /** The progress of a service that is not being updated. */
   static final UpdateProgress NONE = new UpdateProgress();
@@ -60,7 +58,6 @@ public final class UpdateProgress {
   }
 
   /** Returns the number of slots that are being replaced or are still in the update delay. */
-  @PublicApi.Excluded
   public int busy(Instant now) {
     return replacing + delays.countAfter(now);
   }
@@ -69,7 +66,6 @@ public final class UpdateProgress {
    * Whether no replica is waiting, being replaced, in its update delay or monitor period, or held
    * up by an old task on a Down node. A global service may still have {@link #oldTasksOnDownNodes}.
    */
-  @PublicApi.Excluded
   public boolean isSettled(Instant now) {
     return waiting.isEmpty()
         && retrying.isEmpty()
@@ -79,7 +75,6 @@ public final class UpdateProgress {
   }
 
   /** Returns when the next update delay or monitor period ends; {@link Instant#MAX} for never. */
-  @PublicApi.Excluded
   public Instant nextDeadline(Instant now) {
     Instant delay = delays.firstAfter(now);
     Instant monitor = monitors.firstAfter(now);
@@ -87,7 +82,6 @@ public final class UpdateProgress {
   }
 
   /** Returns the number of replicas for which a new task failed. */
-  @PublicApi.Excluded
   public int failures() {
     return failed.size();
   }
@@ -95,7 +89,6 @@ public final class UpdateProgress {
   /**
    * Returns the failed new task of the last replica, by number or node ID, that has such a task.
    */
-  @PublicApi.Excluded
   public Optional<TaskId> lastFailure() {
     return failed.isEmpty() ? Optional.empty() : Optional.of(of(failed.last()).failure());
   }
@@ -104,7 +97,6 @@ public final class UpdateProgress {
    * Returns up to {@code count} replicas to update next. Replicas whose update failed come last, to
    * distinguish a widespread failure from a single one.
    */
-  @PublicApi.Excluded
   public List<Slot> next(int count, Instant now) {
     List<Slot> next = new ArrayList<>();
     for (Iterator<Slot> all = waiting.iterator(); next.size() < count && all.hasNext(); ) {
@@ -125,7 +117,6 @@ public final class UpdateProgress {
    * @param surplus receives a task whose replica is served by another outdated task
    * @param replaced receives a task whose replacement is ready
    */
-  @PublicApi.Excluded
   public void forEachTaskToStop(Consumer<TaskId> surplus, Consumer<TaskId> replaced) {
     for (Slot slot : stopping) {
       SlotProgress progress = of(slot);
@@ -137,7 +128,6 @@ public final class UpdateProgress {
   }
 
   /** Returns a global service's old tasks on Down nodes, in slot order. */
-  @PublicApi.Excluded
   public List<TaskId> oldTasksOnDownNodes() {
     return onDownNodes.stream().flatMap(slot -> of(slot).onDownNode().stream()).toList();
   }

@@ -1,6 +1,5 @@
 package dev.swarm.core.store;
 
-import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.VolumeWriter;
@@ -15,7 +14,6 @@ import org.jspecify.annotations.Nullable;
  * @param byNode the copies on each node
  * @param writers the writers of each copy
  */
-@PublicApi
 public record VolumeIndex(
     Table<String, Table<String, String>> byName,
     Table<NodeId, Table<String, String>> byNode,
@@ -53,7 +51,6 @@ public record VolumeIndex(
   }
 
   /** Returns the objects of one group, sorted by ID. */
-  @PublicApi.Excluded
   public static <G, T> List<T> members(
       Table<G, Table<String, String>> groups, G group, Table<String, T> objects) {
     return groups.getOrDefault(group, Table.empty()).keys().stream()

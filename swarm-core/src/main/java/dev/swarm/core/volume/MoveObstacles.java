@@ -16,6 +16,21 @@ public final class MoveObstacles {
 
   /** Returns why the node can neither send nor receive a volume. */
   public static Optional<String> ofNode(Snapshot snapshot, NodeId id) {
+    Optional<String> obstacle = ofRunningTransfer(snapshot, id);
+    if (obstacle.isPresent() || snapshot.nodes().find(id).orElseThrow().runsSupportedDaemon()) {
+      return obstacle;
+    }
+    return Optional.of(
+        "the daemon of node %s is too old to transfer volumes; upgrade it"
+            .formatted(snapshot.nodeName(id)));
+  }
+
+  /**
+   * Returns why a transfer from or to the node must end. An older daemon is no reason: after an
+   * upgrade, the node's description stays outdated until the node registers. If the daemon is still
+   * too old then, the leader's request to it fails.
+   */
+  public static Optional<String> ofRunningTransfer(Snapshot snapshot, NodeId id) {
     Node node = snapshot.nodes().get(id);
     String name = snapshot.nodeName(id);
     if (node == null || node.isDown()) {
@@ -26,10 +41,7 @@ public final class MoveObstacles {
           "node %s runs Docker Engine without the Swarm daemon, so it cannot transfer volumes"
               .formatted(name));
     }
-    return node.runsSupportedDaemon()
-        ? Optional.empty()
-        : Optional.of(
-            "the daemon of node %s is too old to transfer volumes; upgrade it".formatted(name));
+    return Optional.empty();
   }
 
   /** Returns why the copy cannot move to any node. */

@@ -281,6 +281,17 @@ class VolumeMoveTest {
   }
 
   @Test
+  void runningMoveOutlastsANodeDescriptionFromBeforeAnUpgrade() {
+    cluster.accept(data.move(target));
+
+    Daemons.setFeatureLevel(cluster, source, FeatureLevel.MINIMUM - 1);
+    bounce(node("third"));
+    cluster.run();
+
+    assertTrue(onlyMove().isTransferring(), onlyMove()::toString);
+  }
+
+  @Test
   void exportStopsOnlyTheTasksOfItsCopyUntilItEnds() {
     ServiceId agent = cluster.running(volume(global("agent"), "spool"));
     VolumeOperation export =

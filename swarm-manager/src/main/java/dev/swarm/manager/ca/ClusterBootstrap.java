@@ -53,6 +53,7 @@ import java.util.List;
  * @param networks the ingress network and the predefined networks
  */
 @PublicApi
+@PublicApi.Only({"create", "defaultSpec", "identity"})
 public record ClusterBootstrap(
     Cluster cluster, Node node, NodeIdentity identity, List<Network> networks) {
   /** Returns the cluster spec with all default values. */

@@ -1,6 +1,5 @@
 package dev.swarm.worker.disk;
 
-import dev.swarm.core.PublicApi;
 import dev.swarm.core.port.Disk;
 import dev.swarm.host.DurableFiles;
 import java.io.IOException;
@@ -15,7 +14,6 @@ import java.util.regex.Pattern;
  * Stores a worker's state, such as task records, as one file (mode 0600) per value in a directory
  * of mode 0700. Thread-safe.
  */
-@PublicApi
 public final class FileDisk implements Disk {
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-][A-Za-z0-9._-]{0,127}");
   private final Path directory;

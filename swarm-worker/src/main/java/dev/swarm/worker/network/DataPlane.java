@@ -1,6 +1,5 @@
 package dev.swarm.worker.network;
 
-import dev.swarm.core.PublicApi;
 import dev.swarm.core.network.NetworkView;
 import dev.swarm.worker.engine.EngineException;
 import java.util.List;
@@ -11,7 +10,6 @@ import java.util.concurrent.CompletionStage;
 /**
  * The implementation of a node's overlay networks: the Linux kernel, or a simulation. Thread-safe.
  */
-@PublicApi
 public interface DataPlane {
   /**
    * Returns the last desired network state, possibly from before a restart; empty if there is none.

@@ -1,6 +1,5 @@
 package dev.swarm.worker.network;
 
-import dev.swarm.core.PublicApi;
 import dev.swarm.core.gossip.TableRow;
 import dev.swarm.core.network.IpAddress;
 import dev.swarm.core.network.Ipv4;
@@ -15,7 +14,6 @@ import java.util.stream.Collectors;
  * A subscription to the endpoints that other nodes publish in Docker Engine's gossip (NetworkDB).
  * Thread-safe.
  */
-@PublicApi
 public interface Hearsay {
   /**
    * Joins the gossip on all of this node's networks. Used with Docker Engine managers, which send

@@ -1,13 +1,11 @@
 package dev.swarm.worker.network;
 
-import dev.swarm.core.PublicApi;
 import dev.swarm.core.network.Ipv4;
 
 /**
  * Provides swarm DNS to containers that were connected to an overlay network after their creation,
  * when the engine can no longer change their DNS servers. Thread-safe and non-blocking.
  */
-@PublicApi
 public interface Latecomers {
   /**
    * Starts serving swarm DNS inside a running container. Idempotent.

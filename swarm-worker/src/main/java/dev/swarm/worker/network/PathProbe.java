@@ -1,6 +1,5 @@
 package dev.swarm.worker.network;
 
-import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.network.UnreachableNodes.Target;
 import java.util.List;
@@ -11,7 +10,6 @@ import java.util.concurrent.CompletionStage;
  * Tests whether other nodes are reachable through an overlay network, with probes that their
  * kernels answer.
  */
-@PublicApi
 public interface PathProbe {
   /**
    * Probes all targets once, without blocking. The stage completes on any thread after about a

@@ -1,6 +1,5 @@
 package dev.swarm.worker.secret;
 
-import dev.swarm.core.PublicApi;
 import java.nio.file.Path;
 
 /**
@@ -8,5 +7,4 @@ import java.nio.file.Path;
  *
  * @param target the absolute path inside the container
  */
-@PublicApi
 public record FileMount(Path source, String target) {}

@@ -1,6 +1,5 @@
 package dev.swarm.worker.secret;
 
-import dev.swarm.core.PublicApi;
 import dev.swarm.core.spec.SecretVariables;
 import dev.swarm.worker.disk.ForeignTree;
 import dev.swarm.worker.disk.PrivateDirectory;
@@ -35,7 +34,6 @@ import java.util.regex.Pattern;
  * files of {@link #of} are only ever in memory. Thread-safe if each task is handled by one thread
  * at a time.
  */
-@PublicApi
 public final class SecretFiles {
   private static final FileAttribute<?> OWNER =
       PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));

@@ -1,7 +1,6 @@
 package dev.swarm.worker.session;
 
 import com.google.protobuf.ByteString;
-import dev.swarm.core.PublicApi;
 import docker.swarmkit.v1.EncryptionKey;
 import docker.swarmkit.v1.Node;
 import docker.swarmkit.v1.WeightedPeer;
@@ -9,7 +8,6 @@ import java.time.Duration;
 import java.util.List;
 
 /** Receives an agent's session and cluster events. Called on the event loop; must not block. */
-@PublicApi
 public interface AgentListener {
   /** Called when this node has registered with a manager. */
   default void registered(String sessionId) {}

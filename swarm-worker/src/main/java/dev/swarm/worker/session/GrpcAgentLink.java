@@ -1,6 +1,5 @@
 package dev.swarm.worker.session;
 
-import dev.swarm.core.PublicApi;
 import dev.swarm.core.port.AgentLink;
 import dev.swarm.core.port.AgentLink.LogPublication;
 import dev.swarm.core.port.Cancellable;
@@ -64,7 +63,6 @@ import org.jspecify.annotations.Nullable;
  * TLS on them. One long-lived channel carries the control streams. It needs keep-alive pings, or a
  * stream on a dead connection would never fail. Thread-safe.
  */
-@PublicApi
 public final class GrpcAgentLink implements AgentLink {
   private static final long HEARTBEAT_TIMEOUT_MILLIS =
       SessionTimeouts.HEARTBEAT_TIMEOUT_MAX.toMillis();

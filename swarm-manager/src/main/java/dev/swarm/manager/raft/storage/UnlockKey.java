@@ -28,6 +28,7 @@ public class UnlockKey {
   }
 
   /** The unlock key of {@code cluster}; empty if autolock is off. */
+  @PublicApi.Excluded
   public static Optional<UnlockKey> of(Cluster cluster) {
     return UnlockKeys.of(cluster.object()).map(bytes -> new UnlockKey(bytes.toByteArray()));
   }

@@ -2,7 +2,6 @@ package dev.swarm.worker.engine.docker;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.NodeCondition;
 import dev.swarm.core.network.Ipv4;
 import dev.swarm.host.Timeouts;
@@ -33,7 +32,6 @@ import java.util.function.Supplier;
  * Such a task has no process: it lasts while a container uses the address. On a node-local network
  * it has no address, and lasts while any standalone container is on the network. Thread-safe.
  */
-@PublicApi
 public final class AttachmentEngine implements Engine {
   /** How long an attachment waits for its container to be created. */
   static final Duration CLAIMED_WITHIN = Duration.ofSeconds(60);

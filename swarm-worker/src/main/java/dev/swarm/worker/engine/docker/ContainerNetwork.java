@@ -1,7 +1,6 @@
 package dev.swarm.worker.engine.docker;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.swarm.core.PublicApi;
 import dev.swarm.core.network.Ipv4;
 import dev.swarm.worker.network.plugin.EngineEndpoint;
 import java.util.List;
@@ -20,7 +19,6 @@ import java.util.Optional;
  * @param gateway whether the container's default route must use this network, although another of
  *     its networks has a gateway too
  */
-@PublicApi
 public record ContainerNetwork(
     String network,
     boolean predefined,

@@ -1,6 +1,5 @@
 package dev.swarm.worker.engine.docker;
 
-import dev.swarm.core.PublicApi;
 import dev.swarm.core.port.Clock;
 import dev.swarm.core.port.Disk;
 import dev.swarm.core.spec.Privilege;
@@ -44,7 +43,6 @@ import org.jspecify.annotations.Nullable;
  * Runs container tasks through the Docker Engine API, on Docker Engine or Podman. Containers carry
  * the same labels as in Docker's swarm mode, which identify them after a restart. Thread-safe.
  */
-@PublicApi
 public final class DockerEngine implements ExtendedEngine {
   /** The environment variable that disables image pulls when set to 1, as in Docker Engine. */
   public static final String PREFER_OFFLINE_IMAGE = "DOCKER_SERVICE_PREFER_OFFLINE_IMAGE";
@@ -185,20 +183,14 @@ public final class DockerEngine implements ExtendedEngine {
 
   /**
    * Sets the receiver of the engine's own swarm mode, which is read with each description.
-   *
-   * @hidden
    */
-  @PublicApi.Excluded
   public void onSwarmMode(Consumer<EngineSwarmMode> listener) {
     describer.onSwarmMode(listener);
   }
 
   /**
    * Sets the network plugin, which attaches the HTTPS proxy's networks faster than the engine.
-   *
-   * @hidden
    */
-  @PublicApi.Excluded
   public void attachDirectlyWith(NetworkPlugin plugin) {
     directNetworks.use(plugin);
   }

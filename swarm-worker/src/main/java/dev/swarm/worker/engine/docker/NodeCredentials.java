@@ -1,6 +1,5 @@
 package dev.swarm.worker.engine.docker;
 
-import dev.swarm.core.PublicApi;
 import dev.swarm.host.registry.Credentials;
 import dev.swarm.host.registry.DockerConfig;
 import java.io.IOException;
@@ -12,7 +11,6 @@ import java.util.Optional;
  * A node's own registry login, used when a pull fails with the service's credentials. Any service
  * on the node can therefore run any image that this login can pull.
  */
-@PublicApi
 public final class NodeCredentials {
   private final DockerConfig config;
 

@@ -1,11 +1,9 @@
 package dev.swarm.worker.engine.docker;
 
-import dev.swarm.core.PublicApi;
 import dev.swarm.core.network.Ipv4;
 import java.util.Optional;
 
 /** Looks up this node's own IP address on an overlay network. Thread-safe. */
-@PublicApi
 public interface OwnAddresses {
   /**
    * Returns this node's IP on the overlay network with ID {@code network}. This IP serves DNS, and
