@@ -354,7 +354,7 @@
                 <include>dev/swarm/cli/**</include>
               </includes>
               <excludes>
-                <exclude>dev/swarm/cli/node/**</exclude>
+                <exclude>dev/swarm/cli/daemon/**</exclude>
               </excludes>
             </configuration>
           </execution>

@@ -8,7 +8,7 @@ import { bundledLicenses } from "./licenses.mjs";
 import { pages } from "./pages.mjs";
 
 const here = dirname(fileURLToPath(import.meta.url));
-const target = join(here, "../main/resources/dev/swarm/cli/node/dashboard");
+const target = join(here, "../main/resources/dev/swarm/cli/daemon/dashboard");
 
 const bundle = await build({
   absWorkingDir: here,

@@ -44,7 +44,6 @@ open module swarm.worker {
   exports dev.swarm.worker;
   exports dev.swarm.worker.api;
   exports dev.swarm.worker.engine;
-  exports dev.swarm.worker.engine.docker;
   exports dev.swarm.worker.node;
   exports dev.swarm.worker.runtime;
 }

@@ -1,5 +1,5 @@
-import dev.swarm.worker.volume.files.Inodes;
-import dev.swarm.worker.volume.files.TreeSize;
+import dev.swarm.worker.os.files.Inodes;
+import dev.swarm.worker.os.files.TreeSize;
 import java.io.IOException;
 import java.nio.file.Path;
 

@@ -1,7 +1,7 @@
 package dev.swarm.testing;
 
 import dev.swarm.compose.ComposeFile;
-import dev.swarm.compose.ComposeProject;
+import dev.swarm.compose.file.ComposeProject;
 import dev.swarm.v1.StackSpec;
 import docker.swarmkit.v1.ServiceSpec;
 import java.io.ByteArrayInputStream;

@@ -6,7 +6,7 @@ import static java.util.stream.Collectors.joining;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import dev.swarm.core.adopt.DockerState;
+import dev.swarm.core.loop.adopt.DockerState;
 import dev.swarm.core.pki.CertificateAuthority;
 import dev.swarm.core.pki.CertificateRequest;
 import dev.swarm.core.pki.CredentialException;

@@ -3,13 +3,13 @@ package dev.swarm.cli;
 import dev.swarm.cli.client.command.CommandDispatcher;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.config.ProcessInput;
-import dev.swarm.cli.context.EndpointSelector;
-import dev.swarm.cli.http.Endpoint;
+import dev.swarm.cli.connection.Endpoint;
+import dev.swarm.cli.connection.context.EndpointSelector;
 import dev.swarm.cli.terminal.ExitCode;
 import dev.swarm.cli.terminal.Sleeper;
 import dev.swarm.cli.terminal.Terminal;
-import dev.swarm.core.port.Reason;
-import dev.swarm.core.text.Printable;
+import dev.swarm.core.base.io.Reason;
+import dev.swarm.core.base.text.Printable;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -59,10 +59,11 @@ public final class Main {
       return client(arguments);
     }
     return switch (arguments[at]) {
-      case "daemon" -> handOff("dev.swarm.cli.node.command.DaemonCommand", without(arguments, at));
+      case "daemon" ->
+          handOff("dev.swarm.cli.daemon.command.DaemonCommand", without(arguments, at));
       case "dashboard" ->
-          handOff("dev.swarm.cli.node.command.DashboardCommand", without(arguments, at));
-      case "demo" -> handOff("dev.swarm.cli.node.command.DemoCommand", without(arguments, at));
+          handOff("dev.swarm.cli.daemon.command.DashboardCommand", without(arguments, at));
+      case "demo" -> handOff("dev.swarm.cli.daemon.command.DemoCommand", without(arguments, at));
       default -> client(arguments);
     };
   }

@@ -2,10 +2,10 @@ package dev.swarm.cli;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.swarm.cli.http.ApiClient;
-import dev.swarm.cli.http.DaemonErrorException;
-import dev.swarm.cli.http.Endpoint;
-import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.connection.ApiClient;
+import dev.swarm.cli.connection.DaemonErrorException;
+import dev.swarm.cli.connection.Endpoint;
+import dev.swarm.cli.connection.RequestTarget;
 import java.io.IOException;
 
 /**

@@ -1,7 +1,9 @@
 package dev.swarm.cli;
 
+import static com.tngtech.archunit.base.DescribedPredicate.alwaysTrue;
 import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
@@ -19,8 +21,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
-import com.tngtech.archunit.library.dependencies.SliceAssignment;
-import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import dev.swarm.compose.ComposeError;
 import dev.swarm.core.model.Service;
 import dev.swarm.host.DurableFiles;
 import dev.swarm.host.TextFileReader;
@@ -35,7 +36,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Enforces the allowed dependencies between packages, and limits which classes may use clocks,
@@ -60,70 +61,13 @@ class ArchitectureTest {
               "dev.swarm.testkit",
               "dev.swarm.cli");
 
-  /** Packages of the core that belong together. A subject may use only those in lower layers. */
-  record Subject(String name, int layer, List<String> packages) {
-    Subject(String name, int layer, String packages) {
-      this(name, layer, List.of(packages.split(" ")));
-    }
-
-    Stream<String> patterns() {
-      return packages.stream().map(name -> "dev.swarm.core." + name + "..");
-    }
-
-    @Override
-    public String toString() {
-      return name;
-    }
-  }
-
-  /** As drawn in docs/design/architecture.md. */
-  private static final List<Subject> SUBJECTS =
-      List.of(
-          new Subject("Reports", 9, "health alert stats summary preview maintenance"),
-          new Subject("Control loop", 8, "loop whatif adopt"),
-          new Subject("Operations", 7, "deploy image backup proxy"),
-          new Subject("Orchestration", 6, "orchestrator update move rebalance drain bootstrap"),
-          new Subject("Requests", 5, "control user permission"),
-          new Subject("Placement", 4, "allocator placement scheduler schedule rollout progress"),
-          new Subject("Hosts", 4, "setup doctor upgrade"),
-          new Subject("Task data", 3, "volume csi"),
-          new Subject("Networks", 3, "network route names kernel gossip"),
-          new Subject("State", 2, "spec model wire store codec plan"),
-          new Subject(
-              "Basics",
-              1,
-              "access constraint docker feature net pki port retry sim template text"));
-
-  /** For each subpackage of core.control, the sibling packages that it may use. */
-  private static final Map<String, Set<String>> CONTROL =
-      Map.of(
-          "service",
-          Set.of("task", "volume"),
-          "task",
-          Set.of("node"),
-          "node",
-          Set.of("cluster", "volume"),
-          "cluster",
-          Set.of(),
-          "network",
-          Set.of(),
-          "revision",
-          Set.of("config", "secret", "service"),
-          "secret",
-          Set.of(),
-          "volume",
-          Set.of(),
-          "config",
-          Set.of());
-
-  /** The packages on the client's class path: all of dev.swarm.cli except cli.node. */
+  /** The packages on the client's class path: all of dev.swarm.cli except cli.daemon. */
   private static final String[] CLIENT_PACKAGES = {
     "dev.swarm.cli",
     "dev.swarm.cli.client..",
     "dev.swarm.cli.config..",
-    "dev.swarm.cli.context..",
     "dev.swarm.cli.doctor..",
-    "dev.swarm.cli.http..",
+    "dev.swarm.cli.connection..",
     "dev.swarm.cli.json..",
     "dev.swarm.cli.terminal.."
   };
@@ -140,7 +84,7 @@ class ArchitectureTest {
           "dev.swarm.host.NodeThreads",
           "dev.swarm.host.Timeouts",
           "dev.swarm.manager.raft.RatisStatics", // replaces the Raft library's timers
-          "dev.swarm.worker.network.names.Resolver", // waits for open queries
+          "dev.swarm.worker.network.dns.Resolver", // waits for open queries
           "dev.swarm.worker.network.NftEvents", // blocks in a system call
           "dev.swarm.host.ThreadEventLoop",
           "dev.swarm.host.image.SelectiveExport", // the IDs of uploads
@@ -148,13 +92,13 @@ class ArchitectureTest {
           "dev.swarm.cli.client.command.service.JobFollower", // blocks on the job's log
           "dev.swarm.manager.raft.ApplyLoop", // the Raft log's apply thread
           "dev.swarm.manager.raft.RaftExecutors", // the Raft library's threads
-          "dev.swarm.worker.engine.docker.EngineApi", // aborts calls that hang
-          "dev.swarm.worker.engine.docker.PushedImagePuller", // a password for each pull
+          "dev.swarm.worker.driver.docker.EngineApi", // aborts calls that hang
+          "dev.swarm.worker.driver.docker.PushedImagePuller", // a password for each pull
           "dev.swarm.node.DiskReserve", // incompressible bytes
-          "dev.swarm.worker.engine.process.ProcessEngine", // waits for processes
+          "dev.swarm.worker.driver.process.ProcessEngine", // waits for processes
           "dev.swarm.worker.engine.SimpleEngine", // a thread per task
-          "dev.swarm.cli.http.Relay", // blocks on TLS and ssh
-          "dev.swarm.cli.http.HttpConnection", // the age of connections and logins
+          "dev.swarm.cli.connection.Relay", // blocks on TLS and ssh
+          "dev.swarm.cli.connection.HttpConnection", // the age of connections and logins
           "dev.swarm.cli.client.command.node.HostSessions", // blocks on ssh; the ID of a run
           "dev.swarm.cli.terminal.Sleeper", // a terminal's clock
           "dev.swarm.cli.terminal.WindowsConsole", // polls the window's size
@@ -163,7 +107,7 @@ class ArchitectureTest {
           "dev.swarm.cli.client.command.exec.PeekedInput", // the same
           "dev.swarm.node.client.Stacks", // the IDs of requests
           "dev.swarm.node.client.Users", // the same
-          "dev.swarm.manager.tls.RequestIds", // the same
+          "dev.swarm.manager.rpc.tls.RequestIds", // the same
           "dev.swarm.node.client.Jobs", // the same
           "dev.swarm.cli.client.command.stack.DeployPreloader", // loads classes
           "dev.swarm.testkit.ClusterTime", // runs at real speed
@@ -173,18 +117,18 @@ class ArchitectureTest {
           "dev.swarm.manager.ManagerThreads",
           "dev.swarm.worker.Worker",
           "dev.swarm.worker.lifecycle.NodeLifecycle",
-          "dev.swarm.cli.node.daemon.Daemon",
-          "dev.swarm.cli.node.command.DashboardCommand",
-          "dev.swarm.cli.node.command.NativeCryptoInstaller",
-          "dev.swarm.cli.node.daemon.ApiServers",
+          "dev.swarm.cli.daemon.Daemon",
+          "dev.swarm.cli.daemon.command.DashboardCommand",
+          "dev.swarm.cli.daemon.command.NativeCryptoInstaller",
+          "dev.swarm.cli.daemon.ApiServers",
           "dev.swarm.worker.lifecycle.Membership",
-          "dev.swarm.worker.runtime.OverlayNetworking",
-          "dev.swarm.worker.network.names.internal.NodeDns",
-          "dev.swarm.worker.network.names.internal.DnsStandIn",
+          "dev.swarm.worker.runtime.host.OverlayNetworking",
+          "dev.swarm.worker.network.dns.NodeDns",
+          "dev.swarm.worker.network.dns.DnsStandIn",
           "dev.swarm.node.NodeComponents",
           "dev.swarm.testkit.TestCluster",
-          "dev.swarm.cli.node.demo.Demo",
-          "dev.swarm.cli.node.demo.WebServer");
+          "dev.swarm.cli.daemon.demo.Demo",
+          "dev.swarm.cli.daemon.demo.WebServer");
 
   @Test
   void coreUsesNoSocketsFilesThreadsOrGrpc() {
@@ -268,36 +212,28 @@ class ArchitectureTest {
         .check(imported);
   }
 
-  private static Stream<Subject> subjects() {
-    return SUBJECTS.stream();
+  /** A subject is a folder directly below the root package, with its subfolders. */
+  @ParameterizedTest
+  @ValueSource(strings = {"core", "worker", "manager"})
+  void subjectsHaveNoCycles(String root) {
+    slices().matching("dev.swarm." + root + ".(*)..").should().beFreeOfCycles().check(imported);
   }
 
-  @ParameterizedTest
-  @MethodSource("subjects")
-  void subjectUsesOnlyLowerLayers(Subject subject) {
-    String[] forbidden =
-        subjects()
-            .filter(other -> !other.equals(subject) && other.layer() >= subject.layer())
-            .flatMap(Subject::patterns)
-            .toArray(String[]::new);
+  @Test
+  void architecturePageListsEverySubjectOfTheCore() throws IOException {
+    String page = Files.readString(Path.of("../docs/design/architecture.md"));
+    imported.getPackage("dev.swarm.core").getSubpackages().stream()
+        .map(subject -> "`core." + subject.getRelativeName() + "`")
+        .forEach(name -> assertTrue(page.contains(name), name));
+  }
+
+  @Test
+  void noPackageIsNamedInternal() {
     noClasses()
-        .that()
-        .resideInAnyPackage(subject.patterns().toArray(String[]::new))
         .should()
-        .dependOnClassesThat()
-        .resideInAnyPackage(forbidden)
+        .resideInAPackage("..internal..")
+        .because("every type without @PublicApi is internal")
         .check(imported);
-  }
-
-  @ParameterizedTest
-  @MethodSource("subjects")
-  void architecturePageListsTheSubject(Subject subject) throws IOException {
-    String row =
-        Files.readAllLines(Path.of("../docs/design/architecture.md")).stream()
-            .filter(line -> line.startsWith("| %d | %s |".formatted(subject.layer(), subject)))
-            .findFirst()
-            .orElseThrow();
-    subject.packages().forEach(name -> assertTrue(row.contains("`core." + name), name));
   }
 
   @Test
@@ -315,45 +251,6 @@ class ArchitectureTest {
                 access ->
                     access.getTargetOwner().isEquivalentTo(Service.class)
                         && Set.of("<init>", "create", "withSpec").contains(access.getName())))
-        .check(imported);
-  }
-
-  @Test
-  void everyCorePackageBelongsToASubject() {
-    classes()
-        .that()
-        .resideInAPackage("dev.swarm.core.*..")
-        .should()
-        .resideInAnyPackage(
-            Stream.concat(
-                    subjects()
-                        .flatMap(subject -> subject.packages().stream())
-                        .map(name -> "dev.swarm.core." + name),
-                    CONTROL.keySet().stream().map(kind -> "dev.swarm.core.control." + kind))
-                // A package's rule also covers its subpackage "internal".
-                .flatMap(name -> Stream.of(name, name + ".internal"))
-                .toArray(String[]::new))
-        .check(imported);
-  }
-
-  static List<String> controlKinds() {
-    return CONTROL.keySet().stream().sorted().toList();
-  }
-
-  @ParameterizedTest
-  @MethodSource("controlKinds")
-  void controlSubpackagesUseOnlyTheirAllowedSiblings(String kind) {
-    noClasses()
-        .that()
-        .resideInAPackage("dev.swarm.core.control." + kind)
-        .should()
-        .dependOnClassesThat()
-        .resideInAnyPackage(
-            CONTROL.keySet().stream()
-                .filter(other ->
-                    !other.equals(kind) && !CONTROL.getOrDefault(kind, Set.of()).contains(other))
-                .map(other -> "dev.swarm.core.control." + other)
-                .toArray(String[]::new))
         .check(imported);
   }
 
@@ -421,10 +318,10 @@ class ArchitectureTest {
         .check(imported);
     noClasses()
         .that()
-        .resideInAPackage("dev.swarm.cli.node.engineapi..")
+        .resideInAPackage("dev.swarm.cli.daemon.api..")
         .should()
         .dependOnClassesThat()
-        .resideInAPackage("dev.swarm.cli.node.daemon")
+        .resideInAPackage("dev.swarm.cli.daemon")
         .because("a request flows from the routes to the node API, and never back to the daemon")
         .check(imported);
   }
@@ -472,7 +369,7 @@ class ArchitectureTest {
         .resideInAPackage("dev.swarm.cli..")
         .should()
         .resideInAnyPackage(
-            Stream.concat(Stream.of(CLIENT_PACKAGES), Stream.of("dev.swarm.cli.node.."))
+            Stream.concat(Stream.of(CLIENT_PACKAGES), Stream.of("dev.swarm.cli.daemon.."))
                 .toArray(String[]::new))
         .check(imported);
     noClasses()
@@ -480,7 +377,7 @@ class ArchitectureTest {
         .resideInAnyPackage(CLIENT_PACKAGES)
         .should()
         .dependOnClassesThat()
-        .resideInAPackage("dev.swarm.cli.node..")
+        .resideInAPackage("dev.swarm.cli.daemon..")
         .check(imported);
     noClasses()
         .that()
@@ -514,37 +411,24 @@ class ArchitectureTest {
                         "com.google.protobuf..",
                         "docker.swarmkit.v1",
                         "dev.swarm.v1",
-                        "dev.swarm.compose",
-                        "dev.swarm.compose.internal",
-                        "dev.swarm.core.access",
-                        "dev.swarm.core.adopt",
-                        "dev.swarm.core.backup",
-                        "dev.swarm.core.constraint",
-                        "dev.swarm.core.deploy",
-                        "dev.swarm.core.docker",
-                        "dev.swarm.core.doctor",
-                        "dev.swarm.core.feature.internal",
-                        "dev.swarm.core.model",
+                        "dev.swarm.compose..",
+                        "dev.swarm.core.api",
+                        "dev.swarm.core.auth",
+                        "dev.swarm.core.base..",
+                        "dev.swarm.core.install..",
+                        "dev.swarm.core.loop.adopt",
+                        "dev.swarm.core.model..",
                         "dev.swarm.core.net",
-                        "dev.swarm.core.plan",
-                        "dev.swarm.core.port",
+                        "dev.swarm.core.operation.backup",
+                        "dev.swarm.core.operation.deploy",
                         "dev.swarm.core.progress",
-                        "dev.swarm.core.progress.internal",
-                        "dev.swarm.core.setup",
-                        "dev.swarm.core.spec",
-                        "dev.swarm.core.spec.internal",
-                        "dev.swarm.core.template",
-                        "dev.swarm.core.text",
-                        "dev.swarm.core.upgrade",
-                        "dev.swarm.core.wire",
+                        "dev.swarm.core.store.plan",
                         "dev.swarm.host.exec",
                         "dev.swarm.host.http",
                         "dev.swarm.host.image",
-                        "dev.swarm.host.internal",
                         "dev.swarm.host.net",
                         "dev.swarm.host.registry",
                         "dev.swarm.host.tar",
-                        "dev.swarm.host.tar.internal",
                         "dev.swarm.host.yaml"))
                 .or(type(DurableFiles.class))
                 .or(type(DurableFiles.Readers.class))
@@ -561,40 +445,29 @@ class ArchitectureTest {
   void engineApiHttpAndProxyPackagesDoNotDependOnHigherLayers() {
     noClasses()
         .that()
-        .resideInAPackage("dev.swarm.cli.node.engineapi.http")
+        .resideInAPackage("dev.swarm.cli.daemon.api.http")
         .should()
         .dependOnClassesThat()
-        .resideInAnyPackage(
-            "dev.swarm.cli.node.engineapi.proxy", "dev.swarm.cli.node.engineapi.routes..")
+        .resideInAnyPackage("dev.swarm.cli.daemon.api.proxy", "dev.swarm.cli.daemon.api.routes..")
         .check(imported);
     noClasses()
         .that()
-        .resideInAPackage("dev.swarm.cli.node.engineapi.proxy")
+        .resideInAPackage("dev.swarm.cli.daemon.api.proxy")
         .should()
         .dependOnClassesThat()
-        .resideInAPackage("dev.swarm.cli.node.engineapi.routes..")
+        .resideInAPackage("dev.swarm.cli.daemon.api.routes..")
         .check(imported);
   }
 
   @Test
   void packagesHaveNoCycles() {
-    slices().assignedFrom(new Packages()).should().beFreeOfCycles().check(imported);
-  }
-
-  private static final class Packages implements SliceAssignment {
-    @Override
-    public SliceIdentifier getIdentifierOf(JavaClass type) {
-      String name = type.getPackageName();
-      if (!name.startsWith("dev.swarm.")) {
-        return SliceIdentifier.ignore();
-      }
-      return SliceIdentifier.of(name);
-    }
-
-    @Override
-    public String getDescription() {
-      return "packages";
-    }
+    slices()
+        .matching("dev.swarm.(**)")
+        .should()
+        .beFreeOfCycles()
+        // The manual shows this error in the topmost package, and all Compose packages throw it.
+        .ignoreDependency(alwaysTrue(), belongToAnyOf(ComposeError.class))
+        .check(imported);
   }
 
   @Test

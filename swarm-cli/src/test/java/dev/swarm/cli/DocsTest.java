@@ -105,7 +105,7 @@ class DocsTest {
     String directory = path.replaceFirst("/[^/]*$", "").replaceFirst(".*/java/", "");
     PACKAGES.add(directory.replace('/', '.'));
     Source source = new Source(directory.replace('/', '.'), Files.readString(file));
-    if (path.contains("/main/") && path.matches(".*/(engineapi/|cli/json/|ProblemKind).*")) {
+    if (path.contains("/main/") && path.matches(".*/(cli/daemon/api/|cli/json/|ProblemKind).*")) {
       all(JSON_FIELD, source.text()).forEach(field -> API_FIELDS.add(field.group(1)));
     }
     if (path.contains("/main/") && path.endsWith("Bodies.java")) {

@@ -1,9 +1,17 @@
 package dev.swarm.compose;
 
+import dev.swarm.compose.file.ComposeProject;
+import dev.swarm.compose.file.ComposeStackConverter;
+import dev.swarm.compose.file.DroppedRestrictions;
+import dev.swarm.compose.file.InputFiles;
+import dev.swarm.compose.mount.AnonymousVolumes;
+import dev.swarm.compose.project.ProjectTranslator;
+import dev.swarm.compose.yaml.ComposeValues;
+import dev.swarm.compose.yaml.YamlValue;
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
-import dev.swarm.core.deploy.StackNamespace;
-import dev.swarm.core.deploy.StackSource;
+import dev.swarm.core.api.StackSource;
+import dev.swarm.core.operation.deploy.StackNamespace;
 import dev.swarm.v1.StackSpec;
 import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;

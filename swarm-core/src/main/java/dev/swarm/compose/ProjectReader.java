@@ -1,6 +1,16 @@
 package dev.swarm.compose;
 
-import dev.swarm.compose.YamlValue.Mapping;
+import dev.swarm.compose.file.ComposeLoader;
+import dev.swarm.compose.file.ComposeProfiles;
+import dev.swarm.compose.file.ComposeProject;
+import dev.swarm.compose.file.DotEnvReader;
+import dev.swarm.compose.file.InputFiles;
+import dev.swarm.compose.file.ProjectLimits;
+import dev.swarm.compose.file.ProjectNormalizer;
+import dev.swarm.compose.file.ServiceSelection;
+import dev.swarm.compose.yaml.ComposeDialect;
+import dev.swarm.compose.yaml.YamlValue;
+import dev.swarm.compose.yaml.YamlValue.Mapping;
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import java.io.File;
@@ -47,7 +57,6 @@ public final class ProjectReader {
   private String name = "";
   private Map<String, String> variables = System.getenv();
   private InputStream in = InputStream.nullInputStream();
-
 
   ProjectReader(Path start, InputFiles inputs) {
     this.start = start;

@@ -1,4 +1,4 @@
-/** Reads Compose files into the specs of a stack. */
+/** The entry points that read a stack file or a Compose project. */
 @NullMarked
 package dev.swarm.compose;
 

@@ -1,8 +1,8 @@
 package dev.swarm.host;
 
-import dev.swarm.core.port.Clock;
-import dev.swarm.core.wire.TransferWindow;
-import dev.swarm.core.wire.VolumeProtocol;
+import dev.swarm.core.api.Clock;
+import dev.swarm.core.model.wire.TransferWindow;
+import dev.swarm.core.model.wire.VolumeProtocol;
 import dev.swarm.v1.VolumeFrame;
 import java.util.ArrayDeque;
 import java.util.Queue;

@@ -1,6 +1,6 @@
 package dev.swarm.host;
 
-import dev.swarm.core.port.Clock;
+import dev.swarm.core.api.Clock;
 import java.time.Instant;
 
 /** A {@code Clock} that reads the system's wall clock and monotonic clock. */

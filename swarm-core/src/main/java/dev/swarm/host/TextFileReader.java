@@ -1,7 +1,7 @@
 package dev.swarm.host;
 
-import dev.swarm.core.text.Printable;
-import dev.swarm.core.text.TextDecoder;
+import dev.swarm.core.base.text.Printable;
+import dev.swarm.core.base.text.TextDecoder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.AccessDeniedException;

@@ -1,10 +1,10 @@
 package dev.swarm.host;
 
 import com.google.protobuf.ByteString;
-import dev.swarm.core.port.StreamReceiver;
-import dev.swarm.core.wire.AgentMethod;
-import dev.swarm.core.wire.Excerpt;
-import dev.swarm.core.wire.VolumeProtocol;
+import dev.swarm.core.base.io.StreamReceiver;
+import dev.swarm.core.model.wire.AgentMethod;
+import dev.swarm.core.model.wire.Excerpt;
+import dev.swarm.core.model.wire.VolumeProtocol;
 import dev.swarm.v1.VolumeFrame;
 import dev.swarm.v1.VolumeFrame.KindCase;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package dev.swarm.compose;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.core.text.TextSplitter;
+import dev.swarm.core.base.text.TextSplitter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,6 +3,7 @@ package dev.swarm.compose;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.compose.file.ComposeProject;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

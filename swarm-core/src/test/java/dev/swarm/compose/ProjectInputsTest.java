@@ -5,7 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.core.spec.ProjectLabels;
+import dev.swarm.compose.project.ProjectStops;
+import dev.swarm.core.model.spec.ProjectLabels;
 import dev.swarm.testing.ComposeFixture;
 import dev.swarm.v1.StackSpec;
 import docker.swarmkit.v1.ContainerSpec;

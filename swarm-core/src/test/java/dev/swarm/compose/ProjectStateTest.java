@@ -1,9 +1,9 @@
 package dev.swarm.compose;
 
-import static dev.swarm.compose.ProjectMode.IN_PLACE;
-import static dev.swarm.compose.ProjectMode.STORED;
 import static dev.swarm.compose.TakeoverFixture.NEW;
 import static dev.swarm.compose.TakeoverFixture.OLD;
+import static dev.swarm.compose.mount.ProjectMode.IN_PLACE;
+import static dev.swarm.compose.mount.ProjectMode.STORED;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -12,9 +12,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import dev.swarm.compose.project.ProjectStops;
+import dev.swarm.compose.takeover.ProjectEjection;
 import dev.swarm.core.control.service.ServiceControl;
 import dev.swarm.core.model.ServiceId;
-import dev.swarm.core.spec.Schedule;
+import dev.swarm.core.model.spec.Schedule;
 import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.testing.ComposeFixture;
 import docker.swarmkit.v1.ContainerSpec;
@@ -292,7 +294,9 @@ class ProjectStateTest {
     Files.writeString(server.resolve("code/edited"), "new");
 
     String notes =
-        new ProjectEjection(TakeoverFixture.read(server).contents(), "app", cluster).notes().toString();
+        new ProjectEjection(TakeoverFixture.read(server).contents(), "app", cluster)
+            .notes()
+            .toString();
 
     assertTrue(notes.contains("edits to ./code/edited were never sent"), notes);
   }
@@ -306,7 +310,8 @@ class ProjectStateTest {
     Path server = checkout("server", "'./data:/data'", "== data/rows\nvolume\n");
     cluster.upAs(STORED, server);
     List<ServiceSpec> before = cluster.services();
-    ProjectEjection ejection = new ProjectEjection(TakeoverFixture.read(server).contents(), "app", cluster);
+    ProjectEjection ejection =
+        new ProjectEjection(TakeoverFixture.read(server).contents(), "app", cluster);
     cluster.onChange =
         change -> {
           if (change.equals("stop services")) {

@@ -4,15 +4,21 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
+import dev.swarm.compose.build.ProjectPull;
+import dev.swarm.compose.mount.ProjectMode;
+import dev.swarm.compose.mount.ProjectOptions;
+import dev.swarm.compose.project.ProjectDeploy;
+import dev.swarm.compose.project.ProjectStops;
+import dev.swarm.compose.takeover.TakeoverCluster;
+import dev.swarm.core.api.ResolveImage;
+import dev.swarm.core.base.docker.ImageReference;
 import dev.swarm.core.control.service.ProjectControl;
 import dev.swarm.core.control.service.ServiceControl;
-import dev.swarm.core.deploy.ImagePinning;
-import dev.swarm.core.deploy.ResolveImage;
-import dev.swarm.core.docker.ImageReference;
-import dev.swarm.core.spec.Durations;
-import dev.swarm.core.spec.ProjectLabels;
-import dev.swarm.core.spec.StackLabel;
-import dev.swarm.core.spec.TaskFiles;
+import dev.swarm.core.model.spec.Durations;
+import dev.swarm.core.model.spec.ProjectLabels;
+import dev.swarm.core.model.spec.StackLabel;
+import dev.swarm.core.model.spec.TaskFiles;
+import dev.swarm.core.operation.deploy.ImagePinning;
 import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.host.net.MachineId;
 import dev.swarm.host.registry.ImageLookups;
@@ -52,10 +58,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** A swarm on whose node the client runs. It stores the project's state, and logs each change. */
-final class TakeoverFixture extends FakeProjectCluster implements TakeoverCluster {
-  static final String OLD = "sha256:" + "1".repeat(64);
+public final class TakeoverFixture extends FakeProjectCluster implements TakeoverCluster {
+  public static final String OLD = "sha256:" + "1".repeat(64);
   static final String NEW = "sha256:" + "2".repeat(64);
-  static final String ANONYMOUS = "a".repeat(64);
+  public static final String ANONYMOUS = "a".repeat(64);
 
   /** The fields that are read, as Engine 28.5 reports them. */
   private static final String CONTAINER =
@@ -69,25 +75,25 @@ final class TakeoverFixture extends FakeProjectCluster implements TakeoverCluste
           {"Type": "volume", "Name": "VOLUME", "Destination": "/uploads", "RW": true}]}]
       """;
 
-  final List<String> changes = new ArrayList<>();
+  public final List<String> changes = new ArrayList<>();
   final List<Task> tasks = new ArrayList<>();
   final List<ServiceSpec> otherServices = new ArrayList<>();
-  final Prediction.Builder prediction = Prediction.newBuilder();
+  public final Prediction.Builder prediction = Prediction.newBuilder();
 
   /** Matches the changes that fail. */
-  String failing = "";
+  public String failing = "";
 
   /** The digest of every tag in the registry. */
   String newest = OLD;
 
   /** The engine's answer about every image; empty if it has none. */
-  String localImage = "[]";
+  public String localImage = "[]";
 
-  String container = "[]";
-  Consumer<String> onChange = change -> {};
+  public String container = "[]";
+  public Consumer<String> onChange = change -> {};
 
   /** The user's answer to every question; empty without a terminal. */
-  Optional<Boolean> answer = Optional.empty();
+  public Optional<Boolean> answer = Optional.empty();
 
   /** The content of each secret and config. */
   private Map<String, String> files = Map.of();
@@ -101,14 +107,14 @@ final class TakeoverFixture extends FakeProjectCluster implements TakeoverCluste
                   .build(),
           name -> "");
 
-  TakeoverFixture() {
+  public TakeoverFixture() {
     assumeTrue(MachineId.read().isPresent(), "needs Linux");
     managers.historyLimit(5);
     managers.node("1");
     listing.putMachines("1", MachineId.read().orElseThrow());
   }
 
-  void runUnderCompose(Path folder) {
+  public void runUnderCompose(Path folder) {
     listing
         .addComposeContainersBuilder()
         .setId("c1")
@@ -125,15 +131,16 @@ final class TakeoverFixture extends FakeProjectCluster implements TakeoverCluste
     newest = NEW;
   }
 
-  static ComposeFile read(Path folder) throws IOException {
+  public static ComposeFile read(Path folder) throws IOException {
     return ComposeFile.project(folder).variables(Map.of()).name("app").read();
   }
 
-  ProjectDeploy planAs(ProjectMode mode, Path folder) throws IOException {
+  public ProjectDeploy planAs(ProjectMode mode, Path folder) throws IOException {
     return planAs(mode, folder, ProjectOptions.DEFAULTS);
   }
 
-  ProjectDeploy planAs(ProjectMode mode, Path folder, ProjectOptions options) throws IOException {
+  public ProjectDeploy planAs(ProjectMode mode, Path folder, ProjectOptions options)
+      throws IOException {
     return new ProjectDeploy(
         read(folder).contents(),
         DeployRequest.newBuilder().setStack("app").build(),
@@ -145,7 +152,7 @@ final class TakeoverFixture extends FakeProjectCluster implements TakeoverCluste
   }
 
   /** Returns the first service's container. */
-  ContainerSpec upAs(ProjectMode mode, Path folder) throws IOException {
+  public ContainerSpec upAs(ProjectMode mode, Path folder) throws IOException {
     deploy(planAs(mode, folder).prepare());
     return deployed.getFirst().getTask().getContainer();
   }
@@ -199,7 +206,7 @@ final class TakeoverFixture extends FakeProjectCluster implements TakeoverCluste
   }
 
   /** A version's ID is its content. */
-  static String idOf(ByteString content) {
+  public static String idOf(ByteString content) {
     return content.toStringUtf8().strip();
   }
 

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.core.port.Clock;
-import dev.swarm.core.wire.VolumeProtocol;
+import dev.swarm.core.api.Clock;
+import dev.swarm.core.model.wire.VolumeProtocol;
 import dev.swarm.v1.VolumeFrame;
 import java.io.IOException;
 import java.time.Duration;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import dev.swarm.core.wire.VolumeProtocol;
+import dev.swarm.core.model.wire.VolumeProtocol;
 import dev.swarm.v1.VolumeFrame;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,9 +1,9 @@
 package dev.swarm.manager;
 
-import dev.swarm.core.access.Role;
-import dev.swarm.core.wire.Bounds;
-import dev.swarm.manager.access.MethodAccess;
-import dev.swarm.manager.tls.Access;
+import dev.swarm.core.auth.Role;
+import dev.swarm.core.model.wire.Bounds;
+import dev.swarm.manager.rpc.access.MethodAccess;
+import dev.swarm.manager.rpc.tls.Access;
 import io.grpc.BindableService;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;

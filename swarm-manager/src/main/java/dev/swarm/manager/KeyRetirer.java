@@ -1,6 +1,6 @@
 package dev.swarm.manager;
 
-import dev.swarm.core.port.Reason;
+import dev.swarm.core.base.io.Reason;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.manager.loop.CommitListener;

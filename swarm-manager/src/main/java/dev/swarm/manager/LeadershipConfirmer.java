@@ -1,10 +1,10 @@
 package dev.swarm.manager;
 
+import dev.swarm.core.api.Clock;
+import dev.swarm.core.base.io.ReplicatedLog.Leadership;
 import dev.swarm.core.control.LeaderToken;
-import dev.swarm.core.plan.Requests;
-import dev.swarm.core.port.Clock;
-import dev.swarm.core.port.ReplicatedLog.Leadership;
 import dev.swarm.core.store.FencingTokens;
+import dev.swarm.core.store.plan.Requests;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;

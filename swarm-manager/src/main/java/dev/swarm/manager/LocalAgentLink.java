@@ -1,17 +1,17 @@
 package dev.swarm.manager;
 
+import dev.swarm.core.api.Cancellable;
+import dev.swarm.core.base.io.AgentLink;
+import dev.swarm.core.base.io.AgentLink.LogPublication;
+import dev.swarm.core.base.io.Promises;
+import dev.swarm.core.base.io.StreamReceiver;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.port.AgentLink;
-import dev.swarm.core.port.AgentLink.LogPublication;
-import dev.swarm.core.port.Cancellable;
-import dev.swarm.core.port.Promises;
-import dev.swarm.core.port.StreamReceiver;
-import dev.swarm.manager.api.Replies;
 import dev.swarm.manager.dispatcher.Dispatcher;
-import dev.swarm.manager.exec.ExecBroker;
-import dev.swarm.manager.image.ImageStorage;
-import dev.swarm.manager.servicelogs.LogBroker;
-import dev.swarm.manager.volume.TransferBroker;
+import dev.swarm.manager.operation.exec.ExecBroker;
+import dev.swarm.manager.operation.image.ImageStorage;
+import dev.swarm.manager.operation.logs.LogBroker;
+import dev.swarm.manager.operation.volume.TransferBroker;
+import dev.swarm.manager.rpc.api.Replies;
 import dev.swarm.v1.AgentAnswer;
 import dev.swarm.v1.AgentAnswerResponse;
 import dev.swarm.v1.AppliedRequest;

@@ -1,31 +1,31 @@
 package dev.swarm.manager;
 
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.api.Clock;
+import dev.swarm.core.api.EventLoop;
+import dev.swarm.core.base.io.AgentLink;
+import dev.swarm.core.base.io.ReplicatedLog.Peer;
 import dev.swarm.core.control.node.NodeAdmission;
 import dev.swarm.core.health.Diagnosis;
-import dev.swarm.core.health.HealthCheckResult;
 import dev.swarm.core.health.HealthReport;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.pki.IdentityHolder;
-import dev.swarm.core.plan.Requests;
-import dev.swarm.core.port.AgentLink;
-import dev.swarm.core.port.Clock;
-import dev.swarm.core.port.EventLoop;
-import dev.swarm.core.port.ReplicatedLog.Peer;
+import dev.swarm.core.report.health.HealthCheckResult;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.plan.Requests;
+import dev.swarm.host.ManagedPlugins;
 import dev.swarm.host.NodeThreads;
 import dev.swarm.host.SystemClock;
-import dev.swarm.host.internal.ManagedPlugins;
 import dev.swarm.host.tls.BorrowedThread;
 import dev.swarm.manager.ca.ClusterBootstrap;
 import dev.swarm.manager.dispatcher.Dispatcher;
 import dev.swarm.manager.loop.ControlLoop;
-import dev.swarm.manager.members.LogVoters;
 import dev.swarm.manager.metrics.Measures;
 import dev.swarm.manager.raft.RatisLog;
-import dev.swarm.manager.tls.CallerAddress;
-import dev.swarm.manager.tls.LocalCallers;
-import dev.swarm.manager.tls.UserAuthenticator;
+import dev.swarm.manager.raft.members.LogVoters;
+import dev.swarm.manager.rpc.tls.CallerAddress;
+import dev.swarm.manager.rpc.tls.LocalCallers;
+import dev.swarm.manager.rpc.tls.UserAuthenticator;
 import docker.swarmkit.v1.NodeSpec;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
@@ -59,7 +59,17 @@ import java.util.function.Predicate;
  * a fatal error, {@link #ended} and a pending {@link #ready} fail with that error instead.
  */
 @PublicApi
-@PublicApi.Only({"admitWorker", "close", "diagnose", "inMemory", "link", "localChannel", "ready", "start", "when"})
+@PublicApi.Only({
+  "admitWorker",
+  "close",
+  "diagnose",
+  "inMemory",
+  "link",
+  "localChannel",
+  "ready",
+  "start",
+  "when"
+})
 public final class Manager implements AutoCloseable {
   private final ManagerLifecycle lifecycle;
   private final ManagerComponents parts;

@@ -1,46 +1,46 @@
 package dev.swarm.manager;
 
+import dev.swarm.core.api.Clock;
+import dev.swarm.core.api.EventLoop;
+import dev.swarm.core.api.IdSource;
+import dev.swarm.core.base.io.ReplicatedLog.Peer;
 import dev.swarm.core.control.cluster.ClusterSecrets;
 import dev.swarm.core.loop.Controllers;
 import dev.swarm.core.loop.LeaderHeapController;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.orchestrator.ScheduleController;
-import dev.swarm.core.port.Clock;
-import dev.swarm.core.port.EventLoop;
-import dev.swarm.core.port.IdSource;
-import dev.swarm.core.port.ReplicatedLog.Peer;
+import dev.swarm.core.orchestration.ScheduleController;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.host.Heap;
+import dev.swarm.host.ManagedPlugins;
 import dev.swarm.host.grpc.GrpcProviders;
-import dev.swarm.host.internal.ManagedPlugins;
-import dev.swarm.manager.alert.AlertFeature;
-import dev.swarm.manager.api.HealthService;
-import dev.swarm.manager.api.WatchService;
-import dev.swarm.manager.backup.BackupFeature;
 import dev.swarm.manager.ca.ClusterKeys;
 import dev.swarm.manager.ca.RootKeeper;
 import dev.swarm.manager.dispatcher.Dispatcher;
 import dev.swarm.manager.dispatcher.ReceiveBacklog;
-import dev.swarm.manager.dispatcher.internal.PluginSecretProvider;
-import dev.swarm.manager.exec.ExecBroker;
-import dev.swarm.manager.health.HealthFeature;
-import dev.swarm.manager.image.ImageFeature;
+import dev.swarm.manager.dispatcher.secret.PluginSecretProvider;
 import dev.swarm.manager.loop.ControlLoop;
 import dev.swarm.manager.loop.Faults;
 import dev.swarm.manager.loop.FeatureContext;
 import dev.swarm.manager.loop.HostTimeZones;
-import dev.swarm.manager.members.LeaderChannel;
-import dev.swarm.manager.members.LeaderGate;
-import dev.swarm.manager.members.LogVoters;
-import dev.swarm.manager.members.MembershipFeature;
-import dev.swarm.manager.members.UnlockKeySync;
 import dev.swarm.manager.metrics.Failovers;
 import dev.swarm.manager.metrics.Measured;
 import dev.swarm.manager.metrics.Measures;
-import dev.swarm.manager.proxy.ProxyFeature;
-import dev.swarm.manager.servicelogs.LogBroker;
-import dev.swarm.manager.tls.UserAuthenticator;
-import dev.swarm.manager.volume.VolumeFeature;
+import dev.swarm.manager.operation.backup.BackupFeature;
+import dev.swarm.manager.operation.exec.ExecBroker;
+import dev.swarm.manager.operation.image.ImageFeature;
+import dev.swarm.manager.operation.logs.LogBroker;
+import dev.swarm.manager.operation.proxy.ProxyFeature;
+import dev.swarm.manager.operation.volume.VolumeFeature;
+import dev.swarm.manager.raft.members.LeaderChannel;
+import dev.swarm.manager.raft.members.LeaderGate;
+import dev.swarm.manager.raft.members.LogVoters;
+import dev.swarm.manager.raft.members.MembershipFeature;
+import dev.swarm.manager.raft.members.UnlockKeySync;
+import dev.swarm.manager.report.alert.AlertFeature;
+import dev.swarm.manager.report.health.HealthFeature;
+import dev.swarm.manager.rpc.api.HealthService;
+import dev.swarm.manager.rpc.api.WatchService;
+import dev.swarm.manager.rpc.tls.UserAuthenticator;
 import dev.swarm.v1.ReadIndexRequest;
 import dev.swarm.v1.RecoveryGrpc;
 import io.grpc.ManagedChannel;
@@ -145,7 +145,9 @@ final class ManagerComponents {
     execs = new ExecBroker(threads.logEvents, ids, control, dispatcher.requests());
     control.listen(execs);
     leader = new LeaderChannel(log.log(), self, log::dial, log::dialBulk);
-    gate = new LeaderGate(() -> leads() || control.isStalled(), leader::get, leader::bulk, threads.memberEvents);
+    gate =
+        new LeaderGate(
+            () -> leads() || control.isStalled(), leader::get, leader::bulk, threads.memberEvents);
     leadershipHandler =
         new LeadershipHandler(
             control,

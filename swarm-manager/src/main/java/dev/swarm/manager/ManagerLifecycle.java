@@ -1,13 +1,13 @@
 package dev.swarm.manager;
 
-import dev.swarm.core.codec.EntryCodec;
+import dev.swarm.core.api.Clock;
+import dev.swarm.core.api.EventLoop;
+import dev.swarm.core.base.io.AgentLink;
+import dev.swarm.core.base.io.Reason;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.port.AgentLink;
-import dev.swarm.core.port.Clock;
-import dev.swarm.core.port.EventLoop;
-import dev.swarm.core.port.Reason;
+import dev.swarm.core.store.codec.EntryCodec;
+import dev.swarm.host.ManagedPlugins;
 import dev.swarm.host.NodeThreads;
-import dev.swarm.host.internal.ManagedPlugins;
 import dev.swarm.host.tls.BorrowedThread;
 import dev.swarm.manager.metrics.Measures;
 import java.io.IOException;
@@ -202,7 +202,9 @@ final class ManagerLifecycle {
       return;
     }
     try {
-      parts.log.log()
+      parts
+          .log
+          .log()
           .transferLeadership("")
           .toCompletableFuture()
           .get(HANDOVER_SECONDS_MAX, TimeUnit.SECONDS);

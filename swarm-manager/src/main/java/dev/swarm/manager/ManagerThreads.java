@@ -1,6 +1,6 @@
 package dev.swarm.manager;
 
-import dev.swarm.core.port.EventLoop;
+import dev.swarm.core.api.EventLoop;
 import dev.swarm.host.NodeThreads;
 import dev.swarm.host.ThreadEventLoop;
 import java.time.Duration;

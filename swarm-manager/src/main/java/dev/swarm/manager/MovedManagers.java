@@ -1,7 +1,7 @@
 package dev.swarm.manager;
 
+import dev.swarm.core.base.io.ReplicatedLog.Peer;
 import dev.swarm.core.net.HostPort;
-import dev.swarm.core.port.ReplicatedLog.Peer;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,16 +1,13 @@
 package dev.swarm.manager;
 
-import static dev.swarm.core.access.Role.ADMIN;
-import static dev.swarm.core.wire.Bounds.OF_NODES;
-import static dev.swarm.manager.tls.Access.ANYONE;
-import static dev.swarm.manager.tls.Access.LOG_MEMBER;
-import static dev.swarm.manager.tls.Access.MANAGER;
-import static dev.swarm.manager.tls.Access.NODE;
+import static dev.swarm.core.auth.Role.ADMIN;
+import static dev.swarm.core.model.wire.Bounds.OF_NODES;
+import static dev.swarm.manager.rpc.tls.Access.ANYONE;
+import static dev.swarm.manager.rpc.tls.Access.LOG_MEMBER;
+import static dev.swarm.manager.rpc.tls.Access.MANAGER;
+import static dev.swarm.manager.rpc.tls.Access.NODE;
 
-import dev.swarm.core.port.Clock;
-import dev.swarm.manager.api.HealthService;
-import dev.swarm.manager.api.Replies;
-import dev.swarm.manager.api.ResourceService;
+import dev.swarm.core.api.Clock;
 import dev.swarm.manager.ca.CaService;
 import dev.swarm.manager.ca.CertificateIssuer;
 import dev.swarm.manager.ca.Cfssl;
@@ -20,19 +17,22 @@ import dev.swarm.manager.dispatcher.AgentRequestsService;
 import dev.swarm.manager.dispatcher.Dispatcher;
 import dev.swarm.manager.dispatcher.DispatcherService;
 import dev.swarm.manager.dispatcher.NodeUpdatesService;
-import dev.swarm.manager.health.ClusterCheckupService;
-import dev.swarm.manager.health.ManagerCheckupService;
-import dev.swarm.manager.health.OwnCheckup;
-import dev.swarm.manager.image.ImageReplicasService;
-import dev.swarm.manager.image.ImageStorage;
 import dev.swarm.manager.loop.ControlLoop;
 import dev.swarm.manager.loop.FeatureContext;
-import dev.swarm.manager.members.ColdStartDetector;
-import dev.swarm.manager.members.ManagersService;
-import dev.swarm.manager.members.RoleKeeper;
-import dev.swarm.manager.servicelogs.LogBroker;
-import dev.swarm.manager.servicelogs.LogBrokerService;
-import dev.swarm.manager.tls.Caller;
+import dev.swarm.manager.operation.image.ImageReplicasService;
+import dev.swarm.manager.operation.image.ImageStorage;
+import dev.swarm.manager.operation.logs.LogBroker;
+import dev.swarm.manager.operation.logs.LogBrokerService;
+import dev.swarm.manager.raft.members.ColdStartDetector;
+import dev.swarm.manager.raft.members.ManagersService;
+import dev.swarm.manager.raft.members.RoleKeeper;
+import dev.swarm.manager.report.health.ClusterCheckupService;
+import dev.swarm.manager.report.health.ManagerCheckupService;
+import dev.swarm.manager.report.health.OwnCheckup;
+import dev.swarm.manager.rpc.api.HealthService;
+import dev.swarm.manager.rpc.api.Replies;
+import dev.swarm.manager.rpc.api.ResourceService;
+import dev.swarm.manager.rpc.tls.Caller;
 import docker.swarmkit.v1.CAGrpc;
 import docker.swarmkit.v1.LogBrokerGrpc;
 import docker.swarmkit.v1.NodeCAGrpc;
@@ -93,10 +93,7 @@ record NodeServices(FeatureContext context, Dispatcher dispatcher, ManagerRaftLo
             .onAnyManager(),
         GrpcService.of(
             new ClusterCheckupService(
-                log.log(),
-                dispatcher.heard()::all,
-                dispatcher.heard()::hosts,
-                control::setAside),
+                log.log(), dispatcher.heard()::all, dispatcher.heard()::hosts, control::setAside),
             MANAGER,
             OF_NODES));
   }

@@ -1,7 +1,7 @@
 package dev.swarm.manager;
 
+import dev.swarm.core.api.IdSource;
 import dev.swarm.core.pki.Base36;
-import dev.swarm.core.port.IdSource;
 import java.security.SecureRandom;
 
 /**

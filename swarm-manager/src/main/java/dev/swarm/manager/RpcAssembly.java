@@ -1,15 +1,15 @@
 package dev.swarm.manager;
 
 import dev.swarm.core.control.node.CertificateStanding;
-import dev.swarm.manager.api.ControlSettings;
 import dev.swarm.manager.dispatcher.DispatcherService;
-import dev.swarm.manager.edge.DirectCalls;
-import dev.swarm.manager.edge.Edge;
-import dev.swarm.manager.edge.NodeAddresses;
-import dev.swarm.manager.edge.RemoteLog;
-import dev.swarm.manager.tls.Authority;
-import dev.swarm.manager.tls.OpenCalls;
-import dev.swarm.manager.tls.P521NodeDetector;
+import dev.swarm.manager.rpc.api.ControlSettings;
+import dev.swarm.manager.rpc.edge.DirectCalls;
+import dev.swarm.manager.rpc.edge.Edge;
+import dev.swarm.manager.rpc.edge.NodeAddresses;
+import dev.swarm.manager.rpc.edge.RemoteLog;
+import dev.swarm.manager.rpc.tls.Authority;
+import dev.swarm.manager.rpc.tls.OpenCalls;
+import dev.swarm.manager.rpc.tls.P521NodeDetector;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +32,11 @@ final class RpcAssembly {
     NodeServices nodes = new NodeServices(parts.context, parts.dispatcher, parts.log);
     List<GrpcService> services = new ArrayList<>(nodes.forAgents(parts.options, parts.broker));
     services.addAll(
-        nodes.forManagers(parts.health, parts.images.storage(), parts.checkups.own(), parts.membership.coldStart()));
+        nodes.forManagers(
+            parts.health,
+            parts.images.storage(),
+            parts.checkups.own(),
+            parts.membership.coldStart()));
     ApiServices api =
         new ApiServices(
             parts.context,
@@ -79,12 +83,31 @@ final class RpcAssembly {
             (session, method) ->
                 parts.leads() ? authority.authorizedNode(session, method) : Optional.empty());
     Edge edge =
-        new Edge(nodeAddresses, parts.threads.portCalls, parts.context.clock(), new RemoteLog(), directCalls, parts.users::accepts);
+        new Edge(
+            nodeAddresses,
+            parts.threads.portCalls,
+            parts.context.clock(),
+            new RemoteLog(),
+            directCalls,
+            parts.users::accepts);
     return GrpcServers.open(
-        parts.options, parts.localName, services, parts.gate, authority, calls, parts.control::snapshot, edge, p521Nodes);
+        parts.options,
+        parts.localName,
+        services,
+        parts.gate,
+        authority,
+        calls,
+        parts.control::snapshot,
+        edge,
+        p521Nodes);
   }
 
   private ControlSettings controlSettings() {
-    return new ControlSettings(parts.voters::status, parts.secrets, parts.voters, parts.control::setAside, parts.threads.blocking);
+    return new ControlSettings(
+        parts.voters::status,
+        parts.secrets,
+        parts.voters,
+        parts.control::setAside,
+        parts.threads.blocking);
   }
 }

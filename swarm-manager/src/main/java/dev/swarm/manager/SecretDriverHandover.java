@@ -1,6 +1,6 @@
 package dev.swarm.manager;
 
-import dev.swarm.core.control.secret.internal.SecretDriverLeader;
+import dev.swarm.core.control.secret.SecretDriverLeader;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;

@@ -1,12 +1,12 @@
 package dev.swarm.manager;
 
+import dev.swarm.core.api.Clock;
+import dev.swarm.core.api.EventLoop;
 import dev.swarm.core.control.cluster.HeartbeatPeriods;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.pki.IdentityHolder;
 import dev.swarm.core.pki.Validity;
-import dev.swarm.core.port.Clock;
-import dev.swarm.core.port.EventLoop;
-import dev.swarm.host.internal.ManagedPlugins;
+import dev.swarm.host.ManagedPlugins;
 import dev.swarm.manager.ca.ClusterBootstrap;
 import dev.swarm.manager.metrics.Measures;
 import docker.swarmkit.v1.NodeSpec;

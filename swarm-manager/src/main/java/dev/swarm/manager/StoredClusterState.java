@@ -1,8 +1,8 @@
 package dev.swarm.manager;
 
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.manager.members.LevelFile;
 import dev.swarm.manager.raft.StoredStateReader;
+import dev.swarm.manager.raft.members.LevelFile;
 import dev.swarm.manager.raft.storage.DataKeysFile;
 import dev.swarm.manager.raft.storage.Sealer;
 import dev.swarm.manager.raft.storage.UnlockKey;

@@ -1,14 +1,14 @@
 package dev.swarm.node;
 
+import dev.swarm.core.api.Clock;
+import dev.swarm.core.base.io.Reason;
 import dev.swarm.core.pki.CredentialException;
-import dev.swarm.core.port.Clock;
-import dev.swarm.core.port.Reason;
 import dev.swarm.core.store.Generations;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.manager.RandomIds;
-import dev.swarm.manager.backup.BackupFile;
-import dev.swarm.manager.backup.BackupKey;
 import dev.swarm.manager.ca.RestoredCluster;
+import dev.swarm.manager.operation.backup.BackupFile;
+import dev.swarm.manager.operation.backup.BackupKey;
 import dev.swarm.v1.RecordBackupRequest;
 import dev.swarm.v1.RecoveryGrpc;
 import dev.swarm.worker.api.InvalidRequestException;

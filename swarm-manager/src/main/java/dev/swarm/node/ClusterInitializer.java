@@ -1,7 +1,7 @@
 package dev.swarm.node;
 
+import dev.swarm.core.api.Clock;
 import dev.swarm.core.pki.NodeIdentity;
-import dev.swarm.core.port.Clock;
 import dev.swarm.core.store.Generations;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.manager.ManagerOptions;
@@ -10,7 +10,6 @@ import dev.swarm.manager.ca.ClusterBootstrap;
 import dev.swarm.manager.ca.RestoredCluster;
 import dev.swarm.manager.raft.storage.UnlockKey;
 import dev.swarm.node.adopt.ManagerStarter;
-import dev.swarm.worker.address.AddressRules;
 import dev.swarm.worker.api.NodePhase;
 import dev.swarm.worker.api.NodeStateException;
 import dev.swarm.worker.identity.NodeDirectory;
@@ -19,6 +18,7 @@ import dev.swarm.worker.lifecycle.ManagerRole;
 import dev.swarm.worker.lifecycle.Membership;
 import dev.swarm.worker.lifecycle.NodeLifecycle;
 import dev.swarm.worker.lifecycle.Startup;
+import dev.swarm.worker.lifecycle.address.AddressRules;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package dev.swarm.node;
 
-import dev.swarm.manager.tls.Authority;
+import dev.swarm.manager.rpc.tls.Authority;
 import dev.swarm.worker.api.LocalNodeStatus;
 import io.grpc.CallOptions;
 import io.grpc.Channel;

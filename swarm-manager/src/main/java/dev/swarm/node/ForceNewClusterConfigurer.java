@@ -1,8 +1,8 @@
 package dev.swarm.node;
 
 import dev.swarm.core.control.node.ForceNewCluster;
-import dev.swarm.core.plan.Decision;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.plan.Decision;
 import dev.swarm.manager.Manager;
 import dev.swarm.worker.api.SwarmException;
 import docker.swarmkit.v1.Cluster;

@@ -1,12 +1,12 @@
 package dev.swarm.node;
 
+import dev.swarm.core.api.DataPathEncryption;
+import dev.swarm.core.api.IdSource;
+import dev.swarm.core.base.level.ClusterFeature;
+import dev.swarm.core.base.level.FeatureLevel;
 import dev.swarm.core.control.cluster.ClusterControl;
-import dev.swarm.core.feature.internal.ClusterFeature;
-import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.pki.Validity;
-import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.port.IdSource;
-import dev.swarm.core.spec.DataPathEncryption;
+import dev.swarm.core.store.plan.Rejection;
 import dev.swarm.host.net.HostNetworks;
 import dev.swarm.manager.ca.ClusterBootstrap;
 import dev.swarm.worker.api.InvalidRequestException;

@@ -58,8 +58,8 @@ final class LocalManagerAccess {
         lifecycle.membership().filter(Membership::isManager).orElseThrow(lifecycle::notManager);
     return LocalManagerRunner.of(member)
         .channel()
-        .orElseThrow(
-            () -> Status.UNAVAILABLE.withDescription(status.get().whyNoManager()).asRuntimeException());
+        .orElseThrow(() ->
+            Status.UNAVAILABLE.withDescription(status.get().whyNoManager()).asRuntimeException());
   }
 
   Optional<Channel> nodeChannel() {

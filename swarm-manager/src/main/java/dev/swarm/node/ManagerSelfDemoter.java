@@ -1,7 +1,7 @@
 package dev.swarm.node;
 
 import dev.swarm.manager.Manager;
-import dev.swarm.manager.tls.Authority;
+import dev.swarm.manager.rpc.tls.Authority;
 import docker.swarmkit.v1.ControlGrpc;
 import docker.swarmkit.v1.GetNodeRequest;
 import docker.swarmkit.v1.Node;

@@ -1,8 +1,8 @@
 package dev.swarm.node;
 
-import dev.swarm.core.backup.BackupReport;
-import dev.swarm.core.backup.DrillRestore;
-import dev.swarm.core.port.Reason;
+import dev.swarm.core.base.io.Reason;
+import dev.swarm.core.operation.backup.BackupReport;
+import dev.swarm.core.operation.backup.DrillRestore;
 import dev.swarm.v1.BackupStatus;
 import dev.swarm.v1.RecoveryKeys;
 import dev.swarm.worker.api.InvalidRequestException;

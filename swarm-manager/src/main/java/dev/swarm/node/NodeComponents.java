@@ -1,9 +1,9 @@
 package dev.swarm.node;
 
-import dev.swarm.core.constraint.ApplicationVersion;
+import dev.swarm.core.api.Clock;
+import dev.swarm.core.base.constraint.ApplicationVersion;
+import dev.swarm.core.base.io.Reason;
 import dev.swarm.core.model.NodeCondition;
-import dev.swarm.core.port.Clock;
-import dev.swarm.core.port.Reason;
 import dev.swarm.host.NodeThreads;
 import dev.swarm.host.SystemClock;
 import dev.swarm.manager.Manager;
@@ -14,7 +14,7 @@ import dev.swarm.node.bootstrap.Bootstrap;
 import dev.swarm.node.client.ApplicationCopy;
 import dev.swarm.node.client.SwarmClient;
 import dev.swarm.worker.lifecycle.NodeLifecycle;
-import dev.swarm.worker.runtime.EngineHost;
+import dev.swarm.worker.runtime.host.EngineHost;
 import io.grpc.Channel;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package dev.swarm.node;
 
-import dev.swarm.core.bootstrap.ManagerReadiness;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.orchestration.bootstrap.ManagerReadiness;
 import dev.swarm.manager.Manager;
 import dev.swarm.node.bootstrap.AutomaticSwarmBootstrapper;
 import dev.swarm.worker.api.LocalNodeStatus;

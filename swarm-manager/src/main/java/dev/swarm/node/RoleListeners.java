@@ -1,7 +1,7 @@
 package dev.swarm.node;
 
+import dev.swarm.core.api.Cancellable;
 import dev.swarm.core.model.NodeCondition;
-import dev.swarm.core.port.Cancellable;
 import dev.swarm.worker.api.NodePhase;
 import java.util.List;
 import java.util.Set;

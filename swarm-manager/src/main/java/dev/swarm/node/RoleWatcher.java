@@ -1,6 +1,6 @@
 package dev.swarm.node;
 
-import dev.swarm.core.port.Cancellable;
+import dev.swarm.core.api.Cancellable;
 import dev.swarm.host.NodeThreads;
 import dev.swarm.node.client.Callbacks;
 import java.time.Duration;

@@ -7,7 +7,7 @@ import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.Sha256;
 import dev.swarm.core.control.NameRules;
-import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.store.plan.Rejection;
 import dev.swarm.node.client.ServiceBuilder;
 import dev.swarm.node.client.Specs;
 import dev.swarm.node.client.SwarmClient;

@@ -1,6 +1,6 @@
 package dev.swarm.node;
 
-import dev.swarm.core.port.Reason;
+import dev.swarm.core.base.io.Reason;
 import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.api.SwarmException;
 import java.util.HashMap;

@@ -1,13 +1,13 @@
 package dev.swarm.testkit;
 
-import dev.swarm.core.template.TaskContext;
+import dev.swarm.core.base.template.TaskContext;
 import dev.swarm.worker.engine.Dependencies;
 import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.EngineOffer;
 import dev.swarm.worker.engine.Exit;
-import dev.swarm.worker.engine.ForwardingEngine;
 import dev.swarm.worker.engine.TaskThreads;
 import dev.swarm.worker.engine.Unit;
+import dev.swarm.worker.engine.support.ForwardingEngine;
 import docker.swarmkit.v1.Task;
 import java.time.Duration;
 import java.util.List;

@@ -1,15 +1,15 @@
 package dev.swarm.testkit;
 
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.api.Clock;
+import dev.swarm.core.base.io.AgentLink;
+import dev.swarm.core.base.io.Disk;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.port.AgentLink;
-import dev.swarm.core.port.Clock;
-import dev.swarm.core.port.Disk;
 import dev.swarm.manager.Manager;
 import dev.swarm.worker.Worker;
-import dev.swarm.worker.disk.MemoryDisk;
 import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.TaskThreads;
+import dev.swarm.worker.os.MemoryDisk;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;

@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.core.health.HealthCheckResult;
 import dev.swarm.core.health.HealthReport;
 import dev.swarm.core.health.HealthReport.Quorum;
 import dev.swarm.core.health.HealthReport.Status;
-import dev.swarm.core.health.ManagerHealth;
+import dev.swarm.core.report.health.HealthCheckResult;
+import dev.swarm.core.report.health.ManagerHealth;
 import dev.swarm.manager.LoopbackCluster.Machine;
 import java.nio.file.Path;
 import java.util.List;

@@ -3,8 +3,8 @@ package dev.swarm.manager;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
-import dev.swarm.core.backup.BackupCatalog;
-import dev.swarm.core.port.ReplicatedLog.Peer;
+import dev.swarm.core.base.io.ReplicatedLog.Peer;
+import dev.swarm.core.operation.backup.BackupCatalog;
 import dev.swarm.manager.LoopbackCluster.Machine;
 import dev.swarm.manager.raft.InterruptedForce;
 import dev.swarm.manager.raft.storage.DataKeysFile;

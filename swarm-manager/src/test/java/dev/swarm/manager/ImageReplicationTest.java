@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.core.health.ProblemKind;
-import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.base.level.FeatureLevel;
+import dev.swarm.core.report.health.ProblemKind;
 import dev.swarm.manager.LoopbackCluster.Machine;
 import dev.swarm.node.client.PushedImages;
 import dev.swarm.node.client.SwarmClient;

@@ -3,11 +3,11 @@ package dev.swarm.manager;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.core.plan.Decision;
-import dev.swarm.core.plan.Requests;
-import dev.swarm.core.port.Clock;
-import dev.swarm.core.port.ReplicatedLog.Leadership;
+import dev.swarm.core.api.Clock;
+import dev.swarm.core.base.io.ReplicatedLog.Leadership;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.plan.Decision;
+import dev.swarm.core.store.plan.Requests;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.OptionalLong;

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.core.base.io.AgentLink;
+import dev.swarm.core.base.io.StreamReceiver;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.plan.Verdict;
-import dev.swarm.core.port.AgentLink;
-import dev.swarm.core.port.StreamReceiver;
+import dev.swarm.core.store.plan.Verdict;
 import dev.swarm.v1.AgentAnswer;
 import dev.swarm.v1.AppliedRequest;
 import dev.swarm.v1.TakeBreakRequest;

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import dev.swarm.core.model.FeatureLevel;
-import dev.swarm.core.wire.PushProtocol;
-import dev.swarm.core.wire.TransferWindow;
+import dev.swarm.core.base.level.FeatureLevel;
+import dev.swarm.core.model.wire.PushProtocol;
+import dev.swarm.core.model.wire.TransferWindow;
 import dev.swarm.node.client.SwarmClient;
 import dev.swarm.v1.BeginPushRequest;
 import dev.swarm.v1.BeginPushResponse;

@@ -9,8 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.core.adopt.LostChange;
-import dev.swarm.core.adopt.RevertPreview;
+import dev.swarm.core.loop.adopt.LostChange;
+import dev.swarm.core.loop.adopt.RevertPreview;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.node.adopt.AdoptRequest;
 import dev.swarm.node.adopt.Adoption;

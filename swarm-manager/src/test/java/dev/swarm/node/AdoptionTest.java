@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import dev.swarm.core.adopt.AdoptionReport;
+import dev.swarm.core.loop.adopt.AdoptionReport;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.node.adopt.AdoptRequest;
 import dev.swarm.node.adopt.Adoption;
@@ -27,7 +27,7 @@ import dev.swarm.worker.api.NodeStateException;
 import dev.swarm.worker.api.SwarmException;
 import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.EngineOffer;
-import dev.swarm.worker.engine.ForwardingEngine;
+import dev.swarm.worker.engine.support.ForwardingEngine;
 import dev.swarm.worker.identity.NodeDirectory;
 import docker.swarmkit.v1.Secret;
 import docker.swarmkit.v1.Service;

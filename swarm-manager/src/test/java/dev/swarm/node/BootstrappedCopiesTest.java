@@ -6,15 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.google.protobuf.ByteString;
-import dev.swarm.core.bootstrap.Copies;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.net.HostPort;
+import dev.swarm.core.orchestration.bootstrap.Copies;
 import dev.swarm.core.pki.CertificateAuthority;
 import dev.swarm.core.pki.NodeIdentity;
-import dev.swarm.core.plan.Decision;
-import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.plan.Decision;
+import dev.swarm.core.store.plan.Verdict;
 import dev.swarm.host.FileTrees;
 import dev.swarm.node.bootstrap.Bootstrap;
 import dev.swarm.node.client.ObjectWatch;

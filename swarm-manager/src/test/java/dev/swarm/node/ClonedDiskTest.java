@@ -5,9 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.core.health.HealthFacts;
-import dev.swarm.core.health.HealthReport;
 import dev.swarm.core.model.Node;
+import dev.swarm.core.report.health.HealthFacts;
 import dev.swarm.worker.api.NodeStateException;
 import dev.swarm.worker.identity.NodeDirectory;
 import java.io.IOException;

@@ -1,16 +1,16 @@
 package dev.swarm.node;
 
 import com.google.protobuf.ByteString;
-import dev.swarm.core.wire.ReplacedVolume;
+import dev.swarm.core.model.wire.ReplacedVolume;
 import dev.swarm.testing.FakeProjectCluster;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.FileSync;
 import dev.swarm.v1.FileSyncResult;
 import dev.swarm.v1.StackPlan;
 import dev.swarm.v1.SyncVolumeRequest;
-import dev.swarm.worker.volume.files.TarArchive;
-import dev.swarm.worker.volume.files.TreePatcher;
-import dev.swarm.worker.volume.files.TreeSurvey;
+import dev.swarm.worker.os.files.TarArchive;
+import dev.swarm.worker.os.files.TreePatcher;
+import dev.swarm.worker.os.files.TreeSurvey;
 import docker.swarmkit.v1.TaskSpec;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

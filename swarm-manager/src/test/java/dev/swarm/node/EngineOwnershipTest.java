@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.api.NodePhase;
 import dev.swarm.worker.engine.Engine;
-import dev.swarm.worker.engine.ForwardingEngine;
+import dev.swarm.worker.engine.support.ForwardingEngine;
 import dev.swarm.worker.node.WorkerNode;
 import java.io.IOException;
 import java.lang.ref.WeakReference;

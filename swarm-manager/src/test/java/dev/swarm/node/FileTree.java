@@ -1,7 +1,7 @@
 package dev.swarm.node;
 
 import com.google.protobuf.ByteString;
-import dev.swarm.worker.disk.ForeignTree;
+import dev.swarm.worker.os.ForeignTree;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -9,8 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.swarm.core.health.ProblemKind;
 import dev.swarm.core.net.HostPort;
+import dev.swarm.core.report.health.ProblemKind;
 import dev.swarm.host.FileTrees;
 import dev.swarm.node.bootstrap.Bootstrap;
 import dev.swarm.node.client.Requeue;

@@ -3,8 +3,8 @@ package dev.swarm.node;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.swarm.compose.ComposeFile;
-import dev.swarm.core.deploy.ResolveImage;
-import dev.swarm.core.spec.ProjectLabels;
+import dev.swarm.core.api.ResolveImage;
+import dev.swarm.core.model.spec.ProjectLabels;
 import dev.swarm.node.client.DeployOptions;
 import dev.swarm.node.client.Stacks;
 import dev.swarm.testing.ComposeFixture;

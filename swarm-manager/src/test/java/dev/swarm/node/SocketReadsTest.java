@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import dev.swarm.core.spec.ReadOnlySocket;
+import dev.swarm.core.model.spec.ReadOnlySocket;
 import dev.swarm.v1.SocketReadsGrpc;
 import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.EngineOffer;
-import dev.swarm.worker.engine.ForwardingEngine;
+import dev.swarm.worker.engine.support.ForwardingEngine;
 import docker.swarmkit.v1.ControlGrpc;
 import docker.swarmkit.v1.ListClustersRequest;
 import docker.swarmkit.v1.ListServicesRequest;

@@ -9,8 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.core.base.io.Reason;
 import dev.swarm.core.pki.Validity;
-import dev.swarm.core.port.Reason;
 import dev.swarm.node.client.SwarmClient;
 import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.api.InvalidUnlockKeyException;

@@ -10,10 +10,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.core.access.Principal;
-import dev.swarm.core.access.Role;
-import dev.swarm.manager.tls.CallingUser;
-import dev.swarm.manager.volume.ArchiveCall;
+import dev.swarm.core.auth.Principal;
+import dev.swarm.core.auth.Role;
+import dev.swarm.manager.operation.volume.ArchiveCall;
+import dev.swarm.manager.rpc.tls.CallingUser;
 import dev.swarm.v1.DrainNodeRequest;
 import dev.swarm.v1.DrainsGrpc;
 import dev.swarm.v1.ExportVolumeRequest;

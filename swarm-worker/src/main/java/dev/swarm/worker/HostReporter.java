@@ -1,7 +1,7 @@
 package dev.swarm.worker;
 
-import dev.swarm.core.health.MemoryShortage;
-import dev.swarm.core.port.Clock;
+import dev.swarm.core.api.Clock;
+import dev.swarm.core.report.health.MemoryShortage;
 import dev.swarm.v1.HostMemory;
 import dev.swarm.v1.HostReport;
 import dev.swarm.v1.PathReport;

@@ -1,7 +1,7 @@
 package dev.swarm.worker;
 
+import dev.swarm.core.api.Clock;
 import dev.swarm.core.model.NodeCondition;
-import dev.swarm.core.port.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;

@@ -1,11 +1,11 @@
 package dev.swarm.worker;
 
-import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.base.level.FeatureLevel;
 import dev.swarm.core.model.NodeCondition;
 import dev.swarm.host.Heap;
-import dev.swarm.worker.engine.BootId;
+import dev.swarm.worker.agent.exec.ExecHandler;
 import dev.swarm.worker.engine.EngineOffer;
-import dev.swarm.worker.exec.ExecHandler;
+import dev.swarm.worker.engine.support.BootId;
 import dev.swarm.worker.network.NetworkFollower;
 import docker.swarmkit.v1.EngineDescription;
 import docker.swarmkit.v1.NodeDescription;

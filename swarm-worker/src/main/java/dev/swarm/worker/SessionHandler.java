@@ -1,26 +1,25 @@
 package dev.swarm.worker;
 
-import dev.swarm.core.port.AgentLink;
-import dev.swarm.core.port.EventLoop;
-import dev.swarm.core.port.Reason;
-import dev.swarm.core.port.SessionError;
+import dev.swarm.core.api.EventLoop;
+import dev.swarm.core.base.io.AgentLink;
+import dev.swarm.core.base.io.Reason;
+import dev.swarm.core.base.io.SessionError;
 import dev.swarm.v1.AgentRequest;
 import dev.swarm.v1.AppliedRequest;
 import dev.swarm.v1.HostReport;
 import dev.swarm.v1.NodeUpdate;
-import dev.swarm.worker.assignment.AssignmentSet;
-import dev.swarm.worker.assignment.Outcome;
-import dev.swarm.worker.engine.BootId;
-import dev.swarm.worker.engine.Engine;
-import dev.swarm.worker.logs.LogPublisher;
+import dev.swarm.worker.agent.logs.LogPublisher;
+import dev.swarm.worker.agent.session.Agent;
+import dev.swarm.worker.agent.session.Generation;
+import dev.swarm.worker.agent.session.RequestHandlers;
+import dev.swarm.worker.agent.session.StatusReporter;
+import dev.swarm.worker.agent.task.AssignmentSet;
+import dev.swarm.worker.agent.task.Outcome;
+import dev.swarm.worker.agent.task.TaskSet;
+import dev.swarm.worker.agent.task.ToldTasks;
+import dev.swarm.worker.engine.support.BootId;
 import dev.swarm.worker.network.GossipedNetworks;
 import dev.swarm.worker.network.NetworkFollower;
-import dev.swarm.worker.report.StatusReporter;
-import dev.swarm.worker.session.Agent;
-import dev.swarm.worker.session.Generation;
-import dev.swarm.worker.session.RequestHandlers;
-import dev.swarm.worker.task.TaskSet;
-import dev.swarm.worker.task.ToldTasks;
 import docker.swarmkit.v1.AssignmentsMessage;
 import docker.swarmkit.v1.SessionMessage;
 import docker.swarmkit.v1.SubscriptionMessage;
@@ -132,9 +131,7 @@ final class SessionHandler implements Agent.Handler {
         assigned = assigned.newSession();
         var _ =
             applyAssignments(
-                AssignmentsMessage.newBuilder()
-                    .setType(AssignmentsMessage.Type.COMPLETE)
-                    .build());
+                AssignmentsMessage.newBuilder().setType(AssignmentsMessage.Type.COMPLETE).build());
       }
       case OUTDATED_MANAGER ->
           pendingSeek.completeExceptionally(new IllegalStateException(error.message()));

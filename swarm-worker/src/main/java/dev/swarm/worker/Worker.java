@@ -1,24 +1,24 @@
 package dev.swarm.worker;
 
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.api.Clock;
+import dev.swarm.core.api.EventLoop;
+import dev.swarm.core.base.io.AgentLink;
+import dev.swarm.core.base.io.Disk;
+import dev.swarm.core.base.io.Promises;
 import dev.swarm.core.model.NodeCondition;
-import dev.swarm.core.port.AgentLink;
-import dev.swarm.core.port.Clock;
-import dev.swarm.core.port.Disk;
-import dev.swarm.core.port.EventLoop;
-import dev.swarm.core.port.Promises;
 import dev.swarm.host.SystemClock;
 import dev.swarm.host.ThreadEventLoop;
 import dev.swarm.v1.HostMemory;
 import dev.swarm.v1.PathReport;
-import dev.swarm.worker.disk.MemoryDisk;
+import dev.swarm.worker.agent.session.AgentListener;
+import dev.swarm.worker.agent.session.LinkFactory;
+import dev.swarm.worker.agent.task.KillTimer;
+import dev.swarm.worker.data.volume.NodeMarks;
 import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.network.DataPlane;
 import dev.swarm.worker.network.Hearsay;
-import dev.swarm.worker.session.AgentListener;
-import dev.swarm.worker.session.LinkFactory;
-import dev.swarm.worker.task.internal.KillTimer;
-import dev.swarm.worker.volume.NodeMarks;
+import dev.swarm.worker.os.MemoryDisk;
 import docker.swarmkit.v1.NodeTLSInfo;
 import java.io.IOException;
 import java.time.Duration;
@@ -230,7 +230,16 @@ public final class Worker implements AutoCloseable {
    * Builds a {@link Worker}. The node ID, hostname, engine and either {@link #links} or {@link
    * #manager} are required.
    */
-  @PublicApi.Only({"build", "clock", "engine", "eventLoop", "hostname", "manager", "nodeId", "random"})
+  @PublicApi.Only({
+    "build",
+    "clock",
+    "engine",
+    "eventLoop",
+    "hostname",
+    "manager",
+    "nodeId",
+    "random"
+  })
   public static final class Builder {
     @Nullable Supplier<String> nodeId;
     @Nullable Supplier<String> hostname;
@@ -256,8 +265,7 @@ public final class Worker implements AutoCloseable {
     KillTimer killTimer = KillTimer.NONE;
     Optional<NodeMarks> marks = Optional.empty();
     // File system calls would block the few carrier threads that all virtual threads share.
-    Executor volumeThreads =
-        work -> Thread.ofPlatform().daemon().name("swarm-volume").start(work);
+    Executor volumeThreads = work -> Thread.ofPlatform().daemon().name("swarm-volume").start(work);
 
     private Builder() {}
 

@@ -1,22 +1,34 @@
 package dev.swarm.worker;
 
 import static java.util.Objects.requireNonNull;
-import dev.swarm.core.csi.internal.DriverCalls;
-import dev.swarm.core.port.EventLoop;
-import dev.swarm.core.port.Reason;
-import dev.swarm.core.wire.ExecProtocol;
-import dev.swarm.core.wire.UsageSampling;
+
+import dev.swarm.core.api.EventLoop;
+import dev.swarm.core.base.io.Reason;
+import dev.swarm.core.data.csi.DriverCalls;
+import dev.swarm.core.model.wire.ExecProtocol;
+import dev.swarm.core.model.wire.UsageSampling;
 import dev.swarm.host.NodeThreads;
-import dev.swarm.worker.assignment.AssignmentSet;
-import dev.swarm.worker.csi.internal.NodeClusterVolumes;
+import dev.swarm.worker.agent.exec.ExecHandler;
+import dev.swarm.worker.agent.logs.LogPublisher;
+import dev.swarm.worker.agent.session.Agent;
+import dev.swarm.worker.agent.session.CarefulListener;
+import dev.swarm.worker.agent.session.Generation;
+import dev.swarm.worker.agent.session.ImageHandlers;
+import dev.swarm.worker.agent.session.Managers;
+import dev.swarm.worker.agent.session.RequestHandlers;
+import dev.swarm.worker.agent.session.StatusReporter;
+import dev.swarm.worker.agent.stats.UsageSampler;
+import dev.swarm.worker.agent.task.AssignmentSet;
+import dev.swarm.worker.agent.task.TaskSet;
+import dev.swarm.worker.agent.task.TemplatingEngine;
+import dev.swarm.worker.data.csi.NodeClusterVolumes;
+import dev.swarm.worker.data.volume.VolumeHandler;
 import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.EngineOffer;
-import dev.swarm.worker.engine.GuardedEngine;
-import dev.swarm.worker.engine.internal.ExtendedEngine;
-import dev.swarm.worker.engine.internal.ExtendedImageStore;
-import dev.swarm.worker.engine.internal.MountWaits;
-import dev.swarm.worker.exec.ExecHandler;
-import dev.swarm.worker.logs.LogPublisher;
+import dev.swarm.worker.engine.support.ExtendedEngine;
+import dev.swarm.worker.engine.support.ExtendedImageStore;
+import dev.swarm.worker.engine.support.GuardedEngine;
+import dev.swarm.worker.engine.support.MountWaits;
 import dev.swarm.worker.network.DataPlane;
 import dev.swarm.worker.network.GossipedNetworks;
 import dev.swarm.worker.network.Hearsay;
@@ -24,17 +36,6 @@ import dev.swarm.worker.network.NetworkFollower;
 import dev.swarm.worker.network.NetworkedEngine;
 import dev.swarm.worker.network.OutboundBlockEngine;
 import dev.swarm.worker.network.OverlayGuardEngine;
-import dev.swarm.worker.report.StatusReporter;
-import dev.swarm.worker.session.Agent;
-import dev.swarm.worker.session.CarefulListener;
-import dev.swarm.worker.session.Generation;
-import dev.swarm.worker.session.ImageHandlers;
-import dev.swarm.worker.session.Managers;
-import dev.swarm.worker.session.RequestHandlers;
-import dev.swarm.worker.stats.UsageSampler;
-import dev.swarm.worker.task.TaskSet;
-import dev.swarm.worker.template.TemplatingEngine;
-import dev.swarm.worker.volume.VolumeHandler;
 import docker.swarmkit.v1.NodeDescription;
 import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.TaskState;
@@ -96,7 +97,8 @@ final class WorkerComponents {
             options.clock,
             inventory -> loop.execute(() -> reporter.report(inventory)));
     clusterVolumes =
-        ExtendedEngine.csiOf(given).map(host -> new NodeClusterVolumes(host, loop, this::mayRunWith));
+        ExtendedEngine.csiOf(given)
+            .map(host -> new NodeClusterVolumes(host, loop, this::mayRunWith));
     clusterVolumes.ifPresent(present -> requests.register(DriverCalls.METHOD, present::call));
     Engine plain = new TemplatingEngine(withVolumes(given), describer::describedHostname);
     Optional<Hearsay> hearsay = Optional.ofNullable(options.hearsay);
@@ -224,8 +226,7 @@ final class WorkerComponents {
 
   private void releaseVolumes(Runnable done) {
     clusterVolumes.ifPresentOrElse(
-        present ->
-            present.leave().whenCompleteAsync((_, _) -> releaseNames(done), loop::execute),
+        present -> present.leave().whenCompleteAsync((_, _) -> releaseNames(done), loop::execute),
         () -> releaseNames(done));
   }
 

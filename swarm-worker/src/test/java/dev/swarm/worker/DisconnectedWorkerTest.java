@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Duration;
 import dev.swarm.core.model.TaskReason;
+import dev.swarm.core.model.spec.OnDisconnect;
+import dev.swarm.core.model.spec.Storage;
 import dev.swarm.core.sim.VirtualTime;
-import dev.swarm.core.spec.OnDisconnect;
-import dev.swarm.core.spec.Storage;
 import dev.swarm.worker.scripted.FaultyDisk;
 import dev.swarm.worker.scripted.ScriptedEngine;
 import dev.swarm.worker.scripted.ScriptedManager;

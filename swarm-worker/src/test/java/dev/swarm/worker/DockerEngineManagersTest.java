@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.core.gossip.TableRow;
 import dev.swarm.core.model.NodeCondition;
-import dev.swarm.core.network.Ipv4;
-import dev.swarm.core.network.NetworkEndpoint;
-import dev.swarm.core.network.NetworkView;
+import dev.swarm.core.network.gossip.TableRow;
+import dev.swarm.core.network.view.Ipv4;
+import dev.swarm.core.network.view.NetworkEndpoint;
+import dev.swarm.core.network.view.NetworkView;
 import dev.swarm.core.sim.VirtualTime;
 import dev.swarm.worker.network.DataPlane;
 import dev.swarm.worker.network.Hearsay;

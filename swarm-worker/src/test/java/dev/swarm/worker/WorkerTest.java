@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import dev.swarm.core.port.AgentLink;
+import dev.swarm.core.base.io.AgentLink;
 import dev.swarm.core.sim.VirtualTime;
+import dev.swarm.worker.agent.session.AgentListener;
 import dev.swarm.worker.scripted.FaultyDisk;
 import dev.swarm.worker.scripted.ScriptedEngine;
 import dev.swarm.worker.scripted.ScriptedManager;
-import dev.swarm.worker.session.AgentListener;
 import docker.swarmkit.v1.IssuanceStatus;
 import docker.swarmkit.v1.LogSelector;
 import docker.swarmkit.v1.LogSubscriptionOptions;

@@ -1,6 +1,6 @@
 /**
  * The command-line client, which sends requests to a daemon and prints the responses. To start
- * quickly, its class path omits {@code dev.swarm.cli.node} and the manager and worker modules.
+ * quickly, its class path omits {@code dev.swarm.cli.daemon} and the manager and worker modules.
  */
 @NullMarked
 package dev.swarm.cli.client;

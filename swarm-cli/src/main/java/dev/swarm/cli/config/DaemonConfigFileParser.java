@@ -1,7 +1,7 @@
 package dev.swarm.cli.config;
 
-import dev.swarm.core.text.Nearest;
-import dev.swarm.core.text.Printable;
+import dev.swarm.core.base.text.Nearest;
+import dev.swarm.core.base.text.Printable;
 import dev.swarm.host.yaml.YamlDocumentParser;
 import java.util.ArrayList;
 import java.util.EnumMap;

@@ -1,6 +1,6 @@
 package dev.swarm.cli.config;
 
-import dev.swarm.core.port.Reason;
+import dev.swarm.core.base.io.Reason;
 import dev.swarm.host.TextFileReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,6 +1,6 @@
 package dev.swarm.cli.config;
 
-import dev.swarm.core.text.Nearest;
+import dev.swarm.core.base.text.Nearest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;

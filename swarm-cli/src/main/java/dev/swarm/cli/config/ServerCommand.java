@@ -1,6 +1,6 @@
 package dev.swarm.cli.config;
 
-import dev.swarm.cli.http.Endpoint;
+import dev.swarm.cli.connection.Endpoint;
 import dev.swarm.cli.terminal.Flag;
 import java.util.List;
 import java.util.Locale;

@@ -1,13 +1,13 @@
 package dev.swarm.cli.doctor;
 
-import dev.swarm.cli.http.ApiClient;
-import dev.swarm.cli.http.Endpoint;
-import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.connection.ApiClient;
+import dev.swarm.cli.connection.Endpoint;
+import dev.swarm.cli.connection.RequestTarget;
 import dev.swarm.cli.json.ApiViews.EngineVersion;
 import dev.swarm.cli.json.ApiViews.Info;
 import dev.swarm.cli.json.ApiViews.Named;
 import dev.swarm.cli.json.RecordJson;
-import dev.swarm.core.doctor.EngineChecks;
+import dev.swarm.core.install.doctor.EngineChecks;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

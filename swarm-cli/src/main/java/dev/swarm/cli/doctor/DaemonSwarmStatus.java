@@ -1,7 +1,7 @@
 package dev.swarm.cli.doctor;
 
-import dev.swarm.cli.http.ApiClient;
-import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.connection.ApiClient;
+import dev.swarm.cli.connection.RequestTarget;
 import dev.swarm.cli.json.ApiViews.Info;
 import dev.swarm.cli.json.ApiViews.NetworkView;
 import dev.swarm.cli.json.RecordJson;

@@ -1,6 +1,6 @@
 package dev.swarm.cli.doctor;
 
-import dev.swarm.core.doctor.Host;
+import dev.swarm.core.install.doctor.Host;
 import dev.swarm.host.exec.ExternalCommand;
 import java.io.IOException;
 import java.nio.file.Files;

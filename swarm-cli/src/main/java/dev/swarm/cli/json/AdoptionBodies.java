@@ -1,6 +1,6 @@
 package dev.swarm.cli.json;
 
-import dev.swarm.core.adopt.AdoptionReport;
+import dev.swarm.core.loop.adopt.AdoptionReport;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -3,7 +3,7 @@ package dev.swarm.cli.json;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import dev.swarm.cli.http.Json;
+import dev.swarm.cli.connection.Json;
 import docker.swarmkit.v1.ConfigReference;
 import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.FileTarget;

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Message;
-import dev.swarm.cli.http.Json;
+import dev.swarm.cli.connection.Json;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -12,7 +12,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Duration;
 import com.google.protobuf.Int64Value;
 import com.google.protobuf.Timestamp;
-import dev.swarm.core.spec.Durations;
+import dev.swarm.core.model.spec.Durations;
 import java.math.BigInteger;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;

@@ -2,7 +2,7 @@ package dev.swarm.cli.json;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Message;
-import dev.swarm.core.spec.Defaults;
+import dev.swarm.core.model.spec.Defaults;
 import dev.swarm.v1.Canary;
 import docker.swarmkit.v1.Endpoint;
 import docker.swarmkit.v1.EndpointSpec;

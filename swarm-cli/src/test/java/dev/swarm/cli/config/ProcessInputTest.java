@@ -24,8 +24,7 @@ class ProcessInputTest {
 
   @Test
   void aMalformedVariableIsRejectedOnlyWhenItIsUsed() {
-    Map<String, String> variables =
-        ProcessInput.environment(Map.of("A", "1", "T", LOST));
+    Map<String, String> variables = ProcessInput.environment(Map.of("A", "1", "T", LOST));
 
     assertEquals("1", variables.get("A"));
     assertThrows(UncheckedIOException.class, () -> assertEquals("", variables.get("T")));

@@ -3,7 +3,7 @@ package dev.swarm.cli.hostile;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.joran.JoranConfigurator;
 import ch.qos.logback.core.joran.spi.JoranException;
-import dev.swarm.cli.node.log.ProgramLog;
+import dev.swarm.cli.daemon.log.ProgramLog;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package dev.swarm.cli.identity;
 
-import dev.swarm.core.port.Clock;
+import dev.swarm.core.api.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.atomic.AtomicLong;

@@ -1,7 +1,7 @@
 package dev.swarm.cli.identity;
 
 import dev.swarm.core.pki.IdentityHolder;
-import dev.swarm.manager.tls.ManagerPort;
+import dev.swarm.manager.rpc.tls.ManagerPort;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.SslContext;

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.google.protobuf.TextFormat;
-import dev.swarm.core.adopt.DockerImport;
-import dev.swarm.core.adopt.DockerState;
-import dev.swarm.manager.adopt.docker.DockerDirectory;
+import dev.swarm.core.loop.adopt.DockerImport;
+import dev.swarm.core.loop.adopt.DockerState;
+import dev.swarm.manager.adopt.DockerDirectory;
 import dev.swarm.testing.DockerStateBuilder;
 import dev.swarm.testing.RecordedDockerDirectory;
 import docker.swarmkit.v1.Service;

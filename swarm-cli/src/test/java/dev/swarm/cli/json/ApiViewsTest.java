@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.Message;
-import dev.swarm.cli.http.Json;
+import dev.swarm.cli.connection.Json;
 import dev.swarm.cli.json.ApiViews.SwarmView;
 import dev.swarm.cli.json.ApiViews.TaskView;
 import dev.swarm.v1.CreateInvitationRequest;

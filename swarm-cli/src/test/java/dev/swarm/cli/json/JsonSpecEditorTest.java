@@ -2,7 +2,7 @@ package dev.swarm.cli.json;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.swarm.cli.http.Json;
+import dev.swarm.cli.connection.Json;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.UpdateConfig;
 import java.io.IOException;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.fasterxml.jackson.core.TreeNode;
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.swarm.cli.http.Json;
+import dev.swarm.cli.connection.Json;
 import dev.swarm.cli.json.SwarmBodies.Exec;
 import dev.swarm.cli.json.SwarmBodies.LocalNode;
 import java.io.IOException;

@@ -10,7 +10,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.Any;
 import com.google.protobuf.Timestamp;
-import dev.swarm.cli.node.engineapi.http.HttpBodyCodec;
+import dev.swarm.cli.daemon.api.http.HttpBodyCodec;
 import dev.swarm.v1.ProcessSpec;
 import docker.swarmkit.v1.ClusterSpec;
 import docker.swarmkit.v1.NodeSpec;

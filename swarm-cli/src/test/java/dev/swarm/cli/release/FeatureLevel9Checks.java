@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.e2e.lab.Poller;
-import dev.swarm.core.spec.DefaultImage;
+import dev.swarm.core.model.spec.DefaultImage;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.host.tls.UserCredential;
 import dev.swarm.node.client.Services;

@@ -18,7 +18,12 @@ import org.junit.jupiter.api.Test;
 class PublicApiTest {
   private static final List<String> USER_DOCS =
       List.of(
-          "README.md", "examples", "docs/start", "docs/guides", "docs/operations", "docs/reference");
+          "README.md",
+          "examples",
+          "docs/start",
+          "docs/guides",
+          "docs/operations",
+          "docs/reference");
 
   @Test
   void publicApiSignaturesUseOnlyTypesMarkedPublicApi() {

@@ -1,7 +1,7 @@
 package dev.swarm.cli.release;
 
 import dev.swarm.cli.e2e.lab.Faketime;
-import dev.swarm.core.port.Clock;
+import dev.swarm.core.api.Clock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package dev.swarm.cli.release;
 
 import com.google.protobuf.ByteString;
-import dev.swarm.core.port.Clock;
+import dev.swarm.core.api.Clock;
 import dev.swarm.host.tls.UserCredential;
 import docker.swarmkit.v1.ControlGrpc;
 import docker.swarmkit.v1.CreateConfigRequest;

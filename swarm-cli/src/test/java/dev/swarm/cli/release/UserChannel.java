@@ -1,8 +1,8 @@
 package dev.swarm.cli.release;
 
+import dev.swarm.core.api.Clock;
 import dev.swarm.core.pki.UserAuthority;
 import dev.swarm.core.pki.UserTlsContexts;
-import dev.swarm.core.port.Clock;
 import dev.swarm.host.tls.TolerantSslContext;
 import dev.swarm.host.tls.UserCredential;
 import io.grpc.ManagedChannel;

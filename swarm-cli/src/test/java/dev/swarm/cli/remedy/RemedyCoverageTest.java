@@ -3,7 +3,7 @@ package dev.swarm.cli.remedy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.core.health.ProblemKind;
+import dev.swarm.core.report.health.ProblemKind;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

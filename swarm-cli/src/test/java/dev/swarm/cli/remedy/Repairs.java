@@ -1,6 +1,6 @@
 package dev.swarm.cli.remedy;
 
-import dev.swarm.core.health.ProblemKind;
+import dev.swarm.core.report.health.ProblemKind;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;

@@ -4,7 +4,7 @@ import com.google.protobuf.Message;
 import dev.swarm.cli.sim.outcome.Operation;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
-import dev.swarm.core.spec.StackLabel;
+import dev.swarm.core.model.spec.StackLabel;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.v1.DeployRequest;

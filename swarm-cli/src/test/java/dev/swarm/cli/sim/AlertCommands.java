@@ -2,7 +2,7 @@ package dev.swarm.cli.sim;
 
 import dev.swarm.cli.sim.outcome.Operation;
 import dev.swarm.cli.sim.outcome.ScriptLine;
-import dev.swarm.core.spec.Durations;
+import dev.swarm.core.model.spec.Durations;
 import dev.swarm.v1.AlertsGrpc;
 import dev.swarm.v1.ReceiverName;
 import dev.swarm.v1.ReceiverSpec;

@@ -1,7 +1,7 @@
 package dev.swarm.cli.sim;
 
+import dev.swarm.core.base.io.StreamReceiver;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.port.StreamReceiver;
 import docker.swarmkit.v1.AssignmentsMessage;
 
 /**

@@ -1,7 +1,7 @@
 package dev.swarm.cli.sim;
 
 import dev.swarm.core.model.TaskId;
-import dev.swarm.core.spec.OnDisconnect;
+import dev.swarm.core.model.spec.OnDisconnect;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.Task;
 

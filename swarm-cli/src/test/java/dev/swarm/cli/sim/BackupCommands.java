@@ -2,7 +2,7 @@ package dev.swarm.cli.sim;
 
 import dev.swarm.cli.sim.outcome.Operation;
 import dev.swarm.cli.sim.outcome.ScriptLine;
-import dev.swarm.core.backup.SwarmRecovery;
+import dev.swarm.core.operation.backup.SwarmRecovery;
 import dev.swarm.core.progress.BackupProgress;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.BackupOperation;

@@ -1,11 +1,11 @@
 package dev.swarm.cli.sim;
 
-import dev.swarm.core.backup.BackupCatalog;
-import dev.swarm.core.backup.BackupReport;
+import dev.swarm.core.data.volume.HeldPaths;
+import dev.swarm.core.data.volume.Volumes;
+import dev.swarm.core.operation.backup.BackupCatalog;
+import dev.swarm.core.operation.backup.BackupReport;
 import dev.swarm.core.store.Generations;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.volume.HeldPaths;
-import dev.swarm.core.volume.Volumes;
 import dev.swarm.v1.HeldPath;
 import dev.swarm.v1.VolumeBackup;
 import java.util.List;

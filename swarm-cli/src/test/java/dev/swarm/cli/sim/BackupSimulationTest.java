@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.sim.outcome.Container;
-import dev.swarm.core.backup.BackupReport;
-import dev.swarm.core.move.VolumeOperations;
+import dev.swarm.core.operation.backup.BackupReport;
+import dev.swarm.core.orchestration.move.VolumeOperations;
 import dev.swarm.v1.BackupOperation;
 import dev.swarm.v1.BackupOperation.Phase;
 import java.time.Duration;

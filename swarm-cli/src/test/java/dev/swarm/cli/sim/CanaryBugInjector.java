@@ -5,13 +5,13 @@ import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
-import dev.swarm.core.orchestrator.Canaries;
-import dev.swarm.core.orchestrator.CanaryController.CanaryKey;
-import dev.swarm.core.plan.Command;
-import dev.swarm.core.plan.Key;
-import dev.swarm.core.plan.Plan;
+import dev.swarm.core.orchestration.Canaries;
+import dev.swarm.core.orchestration.CanaryController.CanaryKey;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.plan.Command;
+import dev.swarm.core.store.plan.Key;
+import dev.swarm.core.store.plan.Plan;
 import docker.swarmkit.v1.UpdateStatus;
 import java.util.Optional;
 

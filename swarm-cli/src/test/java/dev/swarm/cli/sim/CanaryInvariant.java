@@ -5,7 +5,7 @@ import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
-import dev.swarm.core.spec.CanaryPolicy;
+import dev.swarm.core.model.spec.CanaryPolicy;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.RemoveTaskRequest;
 import docker.swarmkit.v1.UpdateStatus;

@@ -1,10 +1,10 @@
 package dev.swarm.cli.sim;
 
 import dev.swarm.cli.sim.outcome.ScriptLine;
+import dev.swarm.core.data.volume.Volumes;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
-import dev.swarm.core.volume.Volumes;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 

@@ -2,13 +2,13 @@ package dev.swarm.cli.sim;
 
 import dev.swarm.cli.sim.outcome.Operation.Result;
 import dev.swarm.cli.sim.outcome.ScriptLine;
+import dev.swarm.core.api.DataPathEncryption;
+import dev.swarm.core.base.level.FeatureLevel;
 import dev.swarm.core.control.cluster.FeatureLevels;
 import dev.swarm.core.health.HealthReport;
 import dev.swarm.core.model.Cluster;
-import dev.swarm.core.model.FeatureLevel;
-import dev.swarm.core.spec.DataPathEncryption;
-import dev.swarm.core.spec.Durations;
-import dev.swarm.core.wire.ToWire;
+import dev.swarm.core.model.spec.Durations;
+import dev.swarm.core.model.wire.ToWire;
 import dev.swarm.v1.FinishRestoreRequest;
 import dev.swarm.v1.ReadIndexRequest;
 import dev.swarm.v1.RecordBackupRequest;

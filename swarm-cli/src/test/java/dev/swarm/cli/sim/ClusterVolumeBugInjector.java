@@ -1,12 +1,12 @@
 package dev.swarm.cli.sim;
 
-import dev.swarm.core.csi.internal.ClusterVolumeController.VolumeKey;
-import dev.swarm.core.csi.internal.ClusterVolumes;
+import dev.swarm.core.data.csi.ClusterVolumeController.VolumeKey;
+import dev.swarm.core.data.csi.ClusterVolumes;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.plan.Command;
-import dev.swarm.core.plan.Plan;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.plan.Command;
+import dev.swarm.core.store.plan.Plan;
 import dev.swarm.v1.ClusterVolumeState;
 import dev.swarm.v1.ClusterVolumeState.Attachment;
 import dev.swarm.v1.DriverCall;

@@ -5,7 +5,7 @@ import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.spec.ClusterVolumeFlags;
 import dev.swarm.cli.sim.outcome.Operation.Result;
 import dev.swarm.cli.sim.outcome.ScriptLine;
-import dev.swarm.core.csi.internal.ClusterVolumes;
+import dev.swarm.core.data.csi.ClusterVolumes;
 import dev.swarm.core.model.ClusterVolume;
 import docker.swarmkit.v1.ControlGrpc;
 import docker.swarmkit.v1.CreateVolumeRequest;

@@ -1,6 +1,6 @@
 package dev.swarm.cli.sim;
 
-import dev.swarm.core.csi.internal.ClusterVolumes;
+import dev.swarm.core.data.csi.ClusterVolumes;
 import dev.swarm.core.model.ClusterVolume;
 import dev.swarm.core.store.Snapshot;
 import java.util.EnumSet;

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.sim.SimCsiHost.Bind;
-import dev.swarm.core.csi.internal.ClusterVolumes;
-import dev.swarm.core.health.ProblemKind;
+import dev.swarm.core.data.csi.ClusterVolumes;
 import dev.swarm.core.model.BackupObject;
 import dev.swarm.core.model.Meta;
+import dev.swarm.core.report.health.ProblemKind;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.v1.BackupData;

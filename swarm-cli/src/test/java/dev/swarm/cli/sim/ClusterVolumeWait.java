@@ -1,8 +1,8 @@
 package dev.swarm.cli.sim;
 
 import dev.swarm.cli.sim.SimDiskService.Disk;
-import dev.swarm.core.csi.internal.ClusterVolumes;
-import dev.swarm.core.csi.internal.Disks;
+import dev.swarm.core.data.csi.ClusterVolumes;
+import dev.swarm.core.data.csi.Disks;
 import dev.swarm.core.model.ClusterVolume;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;

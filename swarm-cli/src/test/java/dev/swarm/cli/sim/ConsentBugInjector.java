@@ -1,7 +1,7 @@
 package dev.swarm.cli.sim;
 
-import dev.swarm.core.spec.LeaveVolumes;
-import dev.swarm.core.spec.MultipleWriters;
+import dev.swarm.core.model.spec.LeaveVolumes;
+import dev.swarm.core.model.spec.MultipleWriters;
 import docker.swarmkit.v1.CreateServiceRequest;
 import docker.swarmkit.v1.NodeSpec;
 import docker.swarmkit.v1.ServiceSpec;

@@ -1,17 +1,17 @@
 package dev.swarm.cli.sim;
 
 import dev.swarm.core.control.revision.StackMembers;
-import dev.swarm.core.deploy.DeployController.StackKey;
-import dev.swarm.core.deploy.DeployReport;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Deploy;
 import dev.swarm.core.model.Meta;
-import dev.swarm.core.plan.Command;
-import dev.swarm.core.plan.Key;
-import dev.swarm.core.plan.Plan;
+import dev.swarm.core.operation.deploy.DeployController.StackKey;
+import dev.swarm.core.operation.deploy.DeployReport;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.store.plan.Command;
+import dev.swarm.core.store.plan.Key;
+import dev.swarm.core.store.plan.Plan;
 import dev.swarm.v1.DeployStep;
 import dev.swarm.v1.Deployment;
 import java.time.Instant;

@@ -10,7 +10,7 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
-import dev.swarm.core.spec.OnDisconnect;
+import dev.swarm.core.model.spec.OnDisconnect;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.TaskSpec;
 import docker.swarmkit.v1.UpdateConfig.UpdateOrder;

@@ -2,9 +2,9 @@ package dev.swarm.cli.sim;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.core.csi.internal.ClusterVolumeController;
+import dev.swarm.core.data.csi.ClusterVolumeController;
 import dev.swarm.core.loop.Controllers;
-import dev.swarm.core.move.VolumeMoveController;
+import dev.swarm.core.orchestration.move.VolumeMoveController;
 import dev.swarm.testing.TestSuite;
 import java.util.EnumSet;
 import java.util.Set;

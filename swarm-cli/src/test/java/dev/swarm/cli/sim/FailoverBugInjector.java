@@ -1,18 +1,18 @@
 package dev.swarm.cli.sim;
 
 import dev.swarm.core.control.volume.VolumeChanges;
+import dev.swarm.core.data.volume.Volumes;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
-import dev.swarm.core.orchestrator.SlotController.SlotKey;
-import dev.swarm.core.plan.Command;
-import dev.swarm.core.plan.Plan;
+import dev.swarm.core.orchestration.SlotController.SlotKey;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.volume.Volumes;
+import dev.swarm.core.store.plan.Command;
+import dev.swarm.core.store.plan.Plan;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;

@@ -1,6 +1,6 @@
 package dev.swarm.cli.sim;
 
-import dev.swarm.core.spec.TaskFiles;
+import dev.swarm.core.model.spec.TaskFiles;
 import dev.swarm.worker.engine.Dependencies;
 import docker.swarmkit.v1.Task;
 import java.util.Map;

@@ -2,8 +2,8 @@ package dev.swarm.cli.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.swarm.core.health.HealthFacts;
-import dev.swarm.core.health.ProblemKind;
+import dev.swarm.core.report.health.HealthFacts;
+import dev.swarm.core.report.health.ProblemKind;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -2,11 +2,11 @@ package dev.swarm.cli.sim;
 
 import dev.swarm.cli.remedy.Follows;
 import dev.swarm.cli.remedy.Repairs;
-import dev.swarm.core.health.ProblemKind;
-import dev.swarm.core.image.ImageCopies;
-import dev.swarm.core.image.ImageSpace;
-import dev.swarm.core.image.PushControl;
 import dev.swarm.core.model.PushedImage;
+import dev.swarm.core.operation.image.ImageCopies;
+import dev.swarm.core.operation.image.ImageSpace;
+import dev.swarm.core.operation.image.PushControl;
+import dev.swarm.core.report.health.ProblemKind;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.StoredImages;
 import java.util.List;

@@ -1,13 +1,13 @@
 package dev.swarm.cli.sim;
 
 import dev.swarm.cli.sim.outcome.RunHistory;
-import dev.swarm.core.codec.EntryCodec;
-import dev.swarm.core.codec.ImageReader;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.network.NetworkStates;
-import dev.swarm.core.network.NetworkView;
+import dev.swarm.core.network.view.NetworkStates;
+import dev.swarm.core.network.view.NetworkView;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.codec.EntryCodec;
+import dev.swarm.core.store.codec.ImageReader;
 import docker.swarmkit.v1.NodeRole;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

@@ -2,12 +2,12 @@ package dev.swarm.cli.sim;
 
 import dev.swarm.cli.history.OperationHistory;
 import dev.swarm.cli.history.VersionedValue;
-import dev.swarm.core.control.config.ConfigControl;
+import dev.swarm.core.control.secret.ConfigControl;
 import dev.swarm.core.model.Config;
-import dev.swarm.core.plan.Decision;
-import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.plan.Rejection.RejectedException;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.plan.Decision;
+import dev.swarm.core.store.plan.Rejection;
+import dev.swarm.core.store.plan.Rejection.RejectedException;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.ConfigSpec;
 import docker.swarmkit.v1.CreateConfigRequest;

@@ -2,9 +2,9 @@ package dev.swarm.cli.sim;
 
 import dev.swarm.cli.remedy.Remedy;
 import dev.swarm.cli.remedy.Repairs;
-import dev.swarm.core.health.ManagerHealth;
-import dev.swarm.core.health.ProblemKind;
-import dev.swarm.core.orchestrator.ServiceController.ServiceKey;
+import dev.swarm.core.orchestration.ServiceController.ServiceKey;
+import dev.swarm.core.report.health.ManagerHealth;
+import dev.swarm.core.report.health.ProblemKind;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.google.protobuf.ByteString;
 import dev.swarm.cli.remedy.Remedy;
 import dev.swarm.cli.remedy.Repairs;
-import dev.swarm.core.health.ProblemKind;
+import dev.swarm.core.report.health.ProblemKind;
 import dev.swarm.v1.DataKind;
 import dev.swarm.v1.RevisionsGrpc;
 import dev.swarm.v1.RotateDataRequest;

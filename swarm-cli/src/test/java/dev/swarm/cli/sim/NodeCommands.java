@@ -2,8 +2,8 @@ package dev.swarm.cli.sim;
 
 import dev.swarm.cli.sim.outcome.Operation.Result;
 import dev.swarm.cli.sim.outcome.ScriptLine;
+import dev.swarm.core.model.spec.Durations;
 import dev.swarm.core.progress.DrainProgress;
-import dev.swarm.core.spec.Durations;
 import dev.swarm.v1.AbortMaintenanceRequest;
 import dev.swarm.v1.AdvanceMaintenanceRequest;
 import dev.swarm.v1.CommandReport;

@@ -1,10 +1,10 @@
 package dev.swarm.cli.sim;
 
+import dev.swarm.core.base.io.StreamReceiver;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.network.NetworkView;
-import dev.swarm.core.network.UpdateReader;
-import dev.swarm.core.network.ViewChange;
-import dev.swarm.core.port.StreamReceiver;
+import dev.swarm.core.network.view.NetworkView;
+import dev.swarm.core.network.view.UpdateReader;
+import dev.swarm.core.network.view.ViewChange;
 import dev.swarm.v1.NodeUpdate;
 import docker.swarmkit.v1.AssignmentsMessage;
 

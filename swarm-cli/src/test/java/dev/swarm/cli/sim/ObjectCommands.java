@@ -3,7 +3,7 @@ package dev.swarm.cli.sim;
 import com.google.protobuf.ByteString;
 import dev.swarm.cli.sim.outcome.Operation.Result;
 import dev.swarm.cli.sim.outcome.ScriptLine;
-import dev.swarm.core.wire.ToWire;
+import dev.swarm.core.model.wire.ToWire;
 import dev.swarm.v1.DataKind;
 import dev.swarm.v1.RevisionsGrpc;
 import dev.swarm.v1.RotateDataRequest;

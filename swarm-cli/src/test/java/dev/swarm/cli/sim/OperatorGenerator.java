@@ -1,12 +1,12 @@
 package dev.swarm.cli.sim;
 
+import dev.swarm.core.base.level.FeatureLevel;
+import dev.swarm.core.data.volume.Volumes;
 import dev.swarm.core.model.Config;
-import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Secret;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.volume.Volumes;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

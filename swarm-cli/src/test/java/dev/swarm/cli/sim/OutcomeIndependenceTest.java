@@ -25,7 +25,7 @@ class OutcomeIndependenceTest {
     noClasses()
         .should()
         .dependOnClassesThat()
-        .resideInAnyPackage("dev.swarm.core.volume", "dev.swarm.core.scheduler")
+        .resideInAnyPackage("dev.swarm.core.data.volume", "dev.swarm.core.placement.scheduler")
         .check(
             new ClassFileImporter()
                 .importClasses(

@@ -1,6 +1,6 @@
 package dev.swarm.cli.sim;
 
-import dev.swarm.core.constraint.ApplicationVersion;
+import dev.swarm.core.base.constraint.ApplicationVersion;
 import dev.swarm.core.model.Drain;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeVolume;

@@ -3,9 +3,9 @@ package dev.swarm.cli.sim;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.core.operation.proxy.ProxyReport;
 import dev.swarm.core.progress.DomainProgress;
 import dev.swarm.core.progress.Progresses;
-import dev.swarm.core.proxy.ProxyReport;
 import dev.swarm.v1.Progress;
 import dev.swarm.v1.ProxyStatus;
 import java.time.Duration;

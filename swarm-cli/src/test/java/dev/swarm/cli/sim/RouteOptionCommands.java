@@ -1,6 +1,6 @@
 package dev.swarm.cli.sim;
 
-import dev.swarm.core.spec.RouteOption;
+import dev.swarm.core.model.spec.RouteOption;
 
 /** Generates the commands that set a site's route options. */
 final class RouteOptionCommands {

@@ -1,7 +1,7 @@
 package dev.swarm.cli.sim;
 
 import dev.swarm.cli.sim.outcome.ScriptLine;
-import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.base.level.FeatureLevel;
 import dev.swarm.core.store.Snapshot;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.swarm.cli.sim.outcome.Operation;
 import dev.swarm.cli.sim.outcome.OutcomeRule;
-import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.base.level.FeatureLevel;
 import dev.swarm.testing.TestSuite;
 import java.util.EnumSet;
 import java.util.List;

@@ -3,7 +3,7 @@ package dev.swarm.cli.sim;
 import dev.swarm.cli.sim.outcome.WrittenData;
 import dev.swarm.core.model.Secret;
 import dev.swarm.core.model.Service;
-import dev.swarm.core.spec.Schedule;
+import dev.swarm.core.model.spec.Schedule;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.TaskLimit;
 import docker.swarmkit.v1.Mount;

@@ -1,7 +1,7 @@
 package dev.swarm.cli.sim;
 
 import dev.swarm.cli.sim.outcome.ScriptLine;
-import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.base.level.FeatureLevel;
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;

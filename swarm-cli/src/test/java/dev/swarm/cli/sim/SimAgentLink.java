@@ -1,10 +1,10 @@
 package dev.swarm.cli.sim;
 
+import dev.swarm.core.api.Cancellable;
+import dev.swarm.core.base.io.AgentLink;
+import dev.swarm.core.base.io.AgentLink.LogPublication;
+import dev.swarm.core.base.io.StreamReceiver;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.port.AgentLink;
-import dev.swarm.core.port.AgentLink.LogPublication;
-import dev.swarm.core.port.Cancellable;
-import dev.swarm.core.port.StreamReceiver;
 import dev.swarm.manager.dispatcher.Dispatcher;
 import dev.swarm.v1.AgentAnswer;
 import dev.swarm.v1.AgentAnswerResponse;

@@ -2,11 +2,11 @@ package dev.swarm.cli.sim;
 
 import dev.swarm.cli.sim.SimDiskService.Disk;
 import dev.swarm.cli.sim.outcome.Container;
-import dev.swarm.core.csi.internal.DriverCalls;
+import dev.swarm.core.data.csi.DriverCalls;
 import dev.swarm.v1.DriverCall;
 import dev.swarm.v1.DriverResult;
 import dev.swarm.worker.engine.EngineException;
-import dev.swarm.worker.engine.internal.CsiHost;
+import dev.swarm.worker.engine.support.CsiHost;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.NodeCSIInfo;
 import docker.swarmkit.v1.Task;

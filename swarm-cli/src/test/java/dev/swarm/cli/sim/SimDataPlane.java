@@ -1,6 +1,6 @@
 package dev.swarm.cli.sim;
 
-import dev.swarm.core.network.NetworkView;
+import dev.swarm.core.network.view.NetworkView;
 import dev.swarm.worker.network.DataPlane;
 import java.time.Duration;
 import java.util.ArrayList;

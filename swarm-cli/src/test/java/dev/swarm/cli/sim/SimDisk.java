@@ -1,6 +1,6 @@
 package dev.swarm.cli.sim;
 
-import dev.swarm.core.port.Disk;
+import dev.swarm.core.base.io.Disk;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package dev.swarm.cli.sim;
 
 import dev.swarm.cli.sim.outcome.Container;
-import dev.swarm.core.csi.internal.Disks;
-import dev.swarm.core.csi.internal.DriverCalls;
+import dev.swarm.core.data.csi.Disks;
+import dev.swarm.core.data.csi.DriverCalls;
 import dev.swarm.v1.DriverCall;
 import dev.swarm.v1.DriverResult;
 import dev.swarm.v1.DriverResult.Failure;

@@ -1,13 +1,13 @@
 package dev.swarm.cli.sim;
 
-import dev.swarm.core.health.Advice;
-import dev.swarm.core.health.HealthFacts;
-import dev.swarm.core.health.HealthRules;
-import dev.swarm.core.health.ManagerHealth;
-import dev.swarm.core.health.NodeHealth;
-import dev.swarm.core.health.internal.RaftObservations;
-import dev.swarm.core.image.ImageCopies;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.operation.image.ImageCopies;
+import dev.swarm.core.report.health.Advice;
+import dev.swarm.core.report.health.HealthFacts;
+import dev.swarm.core.report.health.HealthRules;
+import dev.swarm.core.report.health.ManagerHealth;
+import dev.swarm.core.report.health.NodeHealth;
+import dev.swarm.core.report.health.RaftObservations;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.Problem;
 import java.time.Duration;

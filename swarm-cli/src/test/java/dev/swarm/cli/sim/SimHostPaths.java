@@ -2,7 +2,7 @@ package dev.swarm.cli.sim;
 
 import dev.swarm.core.model.NodeId;
 import dev.swarm.manager.dispatcher.AgentRequestException;
-import dev.swarm.manager.volume.HostPathAgents;
+import dev.swarm.manager.operation.volume.HostPathAgents;
 import dev.swarm.v1.HostPathContent;
 import dev.swarm.v1.HostPathsRequest;
 import dev.swarm.v1.HostPathsResponse;

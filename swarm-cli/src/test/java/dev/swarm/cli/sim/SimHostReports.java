@@ -1,12 +1,12 @@
 package dev.swarm.cli.sim;
 
 import dev.swarm.core.health.Diagnosis;
-import dev.swarm.core.health.HealthFacts;
-import dev.swarm.core.health.HealthRules;
-import dev.swarm.core.health.NodeHealth;
-import dev.swarm.core.health.internal.RaftObservations;
-import dev.swarm.core.image.ImageCopies;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.operation.image.ImageCopies;
+import dev.swarm.core.report.health.HealthFacts;
+import dev.swarm.core.report.health.HealthRules;
+import dev.swarm.core.report.health.NodeHealth;
+import dev.swarm.core.report.health.RaftObservations;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.manager.dispatcher.HeardBeats;
 import java.util.HashMap;

@@ -1,8 +1,6 @@
 package dev.swarm.cli.sim;
 
 import dev.swarm.cli.sim.outcome.Operation;
-import dev.swarm.core.allocator.NetworkPlan;
-import dev.swarm.core.backup.BackupControl;
 import dev.swarm.core.control.node.NodeAdmission;
 import dev.swarm.core.control.node.Restoration;
 import dev.swarm.core.model.Cluster;
@@ -10,11 +8,13 @@ import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.plan.Decision;
-import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.network.allocator.NetworkPlan;
+import dev.swarm.core.operation.backup.BackupControl;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.store.plan.Decision;
+import dev.swarm.core.store.plan.Verdict;
 import docker.swarmkit.v1.Certificate;
 import docker.swarmkit.v1.IPAMConfig;
 import docker.swarmkit.v1.NetworkSpec;

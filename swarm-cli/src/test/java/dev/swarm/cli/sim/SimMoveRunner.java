@@ -1,15 +1,15 @@
 package dev.swarm.cli.sim;
 
 import dev.swarm.cli.sim.outcome.Container;
+import dev.swarm.core.data.volume.MoveObstacles;
+import dev.swarm.core.data.volume.VolumeMarks;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.VolumeOperation;
-import dev.swarm.core.move.MoveSteps;
-import dev.swarm.core.move.VolumeOperations;
-import dev.swarm.core.plan.Decision;
+import dev.swarm.core.orchestration.move.MoveSteps;
+import dev.swarm.core.orchestration.move.VolumeOperations;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.volume.MoveObstacles;
-import dev.swarm.core.volume.VolumeMarks;
+import dev.swarm.core.store.plan.Decision;
 import dev.swarm.manager.loop.CommitListener;
 import dev.swarm.v1.VolumeMark;
 import java.time.Duration;

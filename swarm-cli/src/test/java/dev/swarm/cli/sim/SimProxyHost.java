@@ -1,11 +1,11 @@
 package dev.swarm.cli.sim;
 
+import dev.swarm.core.api.Clock;
+import dev.swarm.core.api.EventLoop;
+import dev.swarm.core.operation.proxy.DomainCheck;
 import dev.swarm.core.pki.SiteCertificate;
-import dev.swarm.core.port.Clock;
-import dev.swarm.core.port.EventLoop;
-import dev.swarm.core.proxy.DomainCheck;
 import dev.swarm.core.sim.VirtualTime;
-import dev.swarm.manager.proxy.ProxyHost;
+import dev.swarm.manager.operation.proxy.ProxyHost;
 import dev.swarm.v1.AcmeAccount;
 import dev.swarm.v1.ProxyPlan;
 import java.io.IOException;

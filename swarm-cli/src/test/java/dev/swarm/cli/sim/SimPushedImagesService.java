@@ -1,8 +1,8 @@
 package dev.swarm.cli.sim;
 
-import dev.swarm.core.image.PushControl;
-import dev.swarm.core.plan.Requests;
-import dev.swarm.manager.api.Replies;
+import dev.swarm.core.operation.image.PushControl;
+import dev.swarm.core.store.plan.Requests;
+import dev.swarm.manager.rpc.api.Replies;
 import dev.swarm.v1.FinishPushRequest;
 import dev.swarm.v1.FinishPushResponse;
 import dev.swarm.v1.ImageBlob;

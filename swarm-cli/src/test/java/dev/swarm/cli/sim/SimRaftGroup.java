@@ -1,12 +1,12 @@
 package dev.swarm.cli.sim;
 
-import dev.swarm.core.codec.ImageWriter;
+import dev.swarm.core.base.io.ReplicatedLog.NotLeaderException;
+import dev.swarm.core.base.io.ReplicatedLog.Peer;
 import dev.swarm.core.control.node.Voters;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.port.ReplicatedLog.NotLeaderException;
-import dev.swarm.core.port.ReplicatedLog.Peer;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.codec.ImageWriter;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;

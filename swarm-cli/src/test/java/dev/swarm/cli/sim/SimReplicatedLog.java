@@ -1,10 +1,10 @@
 package dev.swarm.cli.sim;
 
-import dev.swarm.core.port.ReplicatedLog;
-import dev.swarm.core.port.ReplicatedLog.Leadership;
-import dev.swarm.core.port.ReplicatedLog.NotLeaderException;
-import dev.swarm.core.port.ReplicatedLog.Peer;
-import dev.swarm.core.port.StateMachine;
+import dev.swarm.core.base.io.ReplicatedLog;
+import dev.swarm.core.base.io.ReplicatedLog.Leadership;
+import dev.swarm.core.base.io.ReplicatedLog.NotLeaderException;
+import dev.swarm.core.base.io.ReplicatedLog.Peer;
+import dev.swarm.core.base.io.StateMachine;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package dev.swarm.cli.sim;
 
 import com.google.protobuf.ByteString;
 import dev.swarm.core.model.Secret;
-import dev.swarm.manager.dispatcher.internal.SecretProvider;
+import dev.swarm.manager.dispatcher.secret.SecretProvider;
 import docker.swarmkit.v1.Task;
 import java.io.IOException;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package dev.swarm.cli.sim;
 
 import dev.swarm.cli.sim.outcome.Container;
 import dev.swarm.v1.VolumeMark;
-import dev.swarm.worker.volume.MarkStore;
+import dev.swarm.worker.data.volume.MarkStore;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,17 +1,17 @@
 package dev.swarm.cli.sim;
 
-import dev.swarm.core.backup.PathConflicts;
 import dev.swarm.core.control.Refuse;
+import dev.swarm.core.data.volume.Volumes;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.move.VolumeControl;
-import dev.swarm.core.move.VolumeReport;
-import dev.swarm.core.plan.Decision;
-import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.plan.Requests;
-import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.operation.backup.PathConflicts;
+import dev.swarm.core.orchestration.move.VolumeControl;
+import dev.swarm.core.orchestration.move.VolumeReport;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.volume.Volumes;
-import dev.swarm.manager.api.Replies;
+import dev.swarm.core.store.plan.Decision;
+import dev.swarm.core.store.plan.Rejection;
+import dev.swarm.core.store.plan.Requests;
+import dev.swarm.core.store.plan.Verdict;
+import dev.swarm.manager.rpc.api.Replies;
 import dev.swarm.v1.MoveVolumeRequest;
 import dev.swarm.v1.RemoveVolumeRequest;
 import dev.swarm.v1.RemoveVolumeResponse;

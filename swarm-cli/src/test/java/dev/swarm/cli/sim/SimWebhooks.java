@@ -1,11 +1,11 @@
 package dev.swarm.cli.sim;
 
 import dev.swarm.cli.sim.outcome.Notification;
-import dev.swarm.core.alert.AlertDelivery.Response;
 import dev.swarm.core.control.task.TaskViews;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.report.alert.AlertDelivery.Response;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.manager.alert.AlertSender;
+import dev.swarm.manager.report.alert.AlertSender;
 import dev.swarm.v1.Alert;
 import dev.swarm.v1.AlertOutbox;
 import dev.swarm.v1.Problem;

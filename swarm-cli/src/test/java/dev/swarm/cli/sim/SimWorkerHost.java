@@ -1,21 +1,21 @@
 package dev.swarm.cli.sim;
 
+import dev.swarm.core.base.io.AgentLink;
 import dev.swarm.core.control.cluster.RootRotations;
 import dev.swarm.core.control.node.NodeAdmission;
-import dev.swarm.core.health.OverlayPaths;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.port.AgentLink;
+import dev.swarm.core.report.health.OverlayPaths;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.FailedPath;
 import dev.swarm.v1.HostMemory;
 import dev.swarm.v1.PathReport;
 import dev.swarm.v1.TakeBreakRequest;
 import dev.swarm.worker.Worker;
+import dev.swarm.worker.agent.session.AgentListener;
+import dev.swarm.worker.data.volume.NodeMarks;
 import dev.swarm.worker.engine.Engine;
-import dev.swarm.worker.engine.Engines;
-import dev.swarm.worker.runtime.VersionGuardEngine;
-import dev.swarm.worker.session.AgentListener;
-import dev.swarm.worker.volume.NodeMarks;
+import dev.swarm.worker.engine.support.Engines;
+import dev.swarm.worker.runtime.host.VersionGuardEngine;
 import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.RootCA;
 import docker.swarmkit.v1.WeightedPeer;

@@ -7,7 +7,7 @@ import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
-import dev.swarm.core.spec.OnDisconnect;
+import dev.swarm.core.model.spec.OnDisconnect;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.Mount;

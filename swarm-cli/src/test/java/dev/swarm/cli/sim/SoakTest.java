@@ -48,7 +48,8 @@ class SoakTest {
     simulation.simulate(() ->
         Stream.of(WARM_UP, length).forEach(span -> held.add(simulation.soak(generator, span))));
     Map<String, Integer> first = held.getFirst();
-    for (String part : List.of("manager.loop", "manager.dispatcher", "core.store", "worker.task")) {
+    for (String part :
+        List.of("manager.loop", "manager.dispatcher", "core.store", "worker.agent.task")) {
       assertTrue(first.keySet().stream().anyMatch(f -> f.startsWith("dev.swarm." + part)), part);
     }
     // A node keeps its last 16 failures. A replaced machine has none, even after the warm-up.

@@ -4,11 +4,11 @@ import com.google.protobuf.ByteString;
 import dev.swarm.cli.sim.outcome.Operation.Result;
 import dev.swarm.cli.sim.outcome.ScriptLine;
 import dev.swarm.compose.ComposeFile;
-import dev.swarm.core.deploy.DeployControl;
-import dev.swarm.core.deploy.DeployRequests;
-import dev.swarm.core.permission.Permissions;
-import dev.swarm.core.plan.Rejection.RejectedException;
-import dev.swarm.core.spec.MoveVolumes;
+import dev.swarm.core.auth.permission.Permissions;
+import dev.swarm.core.model.spec.MoveVolumes;
+import dev.swarm.core.operation.deploy.DeployControl;
+import dev.swarm.core.operation.deploy.DeployRequests;
+import dev.swarm.core.store.plan.Rejection.RejectedException;
 import dev.swarm.v1.ApplyDataRequest;
 import dev.swarm.v1.CancelDeployRequest;
 import dev.swarm.v1.DeployRequest;
@@ -173,8 +173,7 @@ record StackCommands(SimClient client) {
             .setTimeout(client.duration("timeout"))
             .build();
     // The variable stands for 'compose up --wait', which 'stack deploy' has no flag for.
-    return line.variables().containsKey("UNTIL_HEALTHY")
-            && !request.getRollbackOnFailure()
+    return line.variables().containsKey("UNTIL_HEALTHY") && !request.getRollbackOnFailure()
         ? DeployRequests.untilHealthy(request)
         : request;
   }

@@ -1,6 +1,6 @@
 package dev.swarm.cli.sim;
 
-import dev.swarm.core.constraint.ApplicationVersion;
+import dev.swarm.core.base.constraint.ApplicationVersion;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
@@ -57,7 +57,8 @@ final class UpdateStartInvariant implements InvariantChecker.Invariant {
   private static boolean hasReplacement(
       Snapshot before, Snapshot after, Service service, Task task) {
     return after.tasksIn(service.id(), task.slot()).stream()
-        .anyMatch(next -> !before.tasks().contains(next.id()) && service.template().isCurrent(next));
+        .anyMatch(
+            next -> !before.tasks().contains(next.id()) && service.template().isCurrent(next));
   }
 
   /** A new number of shards stops all tasks before their replacements are created. */

@@ -2,9 +2,9 @@ package dev.swarm.cli.sim;
 
 import dev.swarm.cli.sim.outcome.Operation.Result;
 import dev.swarm.cli.sim.outcome.ScriptLine;
+import dev.swarm.core.data.volume.Volumes;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.progress.MoveProgress;
-import dev.swarm.core.volume.Volumes;
 import dev.swarm.v1.ExportVolumeRequest;
 import dev.swarm.v1.ImportVolumeRequest;
 import dev.swarm.v1.MoveVolumeRequest;

@@ -2,7 +2,7 @@ package dev.swarm.core.control;
 
 import com.google.protobuf.Duration;
 import com.google.protobuf.MessageLite;
-import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.store.plan.Rejection;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.Optional;
@@ -68,7 +68,7 @@ public final class Checks {
       Duration wire, java.time.Duration min, String minInWords, String what) {
     return duration(wire, what)
         .or(() -> {
-          java.time.Duration length = dev.swarm.core.spec.Durations.toJava(wire);
+          java.time.Duration length = dev.swarm.core.model.spec.Durations.toJava(wire);
           return refuseIf(
               !length.isZero() && length.compareTo(min) < 0,
               what + " must be at least " + minInWords);

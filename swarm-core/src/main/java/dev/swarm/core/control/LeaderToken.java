@@ -1,10 +1,10 @@
 package dev.swarm.core.control;
 
 import dev.swarm.core.model.ServiceId;
-import dev.swarm.core.plan.Decision;
-import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.FencingTokens;
+import dev.swarm.core.store.plan.Decision;
+import dev.swarm.core.store.plan.Verdict;
 import java.util.List;
 
 /** Issues a leader's fencing token. Like a task's, it derives from the index of a Raft entry. */

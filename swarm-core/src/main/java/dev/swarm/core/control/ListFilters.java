@@ -2,9 +2,9 @@ package dev.swarm.core.control;
 
 import dev.swarm.core.model.Payload;
 import dev.swarm.core.model.VersionNames;
-import dev.swarm.core.spec.StackLabel;
+import dev.swarm.core.model.spec.StackLabel;
 import dev.swarm.core.store.Table;
-import dev.swarm.core.store.internal.TableIndex;
+import dev.swarm.core.store.TableIndex;
 import docker.swarmkit.v1.Annotations;
 import java.util.Collection;
 import java.util.List;

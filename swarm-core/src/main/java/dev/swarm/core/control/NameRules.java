@@ -1,6 +1,6 @@
 package dev.swarm.core.control;
 
-import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.store.plan.Rejection;
 import java.util.Optional;
 import java.util.regex.Pattern;
 

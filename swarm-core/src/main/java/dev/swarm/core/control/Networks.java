@@ -1,8 +1,8 @@
 package dev.swarm.core.control;
 
 import dev.swarm.core.model.Network;
+import dev.swarm.core.store.Indexes;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.store.internal.Indexes;
 import docker.swarmkit.v1.PortConfig;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.Optional;

@@ -1,18 +1,18 @@
 package dev.swarm.core.control;
 
 import com.google.protobuf.ByteString;
-import dev.swarm.core.csi.internal.ClusterVolumes;
+import dev.swarm.core.data.csi.ClusterVolumes;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Payload;
 import dev.swarm.core.model.Secret;
 import dev.swarm.core.model.WireMarker;
-import dev.swarm.core.plan.Decision;
-import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.store.Indexes;
 import dev.swarm.core.store.Lookups;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.Table;
-import dev.swarm.core.store.internal.Indexes;
+import dev.swarm.core.store.plan.Decision;
+import dev.swarm.core.store.plan.Rejection;
+import dev.swarm.core.store.plan.Verdict;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.Version;
 import java.security.MessageDigest;

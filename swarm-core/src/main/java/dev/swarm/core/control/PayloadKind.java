@@ -1,11 +1,11 @@
 package dev.swarm.core.control;
 
 import dev.swarm.core.model.Payload;
-import dev.swarm.core.plan.Rejection;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.Table;
 import dev.swarm.core.store.TakenNames;
+import dev.swarm.core.store.plan.Rejection;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.Optional;
 import java.util.function.BiPredicate;

@@ -1,6 +1,6 @@
 package dev.swarm.core.control;
 
-import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.store.plan.Rejection;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.Driver;
 import java.util.Optional;

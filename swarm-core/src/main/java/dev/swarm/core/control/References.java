@@ -3,9 +3,9 @@ package dev.swarm.core.control;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Payload;
 import dev.swarm.core.model.Service;
-import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.spec.TaskFiles;
+import dev.swarm.core.model.spec.TaskFiles;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.plan.Rejection;
 import docker.swarmkit.v1.NetworkAttachmentConfig;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.TaskSpec;
@@ -30,7 +30,6 @@ public final class References {
         .or(() -> configs(spec.getTask(), snapshot))
         .or(() -> Checks.each(networks(spec).toList(), target -> network(target, snapshot)));
   }
-
 
   private static Optional<Rejection> secrets(TaskSpec task, Snapshot snapshot) {
     return missing(

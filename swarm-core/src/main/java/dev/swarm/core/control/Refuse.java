@@ -1,9 +1,9 @@
 package dev.swarm.core.control;
 
-import dev.swarm.core.plan.Decision;
-import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.plan.Rejection.Kind;
-import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.store.plan.Decision;
+import dev.swarm.core.store.plan.Rejection;
+import dev.swarm.core.store.plan.Rejection.Kind;
+import dev.swarm.core.store.plan.Verdict;
 import java.util.Optional;
 import java.util.function.Supplier;
 

@@ -3,12 +3,12 @@ package dev.swarm.core.control;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.RequestReceipt;
 import dev.swarm.core.model.Service;
-import dev.swarm.core.plan.Decision;
-import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.store.plan.Decision;
+import dev.swarm.core.store.plan.Rejection;
+import dev.swarm.core.store.plan.Verdict;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -106,9 +106,7 @@ public record RetriedRequest(String id) {
   }
 
   private <R> Verdict<R> withReceipt(Verdict<R> verdict, Snapshot draft) {
-    if (!(verdict instanceof Verdict.Accepted<R> accepted)
-        || accepted.changes().isEmpty()
-        ) {
+    if (!(verdict instanceof Verdict.Accepted<R> accepted) || accepted.changes().isEmpty()) {
       return verdict;
     }
     List<Change> changes = new ArrayList<>(accepted.changes());

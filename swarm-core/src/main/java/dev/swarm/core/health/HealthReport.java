@@ -32,7 +32,6 @@ public record HealthReport(Status status, Quorum quorum, List<String> problems) 
     public int spare() {
       return Math.max(0, answering - needed);
     }
-
   }
 
   public HealthReport {

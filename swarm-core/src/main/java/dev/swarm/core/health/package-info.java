@@ -1,4 +1,4 @@
-/** Rules that turn facts about a cluster into a health report, with a remedy for each problem. */
+/** The health report and the diagnosis, as the Java API returns them. */
 @NullMarked
 package dev.swarm.core.health;
 

@@ -1,8 +1,8 @@
 package dev.swarm.core.loop;
 
-import dev.swarm.core.plan.Key;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.plan.Key;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;

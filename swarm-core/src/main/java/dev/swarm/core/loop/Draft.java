@@ -1,15 +1,15 @@
 package dev.swarm.core.loop;
 
-import dev.swarm.core.codec.EntryCodec;
-import dev.swarm.core.model.FeatureLevel;
-import dev.swarm.core.plan.Command;
-import dev.swarm.core.plan.Decision;
-import dev.swarm.core.plan.Verdict;
-import dev.swarm.core.port.IdSource;
-import dev.swarm.core.port.ReplicatedLog;
+import dev.swarm.core.api.IdSource;
+import dev.swarm.core.base.io.ReplicatedLog;
+import dev.swarm.core.base.level.FeatureLevel;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.codec.EntryCodec;
+import dev.swarm.core.store.plan.Command;
+import dev.swarm.core.store.plan.Decision;
+import dev.swarm.core.store.plan.Verdict;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,9 +60,7 @@ public final class Draft {
     return bytes;
   }
 
-  /**
-   * Whether the entry raises the feature level. Later changes must wait for the next entry.
-   */
+  /** Whether the entry raises the feature level. Later changes must wait for the next entry. */
   public boolean raisesLevel() {
     return snapshot.featureLevel() != base.featureLevel();
   }

@@ -1,7 +1,7 @@
 package dev.swarm.core.loop;
 
-import dev.swarm.core.plan.Key;
-import dev.swarm.core.retry.Backoff;
+import dev.swarm.core.base.io.Backoff;
+import dev.swarm.core.store.plan.Key;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;

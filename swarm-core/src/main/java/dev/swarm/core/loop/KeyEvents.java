@@ -1,8 +1,8 @@
 package dev.swarm.core.loop;
 
-import dev.swarm.core.plan.Key;
-import dev.swarm.core.plan.Plan;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.plan.Key;
+import dev.swarm.core.store.plan.Plan;
 
 /**
  * A listener that is notified when a controller plans changes, throws or recovers. Used for the

@@ -1,9 +1,9 @@
 package dev.swarm.core.loop;
 
-import dev.swarm.core.plan.Key;
-import dev.swarm.core.plan.Plan;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.plan.Key;
+import dev.swarm.core.store.plan.Plan;
 import java.time.Instant;
 import java.util.LinkedHashSet;
 import java.util.List;

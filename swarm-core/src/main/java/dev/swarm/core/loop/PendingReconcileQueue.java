@@ -1,6 +1,6 @@
 package dev.swarm.core.loop;
 
-import dev.swarm.core.plan.Key;
+import dev.swarm.core.store.plan.Key;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Iterator;

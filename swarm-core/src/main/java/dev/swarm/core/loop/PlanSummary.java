@@ -2,10 +2,10 @@ package dev.swarm.core.loop;
 
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.TaskState;
-import dev.swarm.core.plan.Command;
-import dev.swarm.core.plan.Key;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.plan.Command;
+import dev.swarm.core.store.plan.Key;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,12 +1,12 @@
 package dev.swarm.core.loop;
 
-import dev.swarm.core.plan.Decision;
-import dev.swarm.core.plan.Key;
-import dev.swarm.core.plan.Plan;
-import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.plan.Decision;
+import dev.swarm.core.store.plan.Key;
+import dev.swarm.core.store.plan.Plan;
+import dev.swarm.core.store.plan.Verdict;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Consumer;

@@ -1,6 +1,6 @@
 package dev.swarm.core.model;
 
-import dev.swarm.core.spec.Durations;
+import dev.swarm.core.model.spec.Durations;
 import dev.swarm.v1.ReceiverInfo;
 import dev.swarm.v1.ReceiverSpec;
 import java.time.Instant;

@@ -1,6 +1,5 @@
 package dev.swarm.core.model;
 
-
 /**
  * A generic resource, such as a GPU, that a task holds on its node: either one named resource or a
  * count of discrete units.

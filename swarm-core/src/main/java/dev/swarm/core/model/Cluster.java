@@ -1,9 +1,10 @@
 package dev.swarm.core.model;
 
-import dev.swarm.core.feature.internal.ClusterFeature;
-import dev.swarm.core.spec.DataPathEncryption;
-import dev.swarm.core.spec.ImagePrunePolicy;
-import dev.swarm.core.spec.RescheduleDelay;
+import dev.swarm.core.api.DataPathEncryption;
+import dev.swarm.core.base.level.ClusterFeature;
+import dev.swarm.core.base.level.FeatureLevel;
+import dev.swarm.core.model.spec.ImagePrunePolicy;
+import dev.swarm.core.model.spec.RescheduleDelay;
 import java.util.Optional;
 
 /**
@@ -34,12 +35,12 @@ public record Cluster(String id, Meta meta, docker.swarmkit.v1.Cluster object) {
 
   /** Returns the swarm's default for {@code --reschedule-after}, if the operator has set one. */
   public Optional<RescheduleDelay> rescheduleDelay() {
-    return  RescheduleDelay.configured(object.getSpec().getAnnotations());
+    return RescheduleDelay.configured(object.getSpec().getAnnotations());
   }
 
   /** Returns when unused images are removed automatically. */
   public ImagePrunePolicy imagePrunePolicy() {
-    return  ImagePrunePolicy.of(object.getSpec().getAnnotations());
+    return ImagePrunePolicy.of(object.getSpec().getAnnotations());
   }
 
   /** Returns the swarm's {@code --data-path-encryption}; empty if it was never set. */

@@ -1,7 +1,7 @@
 package dev.swarm.core.model;
 
-import dev.swarm.core.spec.AnonymousVolumePolicy;
-import dev.swarm.core.spec.KeptMounts;
+import dev.swarm.core.model.spec.AnonymousVolumePolicy;
+import dev.swarm.core.model.spec.KeptMounts;
 import dev.swarm.v1.AnonymousVolume;
 import dev.swarm.v1.KeptVolumeSet;
 import docker.swarmkit.v1.TaskSpec;

@@ -1,6 +1,5 @@
 package dev.swarm.core.model;
 
-
 /**
  * The replacement of a slot's task under its service's update policy, without a change to the spec.
  * It is stored with the slot until the replacement has run for the update delay.

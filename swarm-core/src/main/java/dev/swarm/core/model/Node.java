@@ -1,7 +1,8 @@
 package dev.swarm.core.model;
 
-import dev.swarm.core.constraint.Subject;
-import dev.swarm.core.spec.TaskPolicy;
+import dev.swarm.core.base.constraint.Subject;
+import dev.swarm.core.base.level.FeatureLevel;
+import dev.swarm.core.model.spec.TaskPolicy;
 import docker.swarmkit.v1.Certificate;
 import docker.swarmkit.v1.IssuanceStatus;
 import docker.swarmkit.v1.NodeDescription;

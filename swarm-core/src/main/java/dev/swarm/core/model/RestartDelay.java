@@ -1,6 +1,6 @@
 package dev.swarm.core.model;
 
-import dev.swarm.core.spec.RestartPolicy;
+import dev.swarm.core.model.spec.RestartPolicy;
 import java.time.Duration;
 import java.time.Instant;
 

@@ -1,7 +1,7 @@
 package dev.swarm.core.model;
 
-import dev.swarm.core.spec.ServiceMode;
-import dev.swarm.core.spec.SystemService;
+import dev.swarm.core.model.spec.ServiceMode;
+import dev.swarm.core.model.spec.SystemService;
 import docker.swarmkit.v1.Endpoint;
 import docker.swarmkit.v1.JobStatus;
 import docker.swarmkit.v1.ServiceSpec;

@@ -1,6 +1,5 @@
 package dev.swarm.core.model;
 
-
 /** Identifies a service. IDs sort by their text, which keeps decisions deterministic. */
 public record ServiceId(String value) implements Comparable<ServiceId> {
   /** Stands for an absent or not yet known service. */

@@ -1,6 +1,5 @@
 package dev.swarm.core.model;
 
-
 /**
  * A task's position in its service: a replica number, or a node for a global service. Replica slots
  * sort first, by number.

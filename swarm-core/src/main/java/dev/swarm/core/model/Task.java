@@ -1,6 +1,6 @@
 package dev.swarm.core.model;
 
-import dev.swarm.core.spec.QuotedValues;
+import dev.swarm.core.model.spec.QuotedValues;
 import java.time.Instant;
 import java.util.List;
 

@@ -1,6 +1,5 @@
 package dev.swarm.core.model;
 
-
 /** Identifies a task. IDs sort by their text, which keeps decisions deterministic. */
 public record TaskId(String value) implements Comparable<TaskId> {
   /** Stands for an absent or not yet known task. */

@@ -1,6 +1,6 @@
 package dev.swarm.core.model;
 
-import dev.swarm.core.spec.OnDisconnect;
+import dev.swarm.core.model.spec.OnDisconnect;
 import java.util.regex.Pattern;
 
 /**

@@ -1,11 +1,11 @@
 package dev.swarm.core.model;
 
-import dev.swarm.core.spec.ContainerOption;
-import dev.swarm.core.spec.ExecLabels;
-import dev.swarm.core.spec.KeptMounts;
-import dev.swarm.core.spec.Privilege;
-import dev.swarm.core.spec.ReadOnlySocket;
-import dev.swarm.core.spec.TaskPolicy;
+import dev.swarm.core.api.Privilege;
+import dev.swarm.core.model.spec.ContainerOption;
+import dev.swarm.core.model.spec.ExecLabels;
+import dev.swarm.core.model.spec.KeptMounts;
+import dev.swarm.core.model.spec.ReadOnlySocket;
+import dev.swarm.core.model.spec.TaskPolicy;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.Endpoint;
 import docker.swarmkit.v1.Mount;

@@ -1,6 +1,6 @@
 package dev.swarm.core.model;
 
-import dev.swarm.core.constraint.Constraint;
+import dev.swarm.core.base.constraint.Constraint;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;

@@ -1,7 +1,4 @@
-/**
- * Immutable models of overlay networks as nodes see them: endpoints, services and nodes, and
- * incremental changes to them.
- */
+/** What connects tasks: addresses, DNS, gossip, routes and the kernel's rules. */
 @NullMarked
 package dev.swarm.core.network;
 

@@ -1,7 +1,7 @@
 package dev.swarm.core.pki;
 
 import dev.swarm.core.PublicApi;
-import dev.swarm.core.port.Clock;
+import dev.swarm.core.api.Clock;
 import javax.net.ssl.SSLContext;
 
 /**

@@ -1,6 +1,6 @@
 package dev.swarm.core.pki;
 
-import dev.swarm.core.port.Clock;
+import dev.swarm.core.api.Clock;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.stream.Stream;

@@ -1,7 +1,7 @@
 package dev.swarm.core.pki;
 
 import dev.swarm.core.Sha256;
-import dev.swarm.core.text.TextDecoder;
+import dev.swarm.core.base.text.TextDecoder;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package dev.swarm.core.pki;
 
-import dev.swarm.core.port.Clock;
+import dev.swarm.core.api.Clock;
 import java.security.GeneralSecurityException;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;

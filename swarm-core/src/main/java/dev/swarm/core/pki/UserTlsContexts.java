@@ -1,6 +1,6 @@
 package dev.swarm.core.pki;
 
-import dev.swarm.core.port.Clock;
+import dev.swarm.core.api.Clock;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.cert.CertificateException;

@@ -1,7 +1,4 @@
-/**
- * Node filters and capacity tracking for task placement. The scheduler uses them for new tasks, and
- * the orchestrator for tasks that already have a node.
- */
+/** Where and when a task runs. */
 @NullMarked
 package dev.swarm.core.placement;
 

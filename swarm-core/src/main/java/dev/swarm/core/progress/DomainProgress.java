@@ -1,6 +1,6 @@
 package dev.swarm.core.progress;
 
-import dev.swarm.core.spec.DomainWildcards;
+import dev.swarm.core.model.spec.DomainWildcards;
 import dev.swarm.v1.DomainStatus;
 import dev.swarm.v1.Progress;
 import dev.swarm.v1.ProxyStatus;

@@ -1,8 +1,8 @@
 package dev.swarm.core.progress;
 
 import dev.swarm.core.model.Service;
-import dev.swarm.core.spec.ProjectLabels;
-import dev.swarm.core.spec.StackLabel;
+import dev.swarm.core.model.spec.ProjectLabels;
+import dev.swarm.core.model.spec.StackLabel;
 import java.util.regex.Pattern;
 
 /** Says what to do about a failed service, in the commands with which its owner manages it. */

@@ -9,7 +9,7 @@ import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
-import dev.swarm.core.wire.FromWire;
+import dev.swarm.core.model.wire.FromWire;
 import dev.swarm.v1.ServiceProgress;
 import dev.swarm.v1.ServiceProgressRequest;
 import docker.swarmkit.v1.ServiceSpec;
@@ -24,9 +24,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Computes a service's progress from lists of tasks and nodes, for Docker Engine managers,
- * which do not report it. It remembers what those lists lack: when a task started to run
- * on the caller's clock, and the failed tasks that have left the history. Not thread-safe.
+ * Computes a service's progress from lists of tasks and nodes, for Docker Engine managers, which do
+ * not report it. It remembers what those lists lack: when a task started to run on the caller's
+ * clock, and the failed tasks that have left the history. Not thread-safe.
  */
 public final class PolledService {
   private static final int FAILURES_KEPT_MAX = 1000;

@@ -1,5 +1,8 @@
 package dev.swarm.core.progress;
 
+import dev.swarm.core.base.text.Printable;
+import dev.swarm.core.base.text.StatusWarnings;
+import dev.swarm.core.data.volume.RestoredNodes;
 import dev.swarm.core.model.Drain;
 import dev.swarm.core.model.FailureMessages;
 import dev.swarm.core.model.Node;
@@ -10,13 +13,10 @@ import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskPhrase;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
-import dev.swarm.core.placement.Filters;
-import dev.swarm.core.spec.Storage;
+import dev.swarm.core.model.spec.Storage;
+import dev.swarm.core.placement.filter.Filters;
 import dev.swarm.core.store.EngineOutage;
 import dev.swarm.core.store.StoppingTasks;
-import dev.swarm.core.text.Printable;
-import dev.swarm.core.text.StatusWarnings;
-import dev.swarm.core.volume.RestoredNodes;
 import docker.swarmkit.v1.NodeDescription;
 import java.time.Instant;
 import java.util.Collection;

@@ -1,4 +1,4 @@
-/** Decides whether an operation is done, has failed or still waits, for every client. */
+/** Decides for every client whether a rollout or another operation is done. */
 @NullMarked
 package dev.swarm.core.progress;
 

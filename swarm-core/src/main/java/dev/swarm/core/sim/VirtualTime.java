@@ -1,9 +1,9 @@
 package dev.swarm.core.sim;
 
 import dev.swarm.core.PublicApi;
-import dev.swarm.core.port.Cancellable;
-import dev.swarm.core.port.Clock;
-import dev.swarm.core.port.EventLoop;
+import dev.swarm.core.api.Cancellable;
+import dev.swarm.core.api.Clock;
+import dev.swarm.core.api.EventLoop;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.PriorityQueue;

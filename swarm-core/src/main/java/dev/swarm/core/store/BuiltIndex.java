@@ -1,6 +1,5 @@
 package dev.swarm.core.store;
 
-import dev.swarm.core.store.internal.TableIndex;
 import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package dev.swarm.core.store;
 
 import dev.swarm.core.model.ClusterVolume;
-import dev.swarm.core.wire.FromWire;
-import dev.swarm.core.wire.ToWire;
+import dev.swarm.core.model.wire.FromWire;
+import dev.swarm.core.model.wire.ToWire;
 import dev.swarm.log.v1.ClusterVolumeRecord;
 
 /** Converts a {@link ClusterVolume} to and from protobuf. */

@@ -4,8 +4,8 @@ import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
-import dev.swarm.core.spec.Storage;
-import dev.swarm.core.spec.TaskPolicy;
+import dev.swarm.core.model.spec.Storage;
+import dev.swarm.core.model.spec.TaskPolicy;
 import org.jspecify.annotations.Nullable;
 
 /**

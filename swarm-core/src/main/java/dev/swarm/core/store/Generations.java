@@ -132,7 +132,6 @@ public final class Generations {
     return Duration.between(now, taken ? next.plus(RESOLUTION) : next);
   }
 
-
   private static int stored(Snapshot snapshot) {
     return snapshot.cluster().map(cluster -> cluster.object().getGeneration()).orElse(0);
   }

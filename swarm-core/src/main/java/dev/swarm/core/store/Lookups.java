@@ -3,7 +3,6 @@ package dev.swarm.core.store;
 import dev.swarm.core.model.Payload;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.VersionNames;
-import dev.swarm.core.store.internal.Indexes;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package dev.swarm.core.store;
 
 import dev.swarm.core.model.Claim;
 import dev.swarm.core.model.ServiceId;
-import dev.swarm.core.spec.NodePort;
+import dev.swarm.core.model.spec.NodePort;
 
 /**
  * The resources that tasks use on one node.

@@ -5,7 +5,7 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
-import dev.swarm.core.spec.Defaults;
+import dev.swarm.core.model.spec.Defaults;
 import java.util.ArrayList;
 import java.util.List;
 

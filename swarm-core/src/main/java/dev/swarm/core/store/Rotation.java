@@ -2,7 +2,7 @@ package dev.swarm.core.store;
 
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Service;
-import dev.swarm.core.spec.NodePort;
+import dev.swarm.core.model.spec.NodePort;
 import docker.swarmkit.v1.IPAMConfig;
 import docker.swarmkit.v1.PortConfig;
 import java.util.HashSet;

@@ -7,7 +7,7 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskInstance;
-import dev.swarm.core.spec.EmbeddedService;
+import dev.swarm.core.model.spec.EmbeddedService;
 import java.util.Comparator;
 import java.util.Objects;
 import java.util.Optional;

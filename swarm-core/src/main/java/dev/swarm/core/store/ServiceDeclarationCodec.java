@@ -3,8 +3,8 @@ package dev.swarm.core.store;
 import dev.swarm.core.model.DeclaredService;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.ServiceDeclaration;
-import dev.swarm.core.wire.FromWire;
-import dev.swarm.core.wire.ToWire;
+import dev.swarm.core.model.wire.FromWire;
+import dev.swarm.core.model.wire.ToWire;
 import dev.swarm.log.v1.DeclarationRecord;
 import dev.swarm.log.v1.DeclaredServiceRecord;
 

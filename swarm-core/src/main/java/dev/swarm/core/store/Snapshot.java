@@ -1,10 +1,10 @@
 package dev.swarm.core.store;
 
 import dev.swarm.core.PublicApi;
-import dev.swarm.core.feature.internal.ClusterFeature;
+import dev.swarm.core.base.level.ClusterFeature;
+import dev.swarm.core.base.level.FeatureLevel;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.Config;
-import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Invitation;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Node;
@@ -15,7 +15,7 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
-import dev.swarm.core.spec.PlacementRules;
+import dev.swarm.core.model.spec.PlacementRules;
 import dev.swarm.v1.StackRevision;
 import java.time.Instant;
 import java.util.ArrayList;

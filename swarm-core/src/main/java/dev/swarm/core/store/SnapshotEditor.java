@@ -1,9 +1,9 @@
 package dev.swarm.core.store;
 
+import dev.swarm.core.base.level.FeatureLevel;
 import dev.swarm.core.model.BackupObject;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.Config;
-import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.IssuedCertificates;
 import dev.swarm.core.model.KeptVolumes;
 import dev.swarm.core.model.Meta;
@@ -19,7 +19,7 @@ import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.VolumeWriter;
-import dev.swarm.core.spec.PlacementRules;
+import dev.swarm.core.model.spec.PlacementRules;
 import dev.swarm.core.store.Delta.Changed;
 import dev.swarm.v1.DataKind;
 import docker.swarmkit.v1.NodeRole;

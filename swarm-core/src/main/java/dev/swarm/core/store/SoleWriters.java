@@ -1,19 +1,18 @@
 package dev.swarm.core.store;
 
-import dev.swarm.core.feature.internal.ClusterFeature;
+import dev.swarm.core.base.level.ClusterFeature;
 import dev.swarm.core.model.ClusterVolume;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
-import dev.swarm.core.spec.HostData;
-import dev.swarm.core.spec.HostPathMount;
-import dev.swarm.core.spec.MultipleWriters;
-import dev.swarm.core.spec.RescheduleDelay;
-import dev.swarm.core.spec.ServiceMode;
-import dev.swarm.core.spec.StoppedServices;
-import dev.swarm.core.spec.Storage;
-import dev.swarm.core.store.internal.TableIndex;
+import dev.swarm.core.model.spec.HostData;
+import dev.swarm.core.model.spec.HostPathMount;
+import dev.swarm.core.model.spec.MultipleWriters;
+import dev.swarm.core.model.spec.RescheduleDelay;
+import dev.swarm.core.model.spec.ServiceMode;
+import dev.swarm.core.model.spec.StoppedServices;
+import dev.swarm.core.model.spec.Storage;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.TaskSpec;
 import java.time.Instant;

@@ -1,6 +1,7 @@
 package dev.swarm.core.store;
 
-import dev.swarm.core.feature.internal.ClusterFeature;
+import dev.swarm.core.base.level.ClusterFeature;
+import dev.swarm.core.base.level.FeatureLevel;
 import dev.swarm.core.model.AlertReceiver;
 import dev.swarm.core.model.BackupObject;
 import dev.swarm.core.model.ClusterVolume;
@@ -8,7 +9,6 @@ import dev.swarm.core.model.Config;
 import dev.swarm.core.model.DeclaredService;
 import dev.swarm.core.model.Deploy;
 import dev.swarm.core.model.DeployPart;
-import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.HostPath;
 import dev.swarm.core.model.Invitation;
 import dev.swarm.core.model.KeptVolumes;
@@ -29,9 +29,9 @@ import dev.swarm.core.model.User;
 import dev.swarm.core.model.UserAccess;
 import dev.swarm.core.model.VolumeOperation;
 import dev.swarm.core.model.VolumeWriter;
+import dev.swarm.core.model.wire.FromWire;
+import dev.swarm.core.model.wire.ToWire;
 import dev.swarm.core.store.KindCodec.Field;
-import dev.swarm.core.wire.FromWire;
-import dev.swarm.core.wire.ToWire;
 import dev.swarm.log.v1.AlertReceiverRecord;
 import dev.swarm.log.v1.BackupRecord;
 import dev.swarm.log.v1.Change;

@@ -1,11 +1,11 @@
 package dev.swarm.core.store;
 
+import dev.swarm.core.base.template.TaskContext;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskInstance;
-import dev.swarm.core.template.TaskContext;
 import dev.swarm.v1.JobRun;
 import docker.swarmkit.v1.InstanceInfo;
 import docker.swarmkit.v1.JobStatus;
@@ -31,9 +31,7 @@ final class TaskInstances {
       Task task, long token, Service service, Optional<TaskInstance> previous, int shards) {
     InstanceInfo.Builder info =
         previous.map(last -> last.info().toBuilder()).orElseGet(() -> newRun(task, service));
-    info.setAttempt(info.getAttempt() + 1)
-        .setShards(shards)
-        .setFencingToken(token);
+    info.setAttempt(info.getAttempt() + 1).setShards(shards).setFencingToken(token);
     return new TaskInstance(task.id().value(), Meta.NONE, info.build());
   }
 

@@ -2,8 +2,7 @@ package dev.swarm.core.store;
 
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Service;
-import dev.swarm.core.spec.ServiceMode;
-import dev.swarm.core.store.internal.TableIndex;
+import dev.swarm.core.model.spec.ServiceMode;
 import docker.swarmkit.v1.NodeRole;
 import java.util.Comparator;
 import java.util.List;

@@ -1,12 +1,12 @@
 package dev.swarm.core.store;
 
+import dev.swarm.core.base.template.TaskContext;
+import dev.swarm.core.base.template.TemplateError;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.TaskTemplate;
-import dev.swarm.core.spec.Storage;
-import dev.swarm.core.template.TaskContext;
-import dev.swarm.core.template.TemplateError;
+import dev.swarm.core.model.spec.Storage;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.Platform;
 import docker.swarmkit.v1.Task;

@@ -6,7 +6,7 @@ import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskReason;
 import dev.swarm.core.model.TaskState;
-import dev.swarm.core.spec.Storage;
+import dev.swarm.core.model.spec.Storage;
 import java.util.Optional;
 
 /**
@@ -18,7 +18,6 @@ public final class VolumeNodes {
   public static final String WAITING = TaskReason.AWAITS_VOLUME_PREFIX;
 
   private VolumeNodes() {}
-
 
   /** Returns the node on which a replica last ran with a writable host path. */
   public static Optional<NodeId> ofHostPaths(Snapshot snapshot, ServiceId service, Slot slot) {
@@ -59,5 +58,4 @@ public final class VolumeNodes {
   private static Optional<NodeId> recorded(Snapshot snapshot, ServiceId service, Slot slot) {
     return snapshot.volumeNodes().find(service).flatMap(slots -> slots.find(slot));
   }
-
 }

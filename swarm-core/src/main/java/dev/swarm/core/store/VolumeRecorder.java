@@ -12,7 +12,7 @@ import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskTemplate;
 import dev.swarm.core.model.VolumeWriter;
-import dev.swarm.core.spec.Storage;
+import dev.swarm.core.model.spec.Storage;
 import docker.swarmkit.v1.Mount;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,8 +22,8 @@ import java.util.Optional;
 
 /**
  * Records which node has the data of each replica, while a Raft entry is applied. A record is
- * therefore atomic with the status report that causes it, and adds nothing to the log. Frozen:
- * see {@link SchemaRules}.
+ * therefore atomic with the status report that causes it, and adds nothing to the log. Frozen: see
+ * {@link SchemaRules}.
  */
 final class VolumeRecorder {
   /** Beyond this many services, a copy forgets those that were removed, oldest first. */
@@ -202,8 +202,7 @@ final class VolumeRecorder {
 
   /** From feature level 12, a service that is created again also waits. */
   private boolean isAwaited(NodeVolume copy) {
-    return isUsed(copy)
-        || (copy.isLatest() && store.has(Schema.DATA_SAFETY));
+    return isUsed(copy) || (copy.isLatest() && store.has(Schema.DATA_SAFETY));
   }
 
   void serviceRemoved() {

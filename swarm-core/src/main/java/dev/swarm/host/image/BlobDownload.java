@@ -1,6 +1,6 @@
 package dev.swarm.host.image;
 
-import dev.swarm.core.port.Clock;
+import dev.swarm.core.api.Clock;
 import dev.swarm.v1.BlobChunk;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,8 +1,8 @@
 package dev.swarm.host.image;
 
-import dev.swarm.core.port.Clock;
-import dev.swarm.core.wire.PushProtocol;
-import dev.swarm.core.wire.TransferWindow;
+import dev.swarm.core.api.Clock;
+import dev.swarm.core.model.wire.PushProtocol;
+import dev.swarm.core.model.wire.TransferWindow;
 import dev.swarm.host.IoFutures;
 import dev.swarm.host.NodeThreads;
 import java.io.IOException;

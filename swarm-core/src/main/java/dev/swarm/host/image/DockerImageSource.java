@@ -1,9 +1,9 @@
 package dev.swarm.host.image;
 
 import dev.swarm.host.IoFutures;
+import dev.swarm.host.LargeTemporaryFiles;
 import dev.swarm.host.NodeThreads;
 import dev.swarm.host.exec.Programs;
-import dev.swarm.host.internal.LargeTemporaryFiles;
 import dev.swarm.host.registry.JsonParser;
 import java.io.IOException;
 import java.io.InputStream;

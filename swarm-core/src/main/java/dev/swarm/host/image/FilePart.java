@@ -1,7 +1,7 @@
 package dev.swarm.host.image;
 
 import com.google.protobuf.ByteString;
-import dev.swarm.core.wire.PushProtocol;
+import dev.swarm.core.model.wire.PushProtocol;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

@@ -1,7 +1,8 @@
 package dev.swarm.host.image;
 
 import com.google.protobuf.ByteString;
-import dev.swarm.core.wire.PushProtocol;
+import dev.swarm.core.api.PushProgress;
+import dev.swarm.core.model.wire.PushProtocol;
 import dev.swarm.host.registry.JsonParser;
 import dev.swarm.v1.BeginPushRequest;
 import dev.swarm.v1.BeginPushResponse;

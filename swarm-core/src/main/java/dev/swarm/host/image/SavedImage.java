@@ -1,7 +1,7 @@
 package dev.swarm.host.image;
 
 import com.google.protobuf.ByteString;
-import dev.swarm.core.docker.PushedReference;
+import dev.swarm.core.base.docker.PushedReference;
 import dev.swarm.host.registry.JsonParser;
 import java.io.IOException;
 import java.util.List;

@@ -2,9 +2,9 @@ package dev.swarm.host.image;
 
 import com.google.protobuf.ByteString;
 import dev.swarm.core.model.PushedImage;
+import dev.swarm.host.LargeTemporaryFiles;
 import dev.swarm.host.NodeThreads;
 import dev.swarm.host.image.LoopbackHttpServer.Exchange;
-import dev.swarm.host.internal.LargeTemporaryFiles;
 import dev.swarm.host.registry.JsonParser;
 import java.io.IOException;
 import java.io.InputStream;

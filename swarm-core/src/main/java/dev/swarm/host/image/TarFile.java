@@ -1,9 +1,9 @@
 package dev.swarm.host.image;
 
-import dev.swarm.host.internal.LargeTemporaryFiles;
+import dev.swarm.host.LargeTemporaryFiles;
 import dev.swarm.host.tar.TarHeader;
-import dev.swarm.host.tar.internal.TarMember;
-import dev.swarm.host.tar.internal.TarReader;
+import dev.swarm.host.tar.TarMember;
+import dev.swarm.host.tar.TarReader;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.EOFException;

@@ -1,6 +1,6 @@
 package dev.swarm.host.registry;
 
-import dev.swarm.core.text.Printable;
+import dev.swarm.core.base.text.Printable;
 import dev.swarm.host.exec.ExternalCommand;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package dev.swarm.host.registry;
 
-import dev.swarm.core.docker.ImageReference;
-import dev.swarm.core.port.Reason;
-import dev.swarm.core.text.TextDecoder;
+import dev.swarm.core.base.docker.ImageReference;
+import dev.swarm.core.base.io.Reason;
+import dev.swarm.core.base.text.TextDecoder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

@@ -1,8 +1,8 @@
 package dev.swarm.host.registry;
 
-import dev.swarm.core.deploy.ImagePinning;
-import dev.swarm.core.deploy.ResolveImage;
-import dev.swarm.core.docker.ImageReference;
+import dev.swarm.core.api.ResolveImage;
+import dev.swarm.core.base.docker.ImageReference;
+import dev.swarm.core.operation.deploy.ImagePinning;
 import dev.swarm.host.NodeThreads;
 import dev.swarm.v1.ImageLookup;
 import dev.swarm.v1.StackService;

@@ -1,6 +1,6 @@
 package dev.swarm.host.tar;
 
-import dev.swarm.core.port.Reason;
+import dev.swarm.core.base.io.Reason;
 import dev.swarm.host.NodeThreads;
 import java.io.FilterInputStream;
 import java.io.IOException;

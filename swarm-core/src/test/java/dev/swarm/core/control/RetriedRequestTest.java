@@ -2,8 +2,8 @@ package dev.swarm.core.control;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.core.base.level.FeatureLevel;
 import dev.swarm.core.control.service.ServiceControl;
-import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.RequestReceipt;
 import dev.swarm.core.stage.ClusterFixture;

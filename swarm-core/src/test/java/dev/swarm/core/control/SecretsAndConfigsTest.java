@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import dev.swarm.core.control.config.ConfigControl;
+import dev.swarm.core.control.secret.ConfigControl;
 import dev.swarm.core.control.secret.SecretControl;
 import dev.swarm.core.control.service.ServiceControl;
-import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.plan.Rejection.Kind;
+import dev.swarm.core.store.plan.Rejection;
+import dev.swarm.core.store.plan.Rejection.Kind;
 import docker.swarmkit.v1.ConfigSpec;
 import docker.swarmkit.v1.CreateConfigRequest;
 import docker.swarmkit.v1.CreateSecretRequest;

@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
-import dev.swarm.core.plan.Controller;
 import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.core.stage.ServiceSpecFixtures;
+import dev.swarm.core.store.plan.Controller;
 import docker.swarmkit.v1.NodeSpec.Availability;
 import java.time.Duration;
 import java.util.ArrayList;

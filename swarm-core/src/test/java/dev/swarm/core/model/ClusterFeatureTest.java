@@ -2,7 +2,8 @@ package dev.swarm.core.model;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.swarm.core.feature.internal.ClusterFeature;
+import dev.swarm.core.base.level.ClusterFeature;
+import dev.swarm.core.base.level.FeatureLevel;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -15,5 +16,4 @@ class ClusterFeatureTest {
     assertEquals(levels.stream().sorted().toList(), levels);
     assertEquals(levels.getLast(), FeatureLevel.known());
   }
-
 }

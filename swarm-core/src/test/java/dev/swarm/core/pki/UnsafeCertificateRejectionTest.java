@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.core.port.Clock;
+import dev.swarm.core.api.Clock;
 import java.math.BigInteger;
 import java.security.KeyPair;
 import java.security.cert.CertificateException;

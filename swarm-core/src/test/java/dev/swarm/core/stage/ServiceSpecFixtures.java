@@ -1,6 +1,6 @@
 package dev.swarm.core.stage;
 
-import dev.swarm.core.spec.Durations;
+import dev.swarm.core.model.spec.Durations;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.EndpointSpec;

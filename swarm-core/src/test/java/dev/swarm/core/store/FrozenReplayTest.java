@@ -2,8 +2,8 @@ package dev.swarm.core.store;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.swarm.core.codec.ImageWriter;
-import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.base.level.FeatureLevel;
+import dev.swarm.core.store.codec.ImageWriter;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.security.DigestOutputStream;

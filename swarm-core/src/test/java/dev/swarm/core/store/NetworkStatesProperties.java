@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.network.NetworkChange;
-import dev.swarm.core.network.NetworkState;
-import dev.swarm.core.network.NetworkStates;
+import dev.swarm.core.network.view.NetworkChange;
+import dev.swarm.core.network.view.NetworkState;
+import dev.swarm.core.network.view.NetworkStates;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

@@ -3,8 +3,8 @@ package dev.swarm.core.store;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.core.base.level.FeatureLevel;
 import dev.swarm.core.model.Cluster;
-import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.TaskInstance;
 import java.time.Duration;

@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import dev.swarm.core.codec.EntryCodec;
-import dev.swarm.core.codec.ImageReader;
-import dev.swarm.core.codec.ImageWriter;
-import dev.swarm.core.codec.TimeRewind;
-import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.base.level.FeatureLevel;
 import dev.swarm.core.stage.SnapshotToMapConverter;
+import dev.swarm.core.store.codec.EntryCodec;
+import dev.swarm.core.store.codec.ImageReader;
+import dev.swarm.core.store.codec.ImageWriter;
+import dev.swarm.core.store.codec.TimeRewind;
 import dev.swarm.log.v1.Entry;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

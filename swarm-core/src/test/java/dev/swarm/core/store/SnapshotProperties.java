@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.core.allocator.NetworkReach;
 import dev.swarm.core.model.Claim;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -14,7 +13,8 @@ import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
-import dev.swarm.core.spec.NodePort;
+import dev.swarm.core.model.spec.NodePort;
+import dev.swarm.core.network.allocator.NetworkReach;
 import dev.swarm.core.stage.SnapshotToMapConverter;
 import java.util.HashMap;
 import java.util.HashSet;

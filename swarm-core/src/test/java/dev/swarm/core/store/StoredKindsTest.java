@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
-import dev.swarm.core.codec.EntryCodec;
-import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.base.level.FeatureLevel;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.stage.SnapshotToMapConverter;
+import dev.swarm.core.store.codec.EntryCodec;
 import dev.swarm.log.v1.ImageHeader;
 import java.io.IOException;
 import java.time.Instant;
@@ -110,7 +110,7 @@ class StoredKindsTest {
     List<Change> changes = changesOf(kind);
     byte[] entry = EntryCodec.encode(kind.featureLevel(), 1, Instant.EPOCH, changes);
     assertEquals(changes, EntryCodec.decode(entry).changes());
-    }
+  }
 
   static Stream<StoredKind<?>> newerKinds() {
     return StoredKinds.all().stream().filter(kind -> kind.featureLevel() > FeatureLevel.MINIMUM);

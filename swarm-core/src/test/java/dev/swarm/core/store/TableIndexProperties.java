@@ -2,7 +2,6 @@ package dev.swarm.core.store;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.swarm.core.store.internal.TableIndex;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

@@ -3,7 +3,7 @@ package dev.swarm.host.registry;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import dev.swarm.core.deploy.ResolveImage;
+import dev.swarm.core.api.ResolveImage;
 import dev.swarm.v1.ImageLookup;
 import dev.swarm.v1.StackSpec;
 import java.util.List;

@@ -1,7 +1,6 @@
 package dev.swarm.manager.bench;
 
 import com.google.protobuf.ByteString;
-import dev.swarm.core.codec.ImageWriter;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -13,6 +12,7 @@ import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.codec.ImageWriter;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.Certificate;
 import docker.swarmkit.v1.ContainerSpec;

@@ -1,7 +1,7 @@
 package dev.swarm.manager.bench;
 
+import dev.swarm.core.base.io.ReplicatedLog.Peer;
 import dev.swarm.core.loop.Controllers;
-import dev.swarm.core.port.ReplicatedLog.Peer;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.host.SystemClock;

@@ -1,13 +1,13 @@
 package dev.swarm.manager.bench;
 
+import dev.swarm.core.api.Clock;
+import dev.swarm.core.base.io.ReplicatedLog.Peer;
 import dev.swarm.core.loop.Controllers;
 import dev.swarm.core.model.Config;
 import dev.swarm.core.model.Meta;
-import dev.swarm.core.plan.Requests;
-import dev.swarm.core.plan.Verdict;
-import dev.swarm.core.port.Clock;
-import dev.swarm.core.port.ReplicatedLog.Peer;
 import dev.swarm.core.store.Change;
+import dev.swarm.core.store.plan.Requests;
+import dev.swarm.core.store.plan.Verdict;
 import dev.swarm.host.SystemClock;
 import dev.swarm.host.ThreadEventLoop;
 import dev.swarm.manager.RandomIds;

@@ -1,6 +1,8 @@
 package dev.swarm.manager.bench;
 
-import dev.swarm.core.allocator.NetworkPlan;
+import dev.swarm.core.api.Cancellable;
+import dev.swarm.core.base.io.ReplicatedLog.Peer;
+import dev.swarm.core.base.io.StreamReceiver;
 import dev.swarm.core.loop.Controllers;
 import dev.swarm.core.model.Attachment;
 import dev.swarm.core.model.Meta;
@@ -13,13 +15,11 @@ import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
-import dev.swarm.core.plan.Verdict;
-import dev.swarm.core.port.Cancellable;
-import dev.swarm.core.port.ReplicatedLog.Peer;
-import dev.swarm.core.port.StreamReceiver;
+import dev.swarm.core.network.allocator.NetworkPlan;
 import dev.swarm.core.sim.VirtualTime;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.plan.Verdict;
 import dev.swarm.manager.dispatcher.Dispatcher;
 import dev.swarm.manager.loop.ControlLoop;
 import dev.swarm.manager.raft.MemoryLog;

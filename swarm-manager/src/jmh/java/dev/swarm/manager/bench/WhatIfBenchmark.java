@@ -1,9 +1,9 @@
 package dev.swarm.manager.bench;
 
 import dev.swarm.core.loop.Backlog;
-import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.loop.whatif.WhatIf;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.whatif.WhatIf;
+import dev.swarm.core.store.plan.Rejection.RejectedException;
 import dev.swarm.v1.Prediction;
 import dev.swarm.v1.WhatIfRequest;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.swarm.manager.ca;
 
-import dev.swarm.core.plan.Rejection.RejectedException;
-import dev.swarm.manager.api.Replies;
+import dev.swarm.core.store.plan.Rejection.RejectedException;
+import dev.swarm.manager.rpc.api.Replies;
 import docker.swarmkit.v1.CAGrpc;
 import docker.swarmkit.v1.GetRootCACertificateRequest;
 import docker.swarmkit.v1.GetRootCACertificateResponse;

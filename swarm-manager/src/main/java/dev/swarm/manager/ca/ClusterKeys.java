@@ -1,12 +1,12 @@
 package dev.swarm.manager.ca;
 
 import com.google.protobuf.ByteString;
+import dev.swarm.core.api.Clock;
 import dev.swarm.core.control.cluster.ClusterSecrets;
 import dev.swarm.core.pki.CertificateAuthority;
 import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.JoinToken;
 import dev.swarm.core.pki.RootCertificate;
-import dev.swarm.core.port.Clock;
 import docker.swarmkit.v1.RootCA;
 import docker.swarmkit.v1.RootRotation;
 import java.security.SecureRandom;

@@ -1,10 +1,10 @@
 package dev.swarm.manager.ca;
 
+import dev.swarm.core.api.Clock;
 import dev.swarm.core.control.cluster.ClusterSecrets;
 import dev.swarm.core.control.node.InvitationControl;
-import dev.swarm.core.plan.Requests;
-import dev.swarm.core.port.Clock;
-import dev.swarm.manager.api.Replies;
+import dev.swarm.core.store.plan.Requests;
+import dev.swarm.manager.rpc.api.Replies;
 import dev.swarm.v1.CreateInvitationRequest;
 import dev.swarm.v1.CreateInvitationResponse;
 import dev.swarm.v1.InvitationsGrpc;

@@ -1,5 +1,6 @@
 package dev.swarm.manager.ca;
 
+import dev.swarm.core.api.IdSource;
 import dev.swarm.core.control.node.Restoration;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.NodeId;
@@ -7,7 +8,6 @@ import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.JoinToken;
 import dev.swarm.core.pki.NodeIdentity;
 import dev.swarm.core.pki.RootCertificate;
-import dev.swarm.core.port.IdSource;
 import dev.swarm.core.store.Generations;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.JoinTokens;

@@ -1,11 +1,11 @@
 package dev.swarm.manager.ca;
 
+import dev.swarm.core.api.EventLoop;
 import dev.swarm.core.control.cluster.ClusterSecrets;
 import dev.swarm.core.control.cluster.RootRotations;
-import dev.swarm.core.plan.Requests;
-import dev.swarm.core.port.EventLoop;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.plan.Requests;
 import dev.swarm.manager.loop.CommitListener;
 import java.time.Duration;
 import java.util.List;

@@ -2,8 +2,8 @@ package dev.swarm.manager.ca;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import dev.swarm.core.port.Clock;
-import dev.swarm.manager.edge.Source;
+import dev.swarm.core.api.Clock;
+import dev.swarm.manager.rpc.edge.Source;
 import io.grpc.Status;
 import java.time.Duration;
 

@@ -1,6 +1,7 @@
 package dev.swarm.manager.dispatcher;
 
-import dev.swarm.core.csi.internal.TaskVolumes;
+import dev.swarm.core.data.csi.TaskVolumes;
+import dev.swarm.core.data.volume.AnonymousVolumeRule;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Task;
@@ -9,7 +10,6 @@ import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Delta.Changed;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
-import dev.swarm.core.volume.AnonymousVolumeRule;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

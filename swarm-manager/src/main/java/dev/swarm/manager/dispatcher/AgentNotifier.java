@@ -1,10 +1,10 @@
 package dev.swarm.manager.dispatcher;
 
+import dev.swarm.core.base.io.AgentLink;
+import dev.swarm.core.base.io.StreamReceiver;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.TaskId;
-import dev.swarm.core.port.AgentLink;
-import dev.swarm.core.port.StreamReceiver;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.manager.loop.ControlLoop;
 import docker.swarmkit.v1.AssignmentsMessage;

@@ -1,16 +1,15 @@
 package dev.swarm.manager.dispatcher;
 
+import dev.swarm.core.api.Cancellable;
+import dev.swarm.core.api.Clock;
+import dev.swarm.core.api.EventLoop;
+import dev.swarm.core.api.IdSource;
+import dev.swarm.core.base.io.StreamReceiver;
 import dev.swarm.core.control.node.NodeDecisions;
-import dev.swarm.core.maintenance.MaintenanceRecord;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.orchestrator.NodeReturn;
-import dev.swarm.core.port.Cancellable;
-import dev.swarm.core.port.Clock;
-import dev.swarm.core.port.EventLoop;
-import dev.swarm.core.port.IdSource;
-import dev.swarm.core.port.ReplicatedLog.Leadership;
-import dev.swarm.core.port.StreamReceiver;
-import dev.swarm.core.spec.Durations;
+import dev.swarm.core.model.spec.Durations;
+import dev.swarm.core.orchestration.NodeReturn;
+import dev.swarm.core.report.maintenance.MaintenanceRecord;
 import dev.swarm.manager.loop.ControlLoop;
 import dev.swarm.v1.TakeBreakRequest;
 import dev.swarm.v1.TakeBreakResponse;

@@ -1,7 +1,7 @@
 package dev.swarm.manager.dispatcher;
 
-import dev.swarm.manager.api.Replies;
-import dev.swarm.manager.tls.Caller;
+import dev.swarm.manager.rpc.api.Replies;
+import dev.swarm.manager.rpc.tls.Caller;
 import dev.swarm.v1.AgentAnswer;
 import dev.swarm.v1.AgentAnswerResponse;
 import dev.swarm.v1.AgentRequestsGrpc;

@@ -1,9 +1,9 @@
 package dev.swarm.manager.dispatcher;
 
+import dev.swarm.core.base.io.StreamReceiver;
 import dev.swarm.core.control.node.Returned;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.port.StreamReceiver;
 import dev.swarm.v1.AgentAnswer;
 import docker.swarmkit.v1.AssignmentsMessage;
 import docker.swarmkit.v1.NodeDescription;

@@ -1,8 +1,8 @@
 package dev.swarm.manager.dispatcher;
 
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.plan.Rejection.RejectedException;
-import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.store.plan.Rejection;
+import dev.swarm.core.store.plan.Rejection.RejectedException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -1,18 +1,18 @@
 package dev.swarm.manager.dispatcher;
 
+import dev.swarm.core.api.Cancellable;
+import dev.swarm.core.api.Clock;
+import dev.swarm.core.api.EventLoop;
+import dev.swarm.core.base.io.StreamReceiver;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
-import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.plan.Rejection.RejectedException;
-import dev.swarm.core.port.Cancellable;
-import dev.swarm.core.port.Clock;
-import dev.swarm.core.port.EventLoop;
-import dev.swarm.core.port.StreamReceiver;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.manager.dispatcher.internal.SecretProvider;
+import dev.swarm.core.store.plan.Rejection;
+import dev.swarm.core.store.plan.Rejection.RejectedException;
+import dev.swarm.manager.dispatcher.secret.SecretProvider;
 import dev.swarm.manager.loop.ControlLoop;
 import dev.swarm.v1.AppliedRequest;
 import dev.swarm.v1.AppliedResponse;
@@ -137,7 +137,8 @@ final class AssignmentPublisher {
                 .withErr("the manager cannot send this invalid task to its node: " + why)));
   }
 
-  Dispatcher.Following follow(NodeId node, FollowRequest request, StreamReceiver<NodeUpdate> receiver) {
+  Dispatcher.Following follow(
+      NodeId node, FollowRequest request, StreamReceiver<NodeUpdate> receiver) {
     CompletableFuture<NodeUpdateStream> feed = new CompletableFuture<>();
     afterNextRound(() -> {
       AgentSession session = sessions.get(node, request.getSessionId());
@@ -179,7 +180,8 @@ final class AssignmentPublisher {
     CompletableFuture<AppliedResponse> answer = new CompletableFuture<>();
     events.execute(() -> {
       if (sessions.get(node, request.getSessionId()) == null) {
-        answer.completeExceptionally(new RejectedException(Rejection.invalid(AgentSessions.INVALID)));
+        answer.completeExceptionally(
+            new RejectedException(Rejection.invalid(AgentSessions.INVALID)));
       } else if (!nativeUpdates.applied(node, request.getIndex())) {
         answer.completeExceptionally(
             new RejectedException(

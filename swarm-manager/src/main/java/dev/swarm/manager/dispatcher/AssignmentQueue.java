@@ -1,8 +1,8 @@
 package dev.swarm.manager.dispatcher;
 
+import dev.swarm.core.api.EventLoop;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.TaskId;
-import dev.swarm.core.port.EventLoop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;

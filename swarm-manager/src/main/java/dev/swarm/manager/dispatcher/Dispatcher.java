@@ -1,17 +1,17 @@
 package dev.swarm.manager.dispatcher;
 
+import dev.swarm.core.api.Cancellable;
+import dev.swarm.core.api.Clock;
+import dev.swarm.core.api.EventLoop;
+import dev.swarm.core.api.IdSource;
+import dev.swarm.core.base.io.ReplicatedLog.Leadership;
+import dev.swarm.core.base.io.StreamReceiver;
 import dev.swarm.core.control.cluster.HeartbeatPeriods;
 import dev.swarm.core.control.node.Returned;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.port.Cancellable;
-import dev.swarm.core.port.Clock;
-import dev.swarm.core.port.EventLoop;
-import dev.swarm.core.port.IdSource;
-import dev.swarm.core.port.ReplicatedLog.Leadership;
-import dev.swarm.core.port.StreamReceiver;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.manager.dispatcher.internal.SecretProvider;
+import dev.swarm.manager.dispatcher.secret.SecretProvider;
 import dev.swarm.manager.loop.CommitListener;
 import dev.swarm.manager.loop.ControlLoop;
 import dev.swarm.v1.AppliedRequest;

@@ -1,7 +1,7 @@
 package dev.swarm.manager.dispatcher;
 
-import dev.swarm.core.port.Clock;
-import dev.swarm.core.port.EventLoop;
+import dev.swarm.core.api.Clock;
+import dev.swarm.core.api.EventLoop;
 import dev.swarm.manager.loop.ControlLoop;
 import java.util.function.BooleanSupplier;
 

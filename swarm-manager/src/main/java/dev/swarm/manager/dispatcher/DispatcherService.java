@@ -1,10 +1,10 @@
 package dev.swarm.manager.dispatcher;
 
 import dev.swarm.core.model.NodeId;
-import dev.swarm.manager.api.Replies;
-import dev.swarm.manager.edge.DirectCalls;
-import dev.swarm.manager.tls.Caller;
-import dev.swarm.manager.tls.CallerAddress;
+import dev.swarm.manager.rpc.api.Replies;
+import dev.swarm.manager.rpc.edge.DirectCalls;
+import dev.swarm.manager.rpc.tls.Caller;
+import dev.swarm.manager.rpc.tls.CallerAddress;
 import dev.swarm.v1.AppliedRequest;
 import dev.swarm.v1.NodeUpdatesGrpc;
 import docker.swarmkit.v1.AssignmentsMessage;

@@ -1,5 +1,6 @@
 package dev.swarm.manager.dispatcher;
 
+import dev.swarm.core.api.EventLoop;
 import dev.swarm.core.model.Interruption;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -8,7 +9,6 @@ import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskPhrase;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
-import dev.swarm.core.port.EventLoop;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.SessionRequest;
 import java.time.Duration;

@@ -1,19 +1,19 @@
 package dev.swarm.manager.dispatcher;
 
 import com.google.protobuf.ByteString;
+import dev.swarm.core.api.EventLoop;
+import dev.swarm.core.base.io.Backoff;
+import dev.swarm.core.base.io.Reason;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Secret;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskPhrase;
 import dev.swarm.core.model.TaskState;
-import dev.swarm.core.port.EventLoop;
-import dev.swarm.core.port.Reason;
-import dev.swarm.core.retry.Backoff;
-import dev.swarm.core.spec.TaskFiles;
+import dev.swarm.core.model.spec.TaskFiles;
+import dev.swarm.core.model.wire.ToWire;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.wire.ToWire;
-import dev.swarm.manager.dispatcher.internal.SecretProvider;
+import dev.swarm.manager.dispatcher.secret.SecretProvider;
 import dev.swarm.manager.loop.ControlLoop;
 import docker.swarmkit.v1.SecretReference;
 import java.time.Duration;

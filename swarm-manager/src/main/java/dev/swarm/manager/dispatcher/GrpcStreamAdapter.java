@@ -1,7 +1,7 @@
 package dev.swarm.manager.dispatcher;
 
-import dev.swarm.core.port.Cancellable;
-import dev.swarm.core.port.StreamReceiver;
+import dev.swarm.core.api.Cancellable;
+import dev.swarm.core.base.io.StreamReceiver;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;

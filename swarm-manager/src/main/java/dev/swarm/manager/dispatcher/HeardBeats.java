@@ -1,10 +1,10 @@
 package dev.swarm.manager.dispatcher;
 
-import dev.swarm.core.health.HostReports;
-import dev.swarm.core.health.NodeHealth.Beat;
+import dev.swarm.core.api.Clock;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.port.Clock;
+import dev.swarm.core.report.health.HostReports;
+import dev.swarm.core.report.health.NodeHealth.Beat;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.manager.loop.CommitListener;

@@ -1,7 +1,7 @@
 package dev.swarm.manager.dispatcher;
 
-import dev.swarm.core.network.NetworkChange;
-import dev.swarm.core.network.NetworkState;
+import dev.swarm.core.network.view.NetworkChange;
+import dev.swarm.core.network.view.NetworkState;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

@@ -1,10 +1,10 @@
 package dev.swarm.manager.dispatcher;
 
+import dev.swarm.core.api.EventLoop;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.network.NetworkChange;
-import dev.swarm.core.network.NetworkState;
-import dev.swarm.core.network.NetworkStates;
-import dev.swarm.core.port.EventLoop;
+import dev.swarm.core.network.view.NetworkChange;
+import dev.swarm.core.network.view.NetworkState;
+import dev.swarm.core.network.view.NetworkStates;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
 import java.util.Collection;

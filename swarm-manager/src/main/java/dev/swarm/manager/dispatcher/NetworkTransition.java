@@ -1,9 +1,9 @@
 package dev.swarm.manager.dispatcher;
 
 import dev.swarm.core.model.TaskId;
-import dev.swarm.core.network.NetworkState;
-import dev.swarm.core.network.UpdateWriter;
-import dev.swarm.core.network.ViewChange;
+import dev.swarm.core.network.view.NetworkState;
+import dev.swarm.core.network.view.UpdateWriter;
+import dev.swarm.core.network.view.ViewChange;
 import dev.swarm.v1.NetworkUpdate;
 import dev.swarm.v1.NodeUpdate;
 import java.util.ArrayDeque;

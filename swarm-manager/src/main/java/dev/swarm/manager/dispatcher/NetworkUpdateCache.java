@@ -1,8 +1,8 @@
 package dev.swarm.manager.dispatcher;
 
-import dev.swarm.core.network.NetworkChange;
-import dev.swarm.core.network.NetworkState;
-import dev.swarm.core.network.ViewChange;
+import dev.swarm.core.network.view.NetworkChange;
+import dev.swarm.core.network.view.NetworkState;
+import dev.swarm.core.network.view.ViewChange;
 import dev.swarm.manager.dispatcher.NetworkTransition.Messages;
 import dev.swarm.v1.NetworkUpdate;
 import dev.swarm.v1.NodeUpdate;

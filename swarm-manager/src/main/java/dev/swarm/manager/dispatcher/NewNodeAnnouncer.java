@@ -1,9 +1,9 @@
 package dev.swarm.manager.dispatcher;
 
-import dev.swarm.core.network.NetworkChange;
-import dev.swarm.core.network.NetworkNode;
-import dev.swarm.core.network.NetworkState;
-import dev.swarm.core.port.EventLoop;
+import dev.swarm.core.api.EventLoop;
+import dev.swarm.core.network.view.NetworkChange;
+import dev.swarm.core.network.view.NetworkNode;
+import dev.swarm.core.network.view.NetworkState;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,14 +1,14 @@
 package dev.swarm.manager.dispatcher;
 
+import dev.swarm.core.api.Cancellable;
+import dev.swarm.core.api.Clock;
+import dev.swarm.core.api.EventLoop;
+import dev.swarm.core.base.io.ReplicatedLog.Leadership;
 import dev.swarm.core.control.cluster.HeartbeatPeriods;
 import dev.swarm.core.control.node.NodeDecisions;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.orchestrator.MassFailure;
-import dev.swarm.core.port.Cancellable;
-import dev.swarm.core.port.Clock;
-import dev.swarm.core.port.EventLoop;
-import dev.swarm.core.port.ReplicatedLog.Leadership;
+import dev.swarm.core.orchestration.MassFailure;
 import dev.swarm.manager.loop.ControlLoop;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package dev.swarm.manager.dispatcher;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import dev.swarm.core.network.UpdateCompression;
+import dev.swarm.core.network.view.UpdateCompression;
 import dev.swarm.v1.NodeUpdate;
 
 /**

@@ -1,8 +1,8 @@
 package dev.swarm.manager.dispatcher;
 
+import dev.swarm.core.api.EventLoop;
+import dev.swarm.core.base.io.StreamReceiver;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.port.EventLoop;
-import dev.swarm.core.port.StreamReceiver;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.FollowRequest;

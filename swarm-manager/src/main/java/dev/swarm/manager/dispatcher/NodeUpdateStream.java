@@ -1,8 +1,8 @@
 package dev.swarm.manager.dispatcher;
 
+import dev.swarm.core.base.io.StreamReceiver;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.network.NetworkState;
-import dev.swarm.core.port.StreamReceiver;
+import dev.swarm.core.network.view.NetworkState;
 import dev.swarm.v1.NodeUpdate;
 import docker.swarmkit.v1.AssignmentsMessage;
 import java.util.ArrayDeque;

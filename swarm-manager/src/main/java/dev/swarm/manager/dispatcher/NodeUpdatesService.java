@@ -1,9 +1,9 @@
 package dev.swarm.manager.dispatcher;
 
+import dev.swarm.core.base.io.StreamReceiver;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.port.StreamReceiver;
-import dev.swarm.manager.api.Replies;
-import dev.swarm.manager.tls.Caller;
+import dev.swarm.manager.rpc.api.Replies;
+import dev.swarm.manager.rpc.tls.Caller;
 import dev.swarm.v1.AppliedRequest;
 import dev.swarm.v1.AppliedResponse;
 import dev.swarm.v1.FollowRequest;

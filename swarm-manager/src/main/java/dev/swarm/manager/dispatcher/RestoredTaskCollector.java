@@ -1,12 +1,12 @@
 package dev.swarm.manager.dispatcher;
 
+import dev.swarm.core.api.Clock;
+import dev.swarm.core.api.EventLoop;
 import dev.swarm.core.control.node.Returned;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.plan.Rejection.RejectedException;
-import dev.swarm.core.port.Clock;
-import dev.swarm.core.port.EventLoop;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.plan.Rejection;
+import dev.swarm.core.store.plan.Rejection.RejectedException;
 import dev.swarm.v1.TellTasksRequest;
 import dev.swarm.v1.TellTasksResponse;
 import java.time.Duration;

@@ -2,8 +2,8 @@ package dev.swarm.manager.dispatcher;
 
 import dev.swarm.core.control.node.Restoration;
 import dev.swarm.core.model.Node;
+import dev.swarm.core.model.wire.ToWire;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.wire.ToWire;
 import docker.swarmkit.v1.SessionMessage;
 import docker.swarmkit.v1.WeightedPeer;
 import java.util.List;

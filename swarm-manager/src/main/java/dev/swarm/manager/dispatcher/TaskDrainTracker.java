@@ -1,13 +1,13 @@
 package dev.swarm.manager.dispatcher;
 
+import dev.swarm.core.api.Cancellable;
+import dev.swarm.core.api.EventLoop;
 import dev.swarm.core.model.Attachment;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
-import dev.swarm.core.names.BackendNames;
-import dev.swarm.core.port.Cancellable;
-import dev.swarm.core.port.EventLoop;
-import dev.swarm.core.spec.DomainRoute;
+import dev.swarm.core.model.spec.DomainRoute;
+import dev.swarm.core.network.dns.BackendNames;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.NodeUpdate;

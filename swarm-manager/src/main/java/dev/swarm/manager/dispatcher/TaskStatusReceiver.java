@@ -1,17 +1,17 @@
 package dev.swarm.manager.dispatcher;
 
+import dev.swarm.core.api.Clock;
+import dev.swarm.core.api.EventLoop;
 import dev.swarm.core.control.node.NodeDecisions;
 import dev.swarm.core.control.volume.InventoryControl;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskStatus;
-import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.plan.Rejection.RejectedException;
-import dev.swarm.core.port.Clock;
-import dev.swarm.core.port.EventLoop;
+import dev.swarm.core.model.wire.Reported;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.wire.Reported;
+import dev.swarm.core.store.plan.Rejection;
+import dev.swarm.core.store.plan.Rejection.RejectedException;
 import dev.swarm.manager.loop.ControlLoop;
 import docker.swarmkit.v1.UpdateTaskStatusRequest;
 import docker.swarmkit.v1.UpdateTaskStatusResponse;

@@ -1,6 +1,6 @@
 package dev.swarm.manager.dispatcher;
 
-import dev.swarm.core.port.EventLoop;
+import dev.swarm.core.api.EventLoop;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;

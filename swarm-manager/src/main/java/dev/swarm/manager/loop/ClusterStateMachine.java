@@ -1,14 +1,14 @@
 package dev.swarm.manager.loop;
 
-import dev.swarm.core.codec.EntryCodec;
-import dev.swarm.core.codec.ImageReader;
-import dev.swarm.core.codec.ImageWriter;
-import dev.swarm.core.codec.TimeRewind;
+import dev.swarm.core.base.io.ReplicatedLog.Leadership;
+import dev.swarm.core.base.io.StateMachine;
 import dev.swarm.core.control.cluster.FeatureLevels;
-import dev.swarm.core.port.ReplicatedLog.Leadership;
-import dev.swarm.core.port.StateMachine;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.codec.EntryCodec;
+import dev.swarm.core.store.codec.ImageReader;
+import dev.swarm.core.store.codec.ImageWriter;
+import dev.swarm.core.store.codec.TimeRewind;
 import docker.swarmkit.v1.Image;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -123,7 +123,7 @@ final class ClusterStateMachine implements StateMachine {
       } catch (RuntimeException | Error failure) {
         faults.contain(
             "cannot report a committed Raft entry to listener " + listener.getClass(), failure);
-                restored(listener, next);
+        restored(listener, next);
       }
     }
     if (led != mayLead()) {

@@ -1,6 +1,6 @@
 package dev.swarm.manager.loop;
 
-import dev.swarm.core.port.ReplicatedLog.Leadership;
+import dev.swarm.core.base.io.ReplicatedLog.Leadership;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
 import java.util.List;

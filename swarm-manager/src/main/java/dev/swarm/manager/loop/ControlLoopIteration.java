@@ -1,7 +1,7 @@
 package dev.swarm.manager.loop;
 
 import dev.swarm.core.loop.Draft;
-import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.store.plan.Rejection.RejectedException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

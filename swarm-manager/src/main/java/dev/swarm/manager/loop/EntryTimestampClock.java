@@ -1,7 +1,7 @@
 package dev.swarm.manager.loop;
 
-import dev.swarm.core.codec.TimeRewind;
-import dev.swarm.core.port.Clock;
+import dev.swarm.core.api.Clock;
+import dev.swarm.core.store.codec.TimeRewind;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -1,11 +1,11 @@
 package dev.swarm.manager.loop;
 
+import dev.swarm.core.api.Clock;
+import dev.swarm.core.api.EventLoop;
+import dev.swarm.core.api.IdSource;
+import dev.swarm.core.base.io.ReplicatedLog;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.port.Clock;
-import dev.swarm.core.port.EventLoop;
-import dev.swarm.core.port.IdSource;
-import dev.swarm.core.port.ReplicatedLog;
-import dev.swarm.host.internal.ManagedPlugins;
+import dev.swarm.host.ManagedPlugins;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package dev.swarm.manager.loop;
 
-import dev.swarm.core.port.Reason;
-import dev.swarm.core.schedule.TimeZones;
-import dev.swarm.core.schedule.ZoneTables;
+import dev.swarm.core.base.io.Reason;
+import dev.swarm.core.placement.job.TimeZones;
+import dev.swarm.core.placement.job.ZoneTables;
 import dev.swarm.v1.ZoneOffsets;
 import java.io.IOException;
 import java.io.InputStream;

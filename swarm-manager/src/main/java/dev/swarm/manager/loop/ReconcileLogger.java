@@ -2,9 +2,9 @@ package dev.swarm.manager.loop;
 
 import dev.swarm.core.loop.KeyEvents;
 import dev.swarm.core.loop.PlanSummary;
-import dev.swarm.core.plan.Key;
-import dev.swarm.core.plan.Plan;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.plan.Key;
+import dev.swarm.core.store.plan.Plan;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

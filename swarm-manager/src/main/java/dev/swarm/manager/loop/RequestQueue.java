@@ -1,15 +1,15 @@
 package dev.swarm.manager.loop;
 
-import dev.swarm.core.codec.EntryCodec;
+import dev.swarm.core.base.io.ReplicatedLog;
 import dev.swarm.core.control.cluster.FeatureLevels;
 import dev.swarm.core.loop.Draft;
-import dev.swarm.core.plan.Decision;
-import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.plan.Rejection.RejectedException;
-import dev.swarm.core.plan.Verdict;
-import dev.swarm.core.port.ReplicatedLog;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.codec.EntryCodec;
+import dev.swarm.core.store.plan.Decision;
+import dev.swarm.core.store.plan.Rejection;
+import dev.swarm.core.store.plan.Rejection.RejectedException;
+import dev.swarm.core.store.plan.Verdict;
 import java.util.ArrayDeque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;

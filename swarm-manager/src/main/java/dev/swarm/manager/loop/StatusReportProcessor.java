@@ -2,10 +2,10 @@ package dev.swarm.manager.loop;
 
 import dev.swarm.core.control.node.NodeDecisions;
 import dev.swarm.core.model.Task;
-import dev.swarm.core.plan.Decision;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.plan.Decision;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;

@@ -1,11 +1,11 @@
 package dev.swarm.manager.metrics;
 
-import dev.swarm.core.plan.Decision;
-import dev.swarm.core.plan.Requests;
-import dev.swarm.core.port.Clock;
-import dev.swarm.core.port.ReplicatedLog;
-import dev.swarm.core.port.StateMachine;
+import dev.swarm.core.api.Clock;
+import dev.swarm.core.base.io.ReplicatedLog;
+import dev.swarm.core.base.io.StateMachine;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.plan.Decision;
+import dev.swarm.core.store.plan.Requests;
 import dev.swarm.manager.metrics.Measures.Work;
 import io.grpc.BindableService;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;

@@ -1,7 +1,7 @@
 package dev.swarm.manager.metrics;
 
 import dev.swarm.core.PublicApi;
-import dev.swarm.core.port.Cancellable;
+import dev.swarm.core.api.Cancellable;
 import java.util.function.BooleanSupplier;
 import java.util.function.ToIntFunction;
 

@@ -1,10 +1,10 @@
 package dev.swarm.manager.metrics;
 
-import dev.swarm.core.port.Clock;
-import dev.swarm.core.port.ReplicatedLog;
-import dev.swarm.core.port.ReplicatedLog.Leadership;
-import dev.swarm.core.port.ReplicatedLog.Peer;
-import dev.swarm.core.port.StateMachine;
+import dev.swarm.core.api.Clock;
+import dev.swarm.core.base.io.ReplicatedLog;
+import dev.swarm.core.base.io.ReplicatedLog.Leadership;
+import dev.swarm.core.base.io.ReplicatedLog.Peer;
+import dev.swarm.core.base.io.StateMachine;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.swarm.manager.metrics;
 
-import dev.swarm.core.port.Clock;
-import dev.swarm.core.port.ReplicatedLog.Leadership;
-import dev.swarm.core.port.StateMachine;
+import dev.swarm.core.api.Clock;
+import dev.swarm.core.base.io.ReplicatedLog.Leadership;
+import dev.swarm.core.base.io.StateMachine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;

@@ -1,17 +1,15 @@
 package dev.swarm.manager.micrometer;
 
 import dev.swarm.core.PublicApi;
-import dev.swarm.core.health.Advice;
-import dev.swarm.core.health.Diagnosis;
-import dev.swarm.core.health.HealthCheckResult;
-import dev.swarm.core.health.HealthReport;
-import dev.swarm.core.health.ManagerHealth;
-import dev.swarm.core.health.ProblemKind;
-import dev.swarm.core.health.ServiceHealth;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeCondition;
 import dev.swarm.core.model.TaskState;
-import dev.swarm.core.spec.AdviceLabels;
+import dev.swarm.core.model.spec.AdviceLabels;
+import dev.swarm.core.report.health.Advice;
+import dev.swarm.core.report.health.HealthCheckResult;
+import dev.swarm.core.report.health.ManagerHealth;
+import dev.swarm.core.report.health.ProblemKind;
+import dev.swarm.core.report.health.ServiceHealth;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.manager.Manager;
 import dev.swarm.v1.Problem;
@@ -182,14 +180,12 @@ public final class ClusterGauges implements MeterBinder {
         registry,
         "tasks.pending",
         "Tasks that cannot be scheduled",
-        check ->
-            Optional.of(check.facts().pending().stream().mapToLong(one -> one.count()).sum()));
+        check -> Optional.of(check.facts().pending().stream().mapToLong(one -> one.count()).sum()));
     health(
         registry,
         "tasks.waiting",
         "Tasks that wait for their Down node to return instead of being rescheduled",
-        check ->
-            Optional.of(check.facts().waits().stream().mapToLong(wait -> wait.tasks()).sum()));
+        check -> Optional.of(check.facts().waits().stream().mapToLong(wait -> wait.tasks()).sum()));
     health(
         registry,
         "volumes.unresolved",
@@ -243,7 +239,8 @@ public final class ClusterGauges implements MeterBinder {
       Gauge.builder(
               "swarm.health.problem",
               () ->
-                  lastCheck().map(HealthCheckResult::diagnosis)
+                  lastCheck()
+                      .map(HealthCheckResult::diagnosis)
                       .map(found ->
                           AdviceLabels.KINDS.contains(kind.id()) ? advice() : found.problems())
                       .map(found -> (double) found.stream().filter(kind::matches).count())
@@ -257,7 +254,9 @@ public final class ClusterGauges implements MeterBinder {
         "backup.age.seconds",
         "Time since the last backup of the swarm",
         check ->
-            check.diagnosis().lastBackup()
+            check
+                .diagnosis()
+                .lastBackup()
                 .map(at -> seconds(Duration.between(at, check.facts().at()))));
   }
 

@@ -1,7 +1,7 @@
 package dev.swarm.manager.micrometer;
 
 import dev.swarm.core.PublicApi;
-import dev.swarm.core.port.Cancellable;
+import dev.swarm.core.api.Cancellable;
 import dev.swarm.manager.metrics.Measures;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;

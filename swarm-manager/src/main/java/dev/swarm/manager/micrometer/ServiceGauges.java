@@ -1,6 +1,6 @@
 package dev.swarm.manager.micrometer;
 
-import dev.swarm.core.health.ServiceHealth;
+import dev.swarm.core.report.health.ServiceHealth;
 import dev.swarm.v1.Problem;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;

@@ -1,6 +1,6 @@
 package dev.swarm.manager.micrometer;
 
-import dev.swarm.core.port.Cancellable;
+import dev.swarm.core.api.Cancellable;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;

@@ -1,7 +1,7 @@
 package dev.swarm.manager.raft;
 
-import dev.swarm.core.port.ReplicatedLog.Leadership;
-import dev.swarm.core.port.ReplicatedLog.NotLeaderException;
+import dev.swarm.core.base.io.ReplicatedLog.Leadership;
+import dev.swarm.core.base.io.ReplicatedLog.NotLeaderException;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashSet;

@@ -1,7 +1,7 @@
 package dev.swarm.manager.raft;
 
-import dev.swarm.core.port.ReplicatedLog;
-import dev.swarm.core.port.StateMachine;
+import dev.swarm.core.base.io.ReplicatedLog;
+import dev.swarm.core.base.io.StateMachine;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

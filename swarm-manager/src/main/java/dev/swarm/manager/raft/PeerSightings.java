@@ -1,8 +1,8 @@
 package dev.swarm.manager.raft;
 
-import dev.swarm.core.health.internal.LogPosition;
+import dev.swarm.core.base.io.ReplicatedLog.Peer;
 import dev.swarm.core.net.HostPort;
-import dev.swarm.core.port.ReplicatedLog.Peer;
+import dev.swarm.core.report.health.LogPosition;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package dev.swarm.manager.raft;
 
-import dev.swarm.core.port.StateMachine;
+import dev.swarm.core.base.io.StateMachine;
 import dev.swarm.host.DurableFiles;
 import dev.swarm.host.FileTrees;
 import dev.swarm.manager.raft.RaftLogFileInspector.LastEntry;

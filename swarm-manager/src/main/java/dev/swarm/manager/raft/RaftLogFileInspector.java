@@ -1,6 +1,6 @@
 package dev.swarm.manager.raft;
 
-import dev.swarm.core.port.ReplicatedLog.Peer;
+import dev.swarm.core.base.io.ReplicatedLog.Peer;
 import dev.swarm.host.DurableFiles;
 import dev.swarm.manager.raft.LogSegmentVerifier.ReadablePrefix;
 import java.io.FileInputStream;

@@ -1,6 +1,6 @@
 package dev.swarm.manager.raft;
 
-import dev.swarm.core.port.ReplicatedLog.Leadership;
+import dev.swarm.core.base.io.ReplicatedLog.Leadership;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;

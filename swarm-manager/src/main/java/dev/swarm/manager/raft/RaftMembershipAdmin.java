@@ -1,7 +1,7 @@
 package dev.swarm.manager.raft;
 
-import dev.swarm.core.port.ReplicatedLog.NotLeaderException;
-import dev.swarm.core.port.ReplicatedLog.Peer;
+import dev.swarm.core.base.io.ReplicatedLog.NotLeaderException;
+import dev.swarm.core.base.io.ReplicatedLog.Peer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;

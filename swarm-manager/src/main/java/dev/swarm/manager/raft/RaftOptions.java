@@ -1,7 +1,7 @@
 package dev.swarm.manager.raft;
 
+import dev.swarm.core.base.io.ReplicatedLog.Peer;
 import dev.swarm.core.net.HostPort;
-import dev.swarm.core.port.ReplicatedLog.Peer;
 import dev.swarm.manager.raft.snapshot.SnapshotLimits;
 import java.nio.file.Path;
 import java.time.Duration;

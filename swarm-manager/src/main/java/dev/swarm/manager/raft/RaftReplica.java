@@ -1,9 +1,9 @@
 package dev.swarm.manager.raft;
 
-import dev.swarm.core.port.Reason;
-import dev.swarm.core.port.ReplicatedLog.Leadership;
-import dev.swarm.core.port.ReplicatedLog.NotLeaderException;
-import dev.swarm.core.port.StateMachine;
+import dev.swarm.core.base.io.Reason;
+import dev.swarm.core.base.io.ReplicatedLog.Leadership;
+import dev.swarm.core.base.io.ReplicatedLog.NotLeaderException;
+import dev.swarm.core.base.io.StateMachine;
 import dev.swarm.manager.raft.snapshot.SnapshotFetch;
 import dev.swarm.manager.raft.snapshot.SnapshotKeeper;
 import dev.swarm.manager.raft.storage.KeyRing;

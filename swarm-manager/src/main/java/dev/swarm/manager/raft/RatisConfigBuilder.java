@@ -1,6 +1,6 @@
 package dev.swarm.manager.raft;
 
-import dev.swarm.core.port.ReplicatedLog;
+import dev.swarm.core.base.io.ReplicatedLog;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

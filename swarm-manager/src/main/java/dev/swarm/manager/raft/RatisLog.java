@@ -1,10 +1,10 @@
 package dev.swarm.manager.raft;
 
-import dev.swarm.core.health.internal.LogPosition;
-import dev.swarm.core.port.ReplicatedLog;
-import dev.swarm.core.port.ReplicatedLog.Leadership;
-import dev.swarm.core.port.ReplicatedLog.Peer;
-import dev.swarm.core.port.StateMachine;
+import dev.swarm.core.base.io.ReplicatedLog;
+import dev.swarm.core.base.io.ReplicatedLog.Leadership;
+import dev.swarm.core.base.io.ReplicatedLog.Peer;
+import dev.swarm.core.base.io.StateMachine;
+import dev.swarm.core.report.health.LogPosition;
 import dev.swarm.host.DurableFiles;
 import dev.swarm.manager.raft.storage.KeyRing;
 import dev.swarm.manager.raft.storage.Sealer;

@@ -1,6 +1,6 @@
 package dev.swarm.manager.raft;
 
-import dev.swarm.core.port.ReplicatedLog.NotLeaderException;
+import dev.swarm.core.base.io.ReplicatedLog.NotLeaderException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package dev.swarm.manager.raft;
 
-import dev.swarm.core.port.ReplicatedLog.Leadership;
-import dev.swarm.core.port.ReplicatedLog.Peer;
-import dev.swarm.core.port.StateMachine;
+import dev.swarm.core.base.io.ReplicatedLog.Leadership;
+import dev.swarm.core.base.io.ReplicatedLog.Peer;
+import dev.swarm.core.base.io.StateMachine;
 import dev.swarm.host.IoFutures;
 import dev.swarm.host.Timeouts;
 import dev.swarm.manager.raft.snapshot.SnapshotKeeper;

@@ -1,9 +1,9 @@
 package dev.swarm.manager.raft;
 
-import dev.swarm.core.codec.EntryCodec;
-import dev.swarm.core.codec.ImageReader;
-import dev.swarm.core.codec.TimeRewind;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.codec.EntryCodec;
+import dev.swarm.core.store.codec.ImageReader;
+import dev.swarm.core.store.codec.TimeRewind;
 import dev.swarm.manager.raft.snapshot.Snapshots;
 import dev.swarm.manager.raft.storage.Sealer;
 import java.io.BufferedInputStream;

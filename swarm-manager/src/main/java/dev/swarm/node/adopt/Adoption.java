@@ -1,7 +1,7 @@
 package dev.swarm.node.adopt;
 
 import dev.swarm.core.PublicApi;
-import dev.swarm.core.adopt.RevertPreview;
+import dev.swarm.core.loop.adopt.RevertPreview;
 import dev.swarm.worker.api.ConflictException;
 import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.api.InvalidUnlockKeyException;

@@ -1,6 +1,6 @@
 package dev.swarm.node.adopt;
 
-import dev.swarm.core.port.Clock;
+import dev.swarm.core.api.Clock;
 import dev.swarm.manager.Manager;
 import dev.swarm.worker.lifecycle.NodeLifecycle;
 import java.security.SecureRandom;

@@ -3,7 +3,7 @@ package dev.swarm.node.adopt;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.swarm.core.port.Reason;
+import dev.swarm.core.base.io.Reason;
 import dev.swarm.host.DurableFiles;
 import dev.swarm.worker.api.SwarmException;
 import docker.swarmkit.v1.NodeRole;

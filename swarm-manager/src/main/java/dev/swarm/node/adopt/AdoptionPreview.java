@@ -1,7 +1,7 @@
 package dev.swarm.node.adopt;
 
 import dev.swarm.core.PublicApi;
-import dev.swarm.core.adopt.AdoptionReport;
+import dev.swarm.core.loop.adopt.AdoptionReport;
 import docker.swarmkit.v1.NodeRole;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.swarm.node.adopt;
 
-import dev.swarm.core.adopt.RevertPreview;
-import dev.swarm.core.port.Reason;
+import dev.swarm.core.base.io.Reason;
+import dev.swarm.core.loop.adopt.RevertPreview;
 import dev.swarm.host.DurableFiles;
 import dev.swarm.worker.api.ConflictException;
 import dev.swarm.worker.api.NodePhase;

@@ -1,12 +1,12 @@
 package dev.swarm.node.adopt;
 
 import dev.swarm.core.Arguments;
-import dev.swarm.core.adopt.AdoptionFacts;
-import dev.swarm.core.adopt.AdoptionReport;
-import dev.swarm.core.adopt.RevertPreview;
+import dev.swarm.core.api.Clock;
+import dev.swarm.core.base.io.Reason;
+import dev.swarm.core.loop.adopt.AdoptionFacts;
+import dev.swarm.core.loop.adopt.AdoptionReport;
+import dev.swarm.core.loop.adopt.RevertPreview;
 import dev.swarm.core.pki.PeerIdentity;
-import dev.swarm.core.port.Clock;
-import dev.swarm.core.port.Reason;
 import dev.swarm.manager.Manager;
 import dev.swarm.node.adopt.AdoptionStatus.Phase;
 import dev.swarm.node.adopt.JournalEntry.Step;
@@ -21,7 +21,7 @@ import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.lifecycle.AddressDefaults;
 import dev.swarm.worker.lifecycle.Membership;
 import dev.swarm.worker.lifecycle.NodeLifecycle;
-import dev.swarm.worker.runtime.EngineHost;
+import dev.swarm.worker.runtime.host.EngineHost;
 import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.TaskSpec;

@@ -1,8 +1,8 @@
 package dev.swarm.node.adopt;
 
-import dev.swarm.core.adopt.DockerState;
-import dev.swarm.manager.adopt.docker.DockerDirectory;
-import dev.swarm.manager.adopt.docker.DockerDirectoryException;
+import dev.swarm.core.loop.adopt.DockerState;
+import dev.swarm.manager.adopt.DockerDirectory;
+import dev.swarm.manager.adopt.DockerDirectoryException;
 import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.api.InvalidUnlockKeyException;
 import dev.swarm.worker.api.SwarmException;

@@ -2,10 +2,10 @@ package dev.swarm.node.adopt;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.swarm.core.port.Reason;
-import dev.swarm.core.spec.Privilege;
-import dev.swarm.worker.network.names.DockerdProcess;
-import dev.swarm.worker.runtime.EngineHost;
+import dev.swarm.core.api.Privilege;
+import dev.swarm.core.base.io.Reason;
+import dev.swarm.worker.network.dns.DockerdProcess;
+import dev.swarm.worker.runtime.host.EngineHost;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,12 +1,12 @@
 package dev.swarm.node.adopt;
 
+import dev.swarm.core.base.io.Reason;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.net.Subnet;
-import dev.swarm.core.port.Reason;
-import dev.swarm.manager.adopt.docker.DockerDirectory.Settings;
-import dev.swarm.worker.address.NodeAddresses;
+import dev.swarm.manager.adopt.DockerDirectory.Settings;
 import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.identity.NodeDirectory;
+import dev.swarm.worker.lifecycle.address.NodeAddresses;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;

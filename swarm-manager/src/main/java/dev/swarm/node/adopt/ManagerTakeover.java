@@ -1,19 +1,19 @@
 package dev.swarm.node.adopt;
 
-import dev.swarm.core.adopt.AdoptionCheck;
-import dev.swarm.core.adopt.AdoptionFacts;
-import dev.swarm.core.adopt.AdoptionReport;
-import dev.swarm.core.adopt.DockerImport;
-import dev.swarm.core.adopt.DockerState;
+import dev.swarm.core.loop.adopt.AdoptionCheck;
+import dev.swarm.core.loop.adopt.AdoptionFacts;
+import dev.swarm.core.loop.adopt.AdoptionReport;
+import dev.swarm.core.loop.adopt.DockerImport;
+import dev.swarm.core.loop.adopt.DockerState;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.NodeIdentity;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.manager.ca.ManagerCredentials;
-import dev.swarm.worker.address.NodeAddresses;
 import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.lifecycle.AddressDefaults;
+import dev.swarm.worker.lifecycle.address.NodeAddresses;
 import dev.swarm.worker.network.Places;
 import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.TaskState;

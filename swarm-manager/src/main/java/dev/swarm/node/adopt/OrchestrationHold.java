@@ -1,8 +1,8 @@
 package dev.swarm.node.adopt;
 
+import dev.swarm.core.base.io.Reason;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.port.Reason;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.manager.Manager;
 import dev.swarm.v1.FinishRestoreRequest;

@@ -1,7 +1,7 @@
 package dev.swarm.node.adopt;
 
 import dev.swarm.host.DurableFiles;
-import dev.swarm.worker.disk.ForeignTree;
+import dev.swarm.worker.os.ForeignTree;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

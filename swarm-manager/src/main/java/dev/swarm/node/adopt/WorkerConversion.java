@@ -1,18 +1,18 @@
 package dev.swarm.node.adopt;
 
+import dev.swarm.core.base.io.Reason;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.NodeIdentity;
-import dev.swarm.core.port.Reason;
-import dev.swarm.manager.adopt.docker.DockerDirectory;
-import dev.swarm.manager.adopt.docker.DockerDirectoryException;
-import dev.swarm.worker.address.LocalAddress;
-import dev.swarm.worker.address.NodeAddresses;
+import dev.swarm.manager.adopt.DockerDirectory;
+import dev.swarm.manager.adopt.DockerDirectoryException;
 import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.api.LocalNodeStatus;
 import dev.swarm.worker.identity.NodeDirectory;
 import dev.swarm.worker.lifecycle.AddressDefaults;
 import dev.swarm.worker.lifecycle.NodeLifecycle;
+import dev.swarm.worker.lifecycle.address.LocalAddress;
+import dev.swarm.worker.lifecycle.address.NodeAddresses;
 import java.net.InetSocketAddress;
 import java.util.List;
 

@@ -1,18 +1,18 @@
 package dev.swarm.node.bootstrap;
 
-import dev.swarm.core.bootstrap.Answer;
-import dev.swarm.core.bootstrap.Ballot;
-import dev.swarm.core.bootstrap.PeerCensus;
-import dev.swarm.core.bootstrap.Question;
-import dev.swarm.core.bootstrap.Try;
+import dev.swarm.core.base.io.Reason;
 import dev.swarm.core.net.HostPort;
-import dev.swarm.core.port.Reason;
+import dev.swarm.core.orchestration.bootstrap.Answer;
+import dev.swarm.core.orchestration.bootstrap.Ballot;
+import dev.swarm.core.orchestration.bootstrap.PeerCensus;
+import dev.swarm.core.orchestration.bootstrap.Question;
+import dev.swarm.core.orchestration.bootstrap.Try;
 import dev.swarm.v1.BootstrapAnswer;
 import dev.swarm.v1.BootstrapQuestion;
 import dev.swarm.v1.BootstrapSwarm;
-import dev.swarm.worker.address.NodeAddresses;
 import dev.swarm.worker.api.UnavailableException;
 import dev.swarm.worker.identity.Pause;
+import dev.swarm.worker.lifecycle.address.NodeAddresses;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package dev.swarm.node.bootstrap;
 
-import dev.swarm.core.bootstrap.Answer;
-import dev.swarm.core.bootstrap.Ballot;
-import dev.swarm.core.bootstrap.Memory;
-import dev.swarm.core.bootstrap.Question;
+import dev.swarm.core.orchestration.bootstrap.Answer;
+import dev.swarm.core.orchestration.bootstrap.Ballot;
+import dev.swarm.core.orchestration.bootstrap.Memory;
+import dev.swarm.core.orchestration.bootstrap.Question;
 import dev.swarm.v1.BootstrapAnswer;
 import dev.swarm.v1.BootstrapBallot;
 import dev.swarm.v1.BootstrapMemory;

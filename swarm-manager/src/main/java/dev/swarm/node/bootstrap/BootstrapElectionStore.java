@@ -1,10 +1,10 @@
 package dev.swarm.node.bootstrap;
 
-import dev.swarm.core.bootstrap.Answer;
-import dev.swarm.core.bootstrap.Ballot;
-import dev.swarm.core.bootstrap.Memory;
-import dev.swarm.core.bootstrap.Question;
-import dev.swarm.core.bootstrap.Try;
+import dev.swarm.core.orchestration.bootstrap.Answer;
+import dev.swarm.core.orchestration.bootstrap.Ballot;
+import dev.swarm.core.orchestration.bootstrap.Memory;
+import dev.swarm.core.orchestration.bootstrap.Question;
+import dev.swarm.core.orchestration.bootstrap.Try;
 import dev.swarm.host.DurableFiles;
 import dev.swarm.v1.BootstrapMemory;
 import java.io.IOException;

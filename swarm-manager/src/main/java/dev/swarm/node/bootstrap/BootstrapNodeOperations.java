@@ -1,8 +1,8 @@
 package dev.swarm.node.bootstrap;
 
-import dev.swarm.core.bootstrap.PeerReplacement;
-import dev.swarm.core.bootstrap.PeerSurvey;
-import dev.swarm.core.bootstrap.VoterChange;
+import dev.swarm.core.orchestration.bootstrap.PeerReplacement;
+import dev.swarm.core.orchestration.bootstrap.PeerSurvey;
+import dev.swarm.core.orchestration.bootstrap.VoterChange;
 import dev.swarm.v1.BootstrapMember;
 import dev.swarm.v1.BootstrapQuestion;
 import dev.swarm.v1.BootstrapSwarm;

@@ -1,8 +1,8 @@
 package dev.swarm.node.bootstrap;
 
-import dev.swarm.core.bootstrap.Answer;
-import dev.swarm.core.port.Reason;
-import dev.swarm.manager.edge.RemoteLog;
+import dev.swarm.core.base.io.Reason;
+import dev.swarm.core.orchestration.bootstrap.Answer;
+import dev.swarm.manager.rpc.edge.RemoteLog;
 import dev.swarm.v1.BootstrapAnswer;
 import dev.swarm.v1.BootstrapMember;
 import dev.swarm.v1.BootstrapQuestion;

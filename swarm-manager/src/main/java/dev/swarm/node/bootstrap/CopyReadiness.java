@@ -1,6 +1,6 @@
 package dev.swarm.node.bootstrap;
 
-import dev.swarm.core.bootstrap.PeerSurvey;
+import dev.swarm.core.orchestration.bootstrap.PeerSurvey;
 import java.util.Optional;
 import java.util.Set;
 

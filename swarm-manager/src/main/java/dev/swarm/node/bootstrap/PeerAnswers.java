@@ -1,7 +1,7 @@
 package dev.swarm.node.bootstrap;
 
+import dev.swarm.core.base.io.Reason;
 import dev.swarm.core.net.HostPort;
-import dev.swarm.core.port.Reason;
 import dev.swarm.v1.BootstrapAnswer;
 import dev.swarm.v1.BootstrapQuestion;
 import java.io.IOException;

@@ -1,17 +1,17 @@
 package dev.swarm.node.bootstrap;
 
-import dev.swarm.core.bootstrap.PeerCensus;
-import dev.swarm.core.bootstrap.PeerCensus.Finding;
-import dev.swarm.core.bootstrap.PeerReplacement;
-import dev.swarm.core.bootstrap.PeerSurvey;
-import dev.swarm.core.bootstrap.Question;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.net.HostPort;
+import dev.swarm.core.orchestration.bootstrap.PeerCensus;
+import dev.swarm.core.orchestration.bootstrap.PeerCensus.Finding;
+import dev.swarm.core.orchestration.bootstrap.PeerReplacement;
+import dev.swarm.core.orchestration.bootstrap.PeerSurvey;
+import dev.swarm.core.orchestration.bootstrap.Question;
 import dev.swarm.v1.BootstrapAnswer;
 import dev.swarm.v1.BootstrapMember;
 import dev.swarm.v1.BootstrapQuestion;
-import dev.swarm.worker.address.NodeAddresses;
 import dev.swarm.worker.api.SwarmException;
+import dev.swarm.worker.lifecycle.address.NodeAddresses;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Collection;

@@ -2,8 +2,8 @@ package dev.swarm.node.client;
 
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
-import dev.swarm.core.spec.AdviceLabels;
-import dev.swarm.core.spec.Durations;
+import dev.swarm.core.model.spec.AdviceLabels;
+import dev.swarm.core.model.spec.Durations;
 import dev.swarm.v1.AlertsGrpc;
 import dev.swarm.v1.AlertsGrpc.AlertsBlockingStub;
 import dev.swarm.v1.ListProblemsRequest;

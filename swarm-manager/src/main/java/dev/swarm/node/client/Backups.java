@@ -3,7 +3,7 @@ package dev.swarm.node.client;
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.progress.BackupProgress;
-import dev.swarm.manager.tls.RequestIds;
+import dev.swarm.manager.rpc.tls.RequestIds;
 import dev.swarm.v1.BackupOperation;
 import dev.swarm.v1.BackupOperationId;
 import dev.swarm.v1.BackupSettings;

@@ -2,9 +2,9 @@ package dev.swarm.node.client;
 
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
-import dev.swarm.core.csi.internal.Disks;
-import dev.swarm.core.feature.internal.ClusterFeature;
-import dev.swarm.core.progress.internal.ClusterVolumeProgress;
+import dev.swarm.core.base.level.ClusterFeature;
+import dev.swarm.core.data.csi.Disks;
+import dev.swarm.core.progress.ClusterVolumeProgress;
 import dev.swarm.v1.Progress;
 import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.api.SwarmException;

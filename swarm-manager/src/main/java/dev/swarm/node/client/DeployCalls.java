@@ -1,7 +1,7 @@
 package dev.swarm.node.client;
 
-import dev.swarm.compose.ProjectDeploy;
-import dev.swarm.core.deploy.StackParts;
+import dev.swarm.compose.project.ProjectDeploy;
+import dev.swarm.core.operation.deploy.StackParts;
 import dev.swarm.v1.CancelDeployRequest;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.DeployResponse;

@@ -1,17 +1,17 @@
 package dev.swarm.node.client;
 
 import dev.swarm.compose.ComposeFile;
-import dev.swarm.compose.ProjectDeploy;
-import dev.swarm.compose.ProjectMode;
-import dev.swarm.compose.ProjectOptions;
+import dev.swarm.compose.mount.ProjectMode;
+import dev.swarm.compose.mount.ProjectOptions;
+import dev.swarm.compose.project.ProjectDeploy;
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
-import dev.swarm.core.deploy.ResolveImage;
-import dev.swarm.core.deploy.StackSource;
-import dev.swarm.core.docker.ImageReference;
-import dev.swarm.core.feature.internal.ClusterFeature;
-import dev.swarm.core.spec.Durations;
-import dev.swarm.core.spec.LeaveVolumes;
+import dev.swarm.core.api.ResolveImage;
+import dev.swarm.core.api.StackSource;
+import dev.swarm.core.base.docker.ImageReference;
+import dev.swarm.core.base.level.ClusterFeature;
+import dev.swarm.core.model.spec.Durations;
+import dev.swarm.core.model.spec.LeaveVolumes;
 import dev.swarm.host.registry.Credentials;
 import dev.swarm.host.registry.ImageLookups;
 import dev.swarm.v1.DeployRequest;

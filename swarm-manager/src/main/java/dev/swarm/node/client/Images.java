@@ -2,7 +2,7 @@ package dev.swarm.node.client;
 
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
-import dev.swarm.core.spec.ImagePrunePolicy.Setting;
+import dev.swarm.core.model.spec.ImagePrunePolicy.Setting;
 import dev.swarm.v1.ImageReport;
 import dev.swarm.v1.ImagesGrpc;
 import dev.swarm.v1.ImagesGrpc.ImagesBlockingStub;

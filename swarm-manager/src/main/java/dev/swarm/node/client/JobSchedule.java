@@ -2,7 +2,7 @@ package dev.swarm.node.client;
 
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
-import dev.swarm.core.spec.Schedule;
+import dev.swarm.core.model.spec.Schedule;
 import docker.swarmkit.v1.Annotations;
 import java.time.Duration;
 import java.time.ZoneId;

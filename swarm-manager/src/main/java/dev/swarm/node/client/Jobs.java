@@ -2,8 +2,8 @@ package dev.swarm.node.client;
 
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.model.spec.Schedule;
 import dev.swarm.core.progress.RunProgress;
-import dev.swarm.core.spec.Schedule;
 import dev.swarm.v1.JobRun;
 import dev.swarm.v1.JobsGrpc;
 import dev.swarm.v1.ListRunsRequest;

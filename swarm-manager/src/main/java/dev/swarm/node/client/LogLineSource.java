@@ -1,8 +1,8 @@
 package dev.swarm.node.client;
 
 import dev.swarm.core.model.WireMarker;
-import dev.swarm.core.spec.Durations;
-import dev.swarm.core.wire.LogCursor;
+import dev.swarm.core.model.spec.Durations;
+import dev.swarm.core.model.wire.LogCursor;
 import dev.swarm.host.SystemClock;
 import docker.swarmkit.v1.LogMessage;
 import docker.swarmkit.v1.LogSelector;

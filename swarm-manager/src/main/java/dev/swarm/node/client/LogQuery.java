@@ -2,7 +2,7 @@ package dev.swarm.node.client;
 
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
-import dev.swarm.core.spec.Durations;
+import dev.swarm.core.model.spec.Durations;
 import dev.swarm.worker.api.SwarmException;
 import docker.swarmkit.v1.LogSubscriptionOptions;
 import java.time.Instant;

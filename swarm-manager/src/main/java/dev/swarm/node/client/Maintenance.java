@@ -2,7 +2,7 @@ package dev.swarm.node.client;
 
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
-import dev.swarm.core.spec.Durations;
+import dev.swarm.core.model.spec.Durations;
 import dev.swarm.v1.AbortMaintenanceRequest;
 import dev.swarm.v1.AdvanceMaintenanceRequest;
 import dev.swarm.v1.CommandReport;

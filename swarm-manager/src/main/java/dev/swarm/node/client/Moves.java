@@ -2,8 +2,8 @@ package dev.swarm.node.client;
 
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.model.spec.Durations;
 import dev.swarm.core.progress.PolledMoves;
-import dev.swarm.core.spec.Durations;
 import dev.swarm.v1.ListMovesRequest;
 import dev.swarm.v1.ListMovesResponse;
 import dev.swarm.v1.MovePlan;

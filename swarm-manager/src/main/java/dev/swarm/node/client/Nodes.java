@@ -2,9 +2,9 @@ package dev.swarm.node.client;
 
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.model.spec.SystemService;
 import dev.swarm.core.progress.NodeProgress;
 import dev.swarm.core.progress.Progresses;
-import dev.swarm.core.spec.SystemService;
 import dev.swarm.v1.KeepData;
 import dev.swarm.v1.Progress;
 import dev.swarm.v1.ReadmitNodeRequest;

@@ -3,7 +3,7 @@ package dev.swarm.node.client;
 import com.google.protobuf.Message;
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
-import dev.swarm.core.port.Cancellable;
+import dev.swarm.core.api.Cancellable;
 import dev.swarm.host.NodeThreads;
 import dev.swarm.worker.api.PermissionDeniedException;
 import dev.swarm.worker.api.SwarmException;

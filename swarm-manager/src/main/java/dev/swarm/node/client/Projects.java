@@ -1,13 +1,13 @@
 package dev.swarm.node.client;
 
 import dev.swarm.compose.ComposeFile;
-import dev.swarm.compose.ProjectDeploy;
-import dev.swarm.compose.ProjectOutline;
-import dev.swarm.compose.ProjectStops;
-import dev.swarm.compose.internal.ProjectStart;
+import dev.swarm.compose.project.ProjectDeploy;
+import dev.swarm.compose.project.ProjectOutline;
+import dev.swarm.compose.project.ProjectStart;
+import dev.swarm.compose.project.ProjectStops;
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
-import dev.swarm.core.deploy.StackNamespace;
+import dev.swarm.core.operation.deploy.StackNamespace;
 import dev.swarm.v1.ApplyDataRequest;
 import dev.swarm.v1.ApplyDataResponse;
 import dev.swarm.v1.DeployRequest;

@@ -1,17 +1,17 @@
 package dev.swarm.node.client;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.swarm.compose.ProjectPlatforms;
+import dev.swarm.compose.build.ProjectPlatforms;
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
-import dev.swarm.core.deploy.StackNamespace;
-import dev.swarm.core.port.Reason;
-import dev.swarm.core.wire.FromWire;
+import dev.swarm.core.api.PushProgress;
+import dev.swarm.core.base.io.Reason;
+import dev.swarm.core.model.wire.FromWire;
+import dev.swarm.core.operation.deploy.StackNamespace;
 import dev.swarm.host.SystemClock;
 import dev.swarm.host.image.ImagePush;
 import dev.swarm.host.image.ImageSource;
-import dev.swarm.host.image.PushProgress;
-import dev.swarm.manager.image.LayerUpload;
+import dev.swarm.manager.operation.image.LayerUpload;
 import dev.swarm.v1.BeginPushRequest;
 import dev.swarm.v1.BeginPushResponse;
 import dev.swarm.v1.FinishPushRequest;

@@ -1,10 +1,10 @@
 package dev.swarm.node.client;
 
+import dev.swarm.core.base.io.Reason;
+import dev.swarm.core.model.wire.MessageLimits;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.pki.UserAuthority;
 import dev.swarm.core.pki.UserTlsContexts;
-import dev.swarm.core.port.Reason;
-import dev.swarm.core.wire.MessageLimits;
 import dev.swarm.host.SystemClock;
 import dev.swarm.host.tls.BorrowedThread;
 import dev.swarm.host.tls.BorrowedThreadCall;

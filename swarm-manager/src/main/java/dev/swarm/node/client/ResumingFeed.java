@@ -1,6 +1,6 @@
 package dev.swarm.node.client;
 
-import dev.swarm.manager.tls.CallingUser;
+import dev.swarm.manager.rpc.tls.CallingUser;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Context;

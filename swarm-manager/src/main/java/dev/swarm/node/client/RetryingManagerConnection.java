@@ -1,12 +1,12 @@
 package dev.swarm.node.client;
 
-import dev.swarm.core.constraint.ApplicationVersion;
-import dev.swarm.core.feature.internal.ClusterFeature;
-import dev.swarm.core.retry.Backoff;
+import dev.swarm.core.base.constraint.ApplicationVersion;
+import dev.swarm.core.base.io.Backoff;
+import dev.swarm.core.base.level.ClusterFeature;
 import dev.swarm.host.grpc.GrpcStatusText;
 import dev.swarm.manager.metrics.Measures;
-import dev.swarm.manager.tls.CallingUser;
-import dev.swarm.manager.tls.RequestIds;
+import dev.swarm.manager.rpc.tls.CallingUser;
+import dev.swarm.manager.rpc.tls.RequestIds;
 import dev.swarm.v1.KeepData;
 import dev.swarm.v1.RollbackAccess;
 import dev.swarm.worker.api.ConflictException;

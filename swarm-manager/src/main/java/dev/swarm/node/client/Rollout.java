@@ -2,11 +2,11 @@ package dev.swarm.node.client;
 
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
-import dev.swarm.core.control.service.internal.DeclaredSpecs;
+import dev.swarm.core.control.declaration.DeclaredSpecs;
+import dev.swarm.core.model.spec.ServiceMode;
+import dev.swarm.core.model.wire.FromWire;
+import dev.swarm.core.progress.Rollouts;
 import dev.swarm.core.progress.ServiceConvergence;
-import dev.swarm.core.rollout.Rollouts;
-import dev.swarm.core.spec.ServiceMode;
-import dev.swarm.core.wire.FromWire;
 import dev.swarm.v1.ServiceProgress;
 import dev.swarm.v1.ServiceProgressRequest;
 import dev.swarm.v1.ServiceRollout;
@@ -154,10 +154,7 @@ public final class Rollout {
     }
     var request =
         ServiceProgressRequest.newBuilder().setServiceId(id()).setRollout(rollout()).build();
-    return new DeployCalls(retryingManagerConnection)
-        .progress(request)
-        .getRollout()
-        .getOutcome();
+    return new DeployCalls(retryingManagerConnection).progress(request).getRollout().getOutcome();
   }
 
   private List<Task> tasksIn(TaskState state) {

@@ -33,7 +33,7 @@ final class ServiceDeclarer {
     return send(request.build());
   }
 
-  private Rollout send( DeclareServiceRequest request) {
+  private Rollout send(DeclareServiceRequest request) {
     DeclareServiceResponse response =
         connection.callService(
             ApplicationsGrpc::newBlockingStub, stub -> stub.declareService(request));

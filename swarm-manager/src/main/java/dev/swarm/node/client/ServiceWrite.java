@@ -1,6 +1,6 @@
 package dev.swarm.node.client;
 
-import dev.swarm.core.spec.LeaveVolumes;
+import dev.swarm.core.model.spec.LeaveVolumes;
 import dev.swarm.v1.KeepData;
 import docker.swarmkit.v1.ControlGrpc.ControlBlockingStub;
 import docker.swarmkit.v1.CreateServiceRequest;

@@ -2,11 +2,11 @@ package dev.swarm.node.client;
 
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
-import dev.swarm.core.deploy.StackNamespace;
-import dev.swarm.core.feature.internal.ClusterFeature;
-import dev.swarm.core.spec.LeaveVolumes;
-import dev.swarm.core.spec.SpecDigest;
-import dev.swarm.core.spec.TaskFiles;
+import dev.swarm.core.base.level.ClusterFeature;
+import dev.swarm.core.model.spec.LeaveVolumes;
+import dev.swarm.core.model.spec.SpecDigest;
+import dev.swarm.core.model.spec.TaskFiles;
+import dev.swarm.core.operation.deploy.StackNamespace;
 import dev.swarm.v1.Declaration;
 import dev.swarm.v1.RollbackAccess;
 import dev.swarm.v1.VersionDeclaration;
@@ -269,7 +269,7 @@ public final class Services extends SwarmObjects<Service> {
               return next.build();
             },
             (control, current, spec) ->
-                 write.update(control, request(current, spec).setDeclaration(declaration))));
+                write.update(control, request(current, spec).setDeclaration(declaration))));
   }
 
   /**

@@ -3,7 +3,7 @@ package dev.swarm.node.client;
 import com.google.protobuf.ByteString;
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
-import dev.swarm.core.deploy.StackSource;
+import dev.swarm.core.api.StackSource;
 import dev.swarm.v1.ServiceProgressRequest;
 import dev.swarm.v1.StackSpec;
 

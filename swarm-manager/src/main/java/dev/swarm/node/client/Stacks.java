@@ -1,18 +1,18 @@
 package dev.swarm.node.client;
 
 import dev.swarm.compose.ComposeFile;
-import dev.swarm.compose.ProjectAdoption;
-import dev.swarm.compose.ProjectDeploy;
-import dev.swarm.compose.ProjectEjection;
+import dev.swarm.compose.project.ProjectDeploy;
+import dev.swarm.compose.takeover.ProjectAdoption;
+import dev.swarm.compose.takeover.ProjectEjection;
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
-import dev.swarm.core.deploy.StackNamespace;
-import dev.swarm.core.deploy.StackSource;
+import dev.swarm.core.api.StackSource;
 import dev.swarm.core.model.WireMarker;
+import dev.swarm.core.model.spec.HiddenValues;
+import dev.swarm.core.model.spec.SystemService;
+import dev.swarm.core.model.wire.FromWire;
+import dev.swarm.core.operation.deploy.StackNamespace;
 import dev.swarm.core.progress.NodeProgress;
-import dev.swarm.core.spec.HiddenValues;
-import dev.swarm.core.spec.SystemService;
-import dev.swarm.core.wire.FromWire;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.DeployResponse;
 import dev.swarm.v1.FinishRevisionRequest;
@@ -187,7 +187,8 @@ public final class Stacks {
   public List<String> eject(String stack, ComposeFile project) throws IOException {
     Arguments.notNull("stack", stack, "project", project);
     ProjectEjection ejection =
-        new ProjectEjection(project.contents(), stack, new ClientProjectCluster(client, connection, stack));
+        new ProjectEjection(
+            project.contents(), stack, new ClientProjectCluster(client, connection, stack));
     return Stream.concat(ejection.notes().stream(), ejection.run().stream()).toList();
   }
 

@@ -2,10 +2,8 @@ package dev.swarm.node.client;
 
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
-import dev.swarm.core.access.Grant;
-import dev.swarm.core.spec.Durations;
+import dev.swarm.core.model.spec.Durations;
 import dev.swarm.v1.CreateUserRequest;
-import dev.swarm.v1.CreateUserResponse;
 import dev.swarm.v1.GetUserAccessRequest;
 import dev.swarm.v1.ListUsersRequest;
 import dev.swarm.v1.RemoveUserRequest;
@@ -19,7 +17,6 @@ import dev.swarm.v1.UsersGrpc.UsersBlockingStub;
 import dev.swarm.worker.api.InvalidRequestException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
 

@@ -3,7 +3,7 @@ package dev.swarm.node.client;
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.progress.MoveProgress;
-import dev.swarm.manager.volume.ArchiveCall;
+import dev.swarm.manager.operation.volume.ArchiveCall;
 import dev.swarm.v1.ExportVolumeRequest;
 import dev.swarm.v1.ImportVolumeRequest;
 import dev.swarm.v1.ListVolumesRequest;

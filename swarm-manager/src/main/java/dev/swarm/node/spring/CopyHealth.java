@@ -1,7 +1,6 @@
 package dev.swarm.node.spring;
 
-import dev.swarm.core.health.Diagnosis;
-import dev.swarm.core.health.HealthCheckResult;
+import dev.swarm.core.report.health.HealthCheckResult;
 import dev.swarm.host.NodeThreads;
 import dev.swarm.manager.Manager;
 import dev.swarm.node.SwarmNode;

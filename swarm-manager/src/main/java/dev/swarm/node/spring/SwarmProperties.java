@@ -1,7 +1,7 @@
 package dev.swarm.node.spring;
 
+import dev.swarm.core.base.io.Reason;
 import dev.swarm.core.net.HostPort;
-import dev.swarm.core.port.Reason;
 import dev.swarm.node.SwarmNode;
 import dev.swarm.node.bootstrap.Bootstrap;
 import dev.swarm.worker.api.InvalidRequestException;

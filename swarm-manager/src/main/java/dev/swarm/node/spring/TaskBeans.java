@@ -3,7 +3,7 @@ package dev.swarm.node.spring;
 import dev.swarm.node.SwarmNode;
 import dev.swarm.node.Workload;
 import dev.swarm.worker.engine.Engine;
-import dev.swarm.worker.engine.LeasedEngine;
+import dev.swarm.worker.engine.support.LeasedEngine;
 import java.util.Collection;
 import org.springframework.beans.factory.ListableBeanFactory;
 

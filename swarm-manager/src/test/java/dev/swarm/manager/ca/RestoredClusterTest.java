@@ -3,16 +3,16 @@ package dev.swarm.manager.ca;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import dev.swarm.core.api.IdSource;
+import dev.swarm.core.base.level.FeatureLevel;
 import dev.swarm.core.control.node.CertificateStanding;
 import dev.swarm.core.model.Cluster;
-import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Invitation;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.JoinToken;
-import dev.swarm.core.port.IdSource;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.manager.RandomIds;

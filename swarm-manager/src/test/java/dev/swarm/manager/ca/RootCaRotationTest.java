@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import dev.swarm.core.api.Clock;
 import dev.swarm.core.control.cluster.ClusterControl;
 import dev.swarm.core.control.cluster.RootRotations;
 import dev.swarm.core.control.node.NodeDecisions;
@@ -18,7 +19,6 @@ import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.NodeIdentity;
 import dev.swarm.core.pki.PrivateKeys;
 import dev.swarm.core.pki.RootCertificate;
-import dev.swarm.core.port.Clock;
 import dev.swarm.core.store.Change;
 import docker.swarmkit.v1.CAConfig;
 import docker.swarmkit.v1.Cluster;
@@ -200,7 +200,7 @@ class RootCaRotationTest {
   private ByteString issued() {
     try {
       return issuer.rootCertificate();
-    } catch (dev.swarm.core.plan.Rejection.RejectedException e) {
+    } catch (dev.swarm.core.store.plan.Rejection.RejectedException e) {
       throw new AssertionError(e);
     }
   }

@@ -1,11 +1,11 @@
 package dev.swarm.manager.ca;
 
-import dev.swarm.core.plan.Decision;
-import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.plan.Requests;
-import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.plan.Decision;
+import dev.swarm.core.store.plan.Rejection;
+import dev.swarm.core.store.plan.Requests;
+import dev.swarm.core.store.plan.Verdict;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -8,11 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.StringValue;
-import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.base.io.StreamReceiver;
+import dev.swarm.core.base.level.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.port.StreamReceiver;
-import dev.swarm.core.wire.AgentMethod;
+import dev.swarm.core.model.wire.AgentMethod;
 import dev.swarm.manager.dispatcher.AgentRequestException.Kind;
 import dev.swarm.v1.AgentAnswer;
 import docker.swarmkit.v1.SessionMessage;

@@ -6,12 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.core.health.HealthFacts;
-import dev.swarm.core.health.HealthRules;
-import dev.swarm.core.health.NodeHealth;
+import dev.swarm.core.api.Cancellable;
+import dev.swarm.core.base.io.StreamReceiver;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.port.Cancellable;
-import dev.swarm.core.port.StreamReceiver;
+import dev.swarm.core.report.health.HealthFacts;
+import dev.swarm.core.report.health.HealthRules;
+import dev.swarm.core.report.health.NodeHealth;
 import docker.swarmkit.v1.HeartbeatRequest;
 import docker.swarmkit.v1.SessionMessage;
 import docker.swarmkit.v1.SessionRequest;

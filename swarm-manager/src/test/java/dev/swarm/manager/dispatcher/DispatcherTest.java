@@ -8,11 +8,16 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import dev.swarm.core.api.Cancellable;
+import dev.swarm.core.base.io.ReplicatedLog;
+import dev.swarm.core.base.io.ReplicatedLog.Leadership;
+import dev.swarm.core.base.io.ReplicatedLog.Peer;
+import dev.swarm.core.base.io.StreamReceiver;
+import dev.swarm.core.base.level.FeatureLevel;
 import dev.swarm.core.control.cluster.ClusterControl;
 import dev.swarm.core.control.cluster.ClusterSecrets;
 import dev.swarm.core.loop.Controllers;
 import dev.swarm.core.model.Cluster;
-import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -22,21 +27,16 @@ import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
-import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.plan.Rejection.RejectedException;
-import dev.swarm.core.plan.Verdict;
-import dev.swarm.core.port.Cancellable;
-import dev.swarm.core.port.ReplicatedLog;
-import dev.swarm.core.port.ReplicatedLog.Leadership;
-import dev.swarm.core.port.ReplicatedLog.Peer;
-import dev.swarm.core.port.StreamReceiver;
+import dev.swarm.core.model.spec.Defaults;
+import dev.swarm.core.model.spec.Durations;
+import dev.swarm.core.model.wire.ToWire;
 import dev.swarm.core.sim.VirtualTime;
-import dev.swarm.core.spec.Defaults;
-import dev.swarm.core.spec.Durations;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.wire.ToWire;
+import dev.swarm.core.store.plan.Rejection;
+import dev.swarm.core.store.plan.Rejection.RejectedException;
+import dev.swarm.core.store.plan.Verdict;
 import dev.swarm.manager.loop.CommitListener;
 import dev.swarm.manager.loop.ControlLoop;
 import dev.swarm.manager.raft.MemoryLog;
@@ -208,7 +208,11 @@ class DispatcherTest {
   }
 
   private void pauseOrchestration(boolean paused) {
-    var object = docker.swarmkit.v1.Cluster.newBuilder().setFeatureLevel(FeatureLevel.known()).setHoldsStill(paused).build();
+    var object =
+        docker.swarmkit.v1.Cluster.newBuilder()
+            .setFeatureLevel(FeatureLevel.known())
+            .setHoldsStill(paused)
+            .build();
     commit(List.of(new Change.PutCluster(new Cluster("cluster", Meta.NONE, object))));
   }
 

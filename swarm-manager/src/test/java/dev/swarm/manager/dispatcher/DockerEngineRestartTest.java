@@ -2,10 +2,10 @@ package dev.swarm.manager.dispatcher;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.swarm.core.base.io.StreamReceiver;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
-import dev.swarm.core.port.StreamReceiver;
 import docker.swarmkit.v1.HeartbeatRequest;
 import docker.swarmkit.v1.SessionMessage;
 import docker.swarmkit.v1.SessionRequest;

@@ -3,8 +3,8 @@ package dev.swarm.manager.dispatcher;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.core.base.io.StreamReceiver;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.port.StreamReceiver;
 import docker.swarmkit.v1.SessionMessage;
 import java.time.Duration;
 import java.time.Instant;

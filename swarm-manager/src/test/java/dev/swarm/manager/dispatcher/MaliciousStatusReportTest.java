@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Timestamp;
+import dev.swarm.core.base.io.ReplicatedLog.Peer;
+import dev.swarm.core.base.io.StreamReceiver;
 import dev.swarm.core.control.service.ServiceControl;
 import dev.swarm.core.loop.Controllers;
 import dev.swarm.core.model.Meta;
@@ -11,14 +13,12 @@ import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
-import dev.swarm.core.plan.Decision;
-import dev.swarm.core.plan.Verdict;
-import dev.swarm.core.port.ReplicatedLog.Peer;
-import dev.swarm.core.port.StreamReceiver;
+import dev.swarm.core.model.wire.Reported;
 import dev.swarm.core.sim.VirtualTime;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.wire.Reported;
+import dev.swarm.core.store.plan.Decision;
+import dev.swarm.core.store.plan.Verdict;
 import dev.swarm.manager.loop.ControlLoop;
 import dev.swarm.manager.raft.MemoryLog;
 import docker.swarmkit.v1.Certificate;
@@ -163,7 +163,7 @@ class MaliciousStatusReportTest {
                     .setMessage("first" + "é".repeat(1_950_000) + "last")
                     .setErr("e".repeat(900_000))));
     TaskStatus kept =
-        dev.swarm.core.wire.ToWire.status(
+        dev.swarm.core.model.wire.ToWire.status(
             control.snapshot().tasks().find(one.getFirst().id()).orElseThrow().status());
     assertTrue(kept.getMessage().startsWith("first"), "it is kept, cut");
     assertTrue(kept.getMessage().endsWith("last"), "it is kept, cut");

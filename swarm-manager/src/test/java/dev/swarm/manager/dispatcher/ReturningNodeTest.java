@@ -2,12 +2,12 @@ package dev.swarm.manager.dispatcher;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.swarm.core.base.io.StreamReceiver;
 import dev.swarm.core.control.node.NodeDecisions;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
-import dev.swarm.core.port.StreamReceiver;
 import docker.swarmkit.v1.SessionMessage;
 import docker.swarmkit.v1.SessionRequest;
 import docker.swarmkit.v1.TaskState;

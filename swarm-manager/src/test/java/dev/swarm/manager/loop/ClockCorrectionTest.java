@@ -5,16 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.core.api.Clock;
+import dev.swarm.core.base.io.ReplicatedLog;
+import dev.swarm.core.base.io.ReplicatedLog.Peer;
+import dev.swarm.core.base.level.FeatureLevel;
 import dev.swarm.core.loop.Controllers;
 import dev.swarm.core.model.Cluster;
-import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Meta;
-import dev.swarm.core.plan.Verdict;
-import dev.swarm.core.port.Clock;
-import dev.swarm.core.port.ReplicatedLog;
-import dev.swarm.core.port.ReplicatedLog.Peer;
 import dev.swarm.core.sim.VirtualTime;
 import dev.swarm.core.store.Change;
+import dev.swarm.core.store.plan.Verdict;
 import dev.swarm.manager.raft.MemoryLog;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -63,7 +63,8 @@ class ClockCorrectionTest {
   private void runWithTheWrongClock() {
     log.start(control.stateMachine());
     time.passMillis(50);
-    var object = docker.swarmkit.v1.Cluster.newBuilder().setFeatureLevel(FeatureLevel.known()).build();
+    var object =
+        docker.swarmkit.v1.Cluster.newBuilder().setFeatureLevel(FeatureLevel.known()).build();
     Change create = new Change.PutCluster(new Cluster("c", Meta.NONE, object));
     var _ = control.submit((snapshot, context) -> Verdict.accept(List.of(create), _ -> true));
     time.pass(Duration.ofMinutes(1));
@@ -108,7 +109,6 @@ class ClockCorrectionTest {
 
     assertEquals(before, cluster());
   }
-
 
   @Test
   void clockFromBeforeTheSwarmsCreationIsNotFollowed() {

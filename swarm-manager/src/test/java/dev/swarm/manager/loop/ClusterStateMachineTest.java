@@ -2,15 +2,15 @@ package dev.swarm.manager.loop;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.swarm.core.codec.EntryCodec;
+import dev.swarm.core.base.io.ReplicatedLog.Leadership;
+import dev.swarm.core.base.io.StateMachine.SnapshotRule;
+import dev.swarm.core.base.level.FeatureLevel;
 import dev.swarm.core.model.Cluster;
-import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Meta;
-import dev.swarm.core.port.ReplicatedLog.Leadership;
-import dev.swarm.core.port.StateMachine.SnapshotRule;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.codec.EntryCodec;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,7 @@ package dev.swarm.manager.loop;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.swarm.core.port.Clock;
+import dev.swarm.core.api.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;

@@ -2,7 +2,7 @@ package dev.swarm.manager.loop;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.swarm.core.schedule.TimeZones;
+import dev.swarm.core.placement.job.TimeZones;
 import dev.swarm.v1.ZoneOffsets;
 import java.io.IOException;
 import java.nio.ByteBuffer;

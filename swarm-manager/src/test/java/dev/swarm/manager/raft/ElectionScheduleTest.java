@@ -2,7 +2,7 @@ package dev.swarm.manager.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.swarm.core.port.ReplicatedLog.Peer;
+import dev.swarm.core.base.io.ReplicatedLog.Peer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.core.port.ReplicatedLog.NotLeaderException;
+import dev.swarm.core.base.io.ReplicatedLog.NotLeaderException;
 import dev.swarm.manager.raft.RaftOptions.Start;
 import dev.swarm.manager.raft.RaftTestCluster.Manager;
 import dev.swarm.manager.raft.storage.DataKeys;
@@ -161,7 +161,7 @@ class EncryptionAtRestTest {
     var random = new SecureRandom();
     var keys = RaftTestCluster.inMemory(DataKeys.create(random));
     Path home = directory.resolve("rotating");
-    var self = new dev.swarm.core.port.ReplicatedLog.Peer("one", "rotating:2377");
+    var self = new dev.swarm.core.base.io.ReplicatedLog.Peer("one", "rotating:2377");
     try (var log =
         new RatisLog(
             RaftOptions.of(home, RaftTestCluster.CLUSTER, self, Start.NEW_CLUSTER),

@@ -3,7 +3,7 @@ package dev.swarm.manager.raft;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import dev.swarm.core.port.ReplicatedLog.Leadership;
+import dev.swarm.core.base.io.ReplicatedLog.Leadership;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -2,7 +2,7 @@ package dev.swarm.manager.raft;
 
 import static org.junit.jupiter.api.Assertions.assertSame;
 
-import dev.swarm.core.port.ReplicatedLog.Peer;
+import dev.swarm.core.base.io.ReplicatedLog.Peer;
 import dev.swarm.manager.raft.PeerConnections.TrafficClass;
 import io.grpc.ManagedChannel;
 import io.grpc.inprocess.InProcessChannelBuilder;

@@ -3,7 +3,7 @@ package dev.swarm.manager.raft;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.core.port.ReplicatedLog.Peer;
+import dev.swarm.core.base.io.ReplicatedLog.Peer;
 import dev.swarm.manager.raft.storage.DataKeys;
 import dev.swarm.v1.RaftMessage;
 import io.grpc.Status;

@@ -3,7 +3,7 @@ package dev.swarm.manager.raft;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.core.port.StateMachine.SnapshotRule;
+import dev.swarm.core.base.io.StateMachine.SnapshotRule;
 import dev.swarm.manager.raft.RaftOptions.Start;
 import dev.swarm.manager.raft.RaftTestCluster.Manager;
 import java.io.IOException;

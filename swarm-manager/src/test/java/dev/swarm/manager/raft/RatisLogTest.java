@@ -10,9 +10,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.core.port.ReplicatedLog;
-import dev.swarm.core.port.ReplicatedLog.Leadership;
-import dev.swarm.core.port.ReplicatedLog.NotLeaderException;
+import dev.swarm.core.base.io.ReplicatedLog;
+import dev.swarm.core.base.io.ReplicatedLog.Leadership;
+import dev.swarm.core.base.io.ReplicatedLog.NotLeaderException;
 import dev.swarm.manager.raft.RaftOptions.Start;
 import dev.swarm.manager.raft.RaftTestCluster.Manager;
 import java.io.IOException;

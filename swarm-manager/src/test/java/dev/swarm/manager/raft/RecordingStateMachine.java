@@ -1,7 +1,7 @@
 package dev.swarm.manager.raft;
 
-import dev.swarm.core.port.ReplicatedLog.Leadership;
-import dev.swarm.core.port.StateMachine;
+import dev.swarm.core.base.io.ReplicatedLog.Leadership;
+import dev.swarm.core.base.io.StateMachine;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package dev.swarm.node.adopt;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.manager.adopt.docker.DockerDirectory.Settings;
+import dev.swarm.manager.adopt.DockerDirectory.Settings;
 import dev.swarm.node.adopt.ManagerAddresses.Machine;
 import dev.swarm.worker.api.InvalidRequestException;
 import java.util.Optional;

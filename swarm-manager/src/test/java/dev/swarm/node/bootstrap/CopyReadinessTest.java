@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.core.bootstrap.PeerSurvey;
+import dev.swarm.core.orchestration.bootstrap.PeerSurvey;
 import dev.swarm.v1.BootstrapMember;
 import dev.swarm.v1.BootstrapSeat;
 import java.util.List;

@@ -13,7 +13,7 @@ import dev.swarm.worker.engine.Dependencies;
 import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.SimpleEngine;
 import dev.swarm.worker.engine.Unit;
-import dev.swarm.worker.runtime.VersionGuardEngine;
+import dev.swarm.worker.runtime.host.VersionGuardEngine;
 import docker.swarmkit.v1.Task;
 import java.time.Duration;
 import java.util.List;

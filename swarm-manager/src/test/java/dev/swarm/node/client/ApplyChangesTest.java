@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import dev.swarm.core.spec.OnDisconnect;
+import dev.swarm.core.model.spec.OnDisconnect;
 import dev.swarm.testkit.TestCluster;
 import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.engine.SimpleEngine;

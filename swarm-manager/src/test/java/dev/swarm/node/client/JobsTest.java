@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.core.spec.Durations;
+import dev.swarm.core.model.spec.Durations;
 import dev.swarm.testkit.TestCluster;
 import dev.swarm.v1.JobRun;
 import dev.swarm.worker.engine.SimpleEngine;

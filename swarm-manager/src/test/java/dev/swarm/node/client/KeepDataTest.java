@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.core.deploy.ResolveImage;
-import dev.swarm.core.spec.LeaveVolumes;
+import dev.swarm.core.api.ResolveImage;
+import dev.swarm.core.model.spec.LeaveVolumes;
 import dev.swarm.testkit.TestCluster;
 import dev.swarm.v1.KeepData;
 import dev.swarm.worker.api.InvalidRequestException;

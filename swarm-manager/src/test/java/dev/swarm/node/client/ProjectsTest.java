@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.swarm.compose.ComposeFile;
-import dev.swarm.core.deploy.ResolveImage;
-import dev.swarm.core.spec.ProjectLabels;
+import dev.swarm.core.api.ResolveImage;
+import dev.swarm.core.model.spec.ProjectLabels;
 import dev.swarm.testkit.TestCluster;
 import dev.swarm.v1.KeepData;
 import dev.swarm.worker.api.InvalidRequestException;

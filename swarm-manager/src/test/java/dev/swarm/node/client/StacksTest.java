@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.compose.ComposeFile;
-import dev.swarm.core.deploy.ResolveImage;
-import dev.swarm.core.spec.Durations;
+import dev.swarm.core.api.ResolveImage;
+import dev.swarm.core.model.spec.Durations;
 import dev.swarm.testing.ComposeFixture;
 import dev.swarm.testkit.TestCluster;
 import dev.swarm.v1.Deployment;

@@ -10,7 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Message;
-import dev.swarm.core.deploy.ResolveImage;
+import dev.swarm.core.api.ResolveImage;
 import dev.swarm.testkit.TestCluster;
 import dev.swarm.v1.ProxySettings;
 import dev.swarm.worker.api.InvalidRequestException;

@@ -3,7 +3,7 @@ package dev.swarm.node.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import dev.swarm.core.spec.Durations;
+import dev.swarm.core.model.spec.Durations;
 import dev.swarm.testkit.TestCluster;
 import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.engine.SimpleEngine;

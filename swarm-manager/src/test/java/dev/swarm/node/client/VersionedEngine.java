@@ -1,9 +1,9 @@
 package dev.swarm.node.client;
 
-import dev.swarm.core.constraint.ApplicationVersion;
+import dev.swarm.core.base.constraint.ApplicationVersion;
 import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.EngineOffer;
-import dev.swarm.worker.engine.ForwardingEngine;
+import dev.swarm.worker.engine.support.ForwardingEngine;
 import java.util.concurrent.CompletionStage;
 
 /** Reports an application's version, as the engine of a node with a version does. */

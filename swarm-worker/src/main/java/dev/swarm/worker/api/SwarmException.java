@@ -1,7 +1,7 @@
 package dev.swarm.worker.api;
 
 import dev.swarm.core.PublicApi;
-import dev.swarm.core.port.CommandLineError;
+import dev.swarm.core.api.CommandLineError;
 import org.jspecify.annotations.Nullable;
 
 /**

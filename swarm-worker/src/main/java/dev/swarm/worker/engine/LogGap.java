@@ -2,9 +2,9 @@ package dev.swarm.worker.engine;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
-import dev.swarm.core.text.Printable;
-import dev.swarm.core.wire.Excerpt;
-import dev.swarm.core.wire.LogCursor;
+import dev.swarm.core.base.text.Printable;
+import dev.swarm.core.model.wire.Excerpt;
+import dev.swarm.core.model.wire.LogCursor;
 import docker.swarmkit.v1.LogMessage;
 import docker.swarmkit.v1.LogStream;
 

@@ -1,8 +1,8 @@
 package dev.swarm.worker.engine;
 
 import com.google.protobuf.ByteString;
-import dev.swarm.core.port.Clock;
-import dev.swarm.core.spec.Durations;
+import dev.swarm.core.api.Clock;
+import dev.swarm.core.model.spec.Durations;
 import docker.swarmkit.v1.LogMessage;
 import docker.swarmkit.v1.LogStream;
 import java.io.PrintWriter;

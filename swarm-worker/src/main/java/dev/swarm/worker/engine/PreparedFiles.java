@@ -1,7 +1,7 @@
 package dev.swarm.worker.engine;
 
 import com.google.protobuf.ByteString;
-import dev.swarm.core.spec.TaskFiles;
+import dev.swarm.core.model.spec.TaskFiles;
 import docker.swarmkit.v1.ConfigReference;
 import docker.swarmkit.v1.SecretReference;
 import docker.swarmkit.v1.Task;

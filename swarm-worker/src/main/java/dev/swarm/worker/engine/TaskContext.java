@@ -7,7 +7,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.StringValue;
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
-import dev.swarm.core.spec.Durations;
+import dev.swarm.core.model.spec.Durations;
 import docker.swarmkit.v1.InstanceInfo;
 import docker.swarmkit.v1.Task;
 import java.time.Instant;

@@ -1,4 +1,4 @@
-/** The interface of task runtimes ({@code Engine}), with base classes and wrappers. */
+/** The interface of task runtimes ({@code Engine}), with a base class. */
 @NullMarked
 package dev.swarm.worker.engine;
 

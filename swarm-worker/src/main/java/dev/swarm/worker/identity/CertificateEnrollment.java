@@ -3,14 +3,14 @@ package dev.swarm.worker.identity;
 import static java.util.Objects.requireNonNullElse;
 
 import com.google.protobuf.ByteString;
-import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.api.Clock;
+import dev.swarm.core.base.level.FeatureLevel;
 import dev.swarm.core.pki.CertificateRequest;
 import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.ManagerProgram;
 import dev.swarm.core.pki.NodeIdentity;
 import dev.swarm.core.pki.PrivateKeys;
 import dev.swarm.core.pki.RootCertificate;
-import dev.swarm.core.port.Clock;
 import dev.swarm.host.grpc.GrpcStatusText;
 import docker.swarmkit.v1.IssuanceStatus;
 import docker.swarmkit.v1.IssueNodeCertificateRequest;

@@ -1,12 +1,12 @@
 package dev.swarm.worker.identity;
 
+import dev.swarm.core.api.Clock;
+import dev.swarm.core.model.wire.MessageLimits;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.pki.IdentityHolder;
 import dev.swarm.core.pki.PeerIdentity;
 import dev.swarm.core.pki.RootCertificate;
 import dev.swarm.core.pki.TlsContexts;
-import dev.swarm.core.port.Clock;
-import dev.swarm.core.wire.MessageLimits;
 import dev.swarm.host.grpc.GrpcProviders;
 import dev.swarm.host.tls.BulkConnections;
 import dev.swarm.host.tls.NativeClientSslContext;

@@ -1,11 +1,11 @@
 package dev.swarm.worker.identity;
 
+import dev.swarm.core.api.Clock;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.JoinToken;
 import dev.swarm.core.pki.NodeIdentity;
 import dev.swarm.core.pki.RootCertificate;
-import dev.swarm.core.port.Clock;
 import docker.swarmkit.v1.CAGrpc;
 import docker.swarmkit.v1.GetRootCACertificateRequest;
 import docker.swarmkit.v1.IssueNodeCertificateRequest;

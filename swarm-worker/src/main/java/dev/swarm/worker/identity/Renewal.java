@@ -1,9 +1,9 @@
 package dev.swarm.worker.identity;
 
+import dev.swarm.core.api.Clock;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.pki.IdentityHolder;
 import dev.swarm.core.pki.NodeIdentity;
-import dev.swarm.core.port.Clock;
 import docker.swarmkit.v1.IssueNodeCertificateRequest;
 import io.grpc.ManagedChannel;
 import java.security.SecureRandom;

@@ -1,11 +1,11 @@
 package dev.swarm.worker.identity;
 
+import dev.swarm.core.api.Cancellable;
+import dev.swarm.core.api.Clock;
+import dev.swarm.core.api.EventLoop;
+import dev.swarm.core.base.io.Reason;
 import dev.swarm.core.pki.IdentityHolder;
 import dev.swarm.core.pki.NodeIdentity;
-import dev.swarm.core.port.Cancellable;
-import dev.swarm.core.port.Clock;
-import dev.swarm.core.port.EventLoop;
-import dev.swarm.core.port.Reason;
 import docker.swarmkit.v1.NodeRole;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,11 +1,11 @@
 package dev.swarm.worker.identity;
 
 import com.google.protobuf.ByteString;
+import dev.swarm.core.api.Clock;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.pki.IdentityHolder;
 import dev.swarm.core.pki.NodeIdentity;
 import dev.swarm.core.pki.UnlockKeyText;
-import dev.swarm.core.port.Clock;
 import dev.swarm.host.grpc.GrpcStatusText;
 import docker.swarmkit.v1.CAGrpc;
 import docker.swarmkit.v1.GetUnlockKeyRequest;

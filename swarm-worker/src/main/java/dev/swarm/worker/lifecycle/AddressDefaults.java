@@ -1,9 +1,9 @@
 package dev.swarm.worker.lifecycle;
 
 import dev.swarm.core.net.HostPort;
-import dev.swarm.worker.address.AddressRules;
-import dev.swarm.worker.address.NodeAddresses;
 import dev.swarm.worker.identity.NodeDirectory;
+import dev.swarm.worker.lifecycle.address.AddressRules;
+import dev.swarm.worker.lifecycle.address.NodeAddresses;
 import java.net.InetSocketAddress;
 import java.util.List;
 

@@ -2,10 +2,10 @@ package dev.swarm.worker.lifecycle;
 
 import dev.swarm.core.model.NodeCondition;
 import dev.swarm.core.net.HostPort;
-import dev.swarm.core.network.AddressOrigin;
-import dev.swarm.core.network.IpAddress;
-import dev.swarm.worker.address.NodeAddresses;
+import dev.swarm.core.network.view.AddressOrigin;
+import dev.swarm.core.network.view.IpAddress;
 import dev.swarm.worker.identity.NodeDirectory.State;
+import dev.swarm.worker.lifecycle.address.NodeAddresses;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,12 +1,12 @@
 package dev.swarm.worker.lifecycle;
 
+import dev.swarm.core.base.io.Reason;
 import dev.swarm.core.net.HostPort;
-import dev.swarm.core.port.Reason;
-import dev.swarm.worker.address.NodeAddresses;
 import dev.swarm.worker.api.SwarmException;
 import dev.swarm.worker.identity.NodeDirectory;
 import dev.swarm.worker.identity.NodeDirectory.Configured;
 import dev.swarm.worker.identity.NodeDirectory.State;
+import dev.swarm.worker.lifecycle.address.NodeAddresses;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Optional;

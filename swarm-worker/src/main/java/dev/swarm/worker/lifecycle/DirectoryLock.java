@@ -1,7 +1,7 @@
 package dev.swarm.worker.lifecycle;
 
-import dev.swarm.core.port.CommandLineError;
-import dev.swarm.core.port.Reason;
+import dev.swarm.core.api.CommandLineError;
+import dev.swarm.core.base.io.Reason;
 import dev.swarm.worker.api.SwarmException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

@@ -1,6 +1,6 @@
 package dev.swarm.worker.lifecycle;
 
-import dev.swarm.core.retry.Backoff;
+import dev.swarm.core.base.io.Backoff;
 import dev.swarm.worker.api.SwarmException;
 import dev.swarm.worker.api.UnavailableException;
 import dev.swarm.worker.identity.JoinException;

@@ -1,12 +1,12 @@
 package dev.swarm.worker.lifecycle;
 
+import dev.swarm.core.api.Clock;
+import dev.swarm.core.base.io.Reason;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.IdentityHolder;
 import dev.swarm.core.pki.JoinToken;
 import dev.swarm.core.pki.NodeIdentity;
-import dev.swarm.core.port.Clock;
-import dev.swarm.core.port.Reason;
 import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.api.JoinRefusedException;
 import dev.swarm.worker.api.JoinRequest;

@@ -1,7 +1,7 @@
 package dev.swarm.worker.lifecycle;
 
+import dev.swarm.core.base.io.Reason;
 import dev.swarm.core.net.HostPort;
-import dev.swarm.core.port.Reason;
 import dev.swarm.worker.api.SwarmException;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -1,9 +1,9 @@
 package dev.swarm.worker.lifecycle;
 
+import dev.swarm.core.api.EventLoop;
+import dev.swarm.core.base.io.AgentLink;
 import dev.swarm.core.pki.IdentityHolder;
-import dev.swarm.core.port.AgentLink;
-import dev.swarm.core.port.EventLoop;
-import dev.swarm.host.internal.ManagedPlugins;
+import dev.swarm.host.ManagedPlugins;
 import dev.swarm.worker.api.LocalNodeStatus;
 import dev.swarm.worker.api.SwarmException;
 import dev.swarm.worker.identity.MembershipFiles;

@@ -1,18 +1,18 @@
 package dev.swarm.worker.lifecycle;
 
+import dev.swarm.core.api.Clock;
+import dev.swarm.core.base.io.Reason;
 import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.NodeIdentity;
-import dev.swarm.core.port.Clock;
-import dev.swarm.core.port.Reason;
+import dev.swarm.worker.agent.task.AdoptedTasks;
+import dev.swarm.worker.agent.task.StoredTasks;
 import dev.swarm.worker.api.NodeStateException;
 import dev.swarm.worker.api.SwarmException;
-import dev.swarm.worker.disk.FileDisk;
 import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.identity.KeyPassphrase;
 import dev.swarm.worker.identity.NodeDirectory;
-import dev.swarm.worker.runtime.NodeCleanup;
-import dev.swarm.worker.task.AdoptedTasks;
-import dev.swarm.worker.task.StoredTasks;
+import dev.swarm.worker.os.FileDisk;
+import dev.swarm.worker.runtime.host.NodeCleanup;
 import docker.swarmkit.v1.Task;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,14 +1,14 @@
 package dev.swarm.worker.lifecycle;
 
 import dev.swarm.core.net.HostPort;
-import dev.swarm.core.network.Ipv4;
+import dev.swarm.core.network.view.Ipv4;
 import dev.swarm.worker.api.AttachmentRequest;
 import dev.swarm.worker.api.ContainerAttachment;
 import dev.swarm.worker.api.PermissionDeniedException;
 import dev.swarm.worker.api.SwarmException;
 import dev.swarm.worker.api.UnavailableException;
-import dev.swarm.worker.engine.docker.AttachmentEngine;
-import dev.swarm.worker.engine.docker.ContainerNetwork;
+import dev.swarm.worker.driver.docker.AttachmentEngine;
+import dev.swarm.worker.driver.docker.ContainerNetwork;
 import dev.swarm.worker.identity.DispatcherChannels;
 import dev.swarm.worker.identity.NodeDirectory;
 import docker.swarmkit.v1.AttachNetworkRequest;

@@ -1,6 +1,6 @@
 package dev.swarm.worker.lifecycle;
 
-import dev.swarm.core.port.AgentLink;
+import dev.swarm.core.base.io.AgentLink;
 import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.api.SwarmException;
 import io.grpc.ManagedChannel;

@@ -1,12 +1,12 @@
 package dev.swarm.worker.lifecycle;
 
 import com.google.protobuf.ByteString;
+import dev.swarm.core.api.Clock;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.IdentityHolder;
 import dev.swarm.core.pki.NodeIdentity;
 import dev.swarm.core.pki.RootCertificate;
-import dev.swarm.core.port.Clock;
 import dev.swarm.worker.identity.DispatcherChannels;
 import dev.swarm.worker.identity.JoinException;
 import dev.swarm.worker.identity.KeyPassphrase;

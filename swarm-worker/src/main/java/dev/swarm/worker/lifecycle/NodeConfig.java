@@ -1,12 +1,12 @@
 package dev.swarm.worker.lifecycle;
 
-import dev.swarm.core.constraint.ApplicationVersion;
+import dev.swarm.core.base.constraint.ApplicationVersion;
 import dev.swarm.core.model.NodeCondition;
 import dev.swarm.worker.api.EngineFactory;
 import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.engine.Engine;
-import dev.swarm.worker.engine.ForwardingEngine;
-import dev.swarm.worker.engine.LeasedEngine;
+import dev.swarm.worker.engine.support.ForwardingEngine;
+import dev.swarm.worker.engine.support.LeasedEngine;
 import dev.swarm.worker.runtime.DockerRuntime;
 import docker.swarmkit.v1.PluginDescription;
 import java.nio.file.Path;

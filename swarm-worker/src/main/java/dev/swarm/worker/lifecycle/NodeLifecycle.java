@@ -1,14 +1,13 @@
 package dev.swarm.worker.lifecycle;
 
+import dev.swarm.core.api.Clock;
+import dev.swarm.core.base.io.Reason;
 import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.NodeIdentity;
 import dev.swarm.core.pki.UnlockKeyText;
-import dev.swarm.core.port.Clock;
-import dev.swarm.core.port.Reason;
 import dev.swarm.host.NodeThreads;
 import dev.swarm.host.SystemClock;
 import dev.swarm.host.tls.BorrowedThread;
-import dev.swarm.worker.address.NodeAddresses;
 import dev.swarm.worker.api.ConflictException;
 import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.api.InvalidUnlockKeyException;
@@ -22,8 +21,9 @@ import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.TaskThreads;
 import dev.swarm.worker.identity.KeyPassphrase;
 import dev.swarm.worker.identity.NodeDirectory;
-import dev.swarm.worker.library.LibraryCheck;
-import dev.swarm.worker.runtime.NodeRuntime;
+import dev.swarm.worker.lifecycle.address.NodeAddresses;
+import dev.swarm.worker.lifecycle.library.LibraryCheck;
+import dev.swarm.worker.runtime.host.NodeRuntime;
 import docker.swarmkit.v1.NodeRole;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -88,7 +88,11 @@ public final class NodeLifecycle implements AutoCloseable {
     try {
       runtime =
           new NodeRuntime(
-              config.dataDir, config.docker.options(), config.engines, config.conditions, config.plugins());
+              config.dataDir,
+              config.docker.options(),
+              config.engines,
+              config.conditions,
+              config.plugins());
     } catch (IOException | RuntimeException | LinkageError e) {
       engines.close();
       lock.close();

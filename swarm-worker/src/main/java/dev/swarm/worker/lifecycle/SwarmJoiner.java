@@ -1,10 +1,8 @@
 package dev.swarm.worker.lifecycle;
 
+import dev.swarm.core.api.Clock;
+import dev.swarm.core.base.io.Reason;
 import dev.swarm.core.net.HostPort;
-import dev.swarm.core.port.Clock;
-import dev.swarm.core.port.Reason;
-import dev.swarm.worker.address.LocalAddress;
-import dev.swarm.worker.address.NodeAddresses;
 import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.api.JoinRequest;
 import dev.swarm.worker.api.LocalNodeStatus;
@@ -15,6 +13,8 @@ import dev.swarm.worker.identity.JoinException;
 import dev.swarm.worker.identity.KeyPassphrase;
 import dev.swarm.worker.identity.MembershipFiles;
 import dev.swarm.worker.identity.NodeDirectory;
+import dev.swarm.worker.lifecycle.address.LocalAddress;
+import dev.swarm.worker.lifecycle.address.NodeAddresses;
 import io.grpc.Status;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,10 +1,10 @@
 package dev.swarm.worker.lifecycle;
 
+import dev.swarm.core.api.Clock;
+import dev.swarm.core.base.io.Reason;
 import dev.swarm.core.net.HostPort;
 import dev.swarm.core.pki.IdentityHolder;
 import dev.swarm.core.pki.NodeIdentity;
-import dev.swarm.core.port.Clock;
-import dev.swarm.core.port.Reason;
 import dev.swarm.v1.EndedTasks;
 import dev.swarm.v1.NodeUpdatesGrpc;
 import dev.swarm.v1.TakeBreakRequest;

@@ -1,7 +1,7 @@
 package dev.swarm.worker.network;
 
-import dev.swarm.core.network.Ipv4;
-import dev.swarm.core.network.Ipv4Prefix;
+import dev.swarm.core.network.view.Ipv4;
+import dev.swarm.core.network.view.Ipv4Prefix;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;

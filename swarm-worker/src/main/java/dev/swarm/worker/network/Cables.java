@@ -1,6 +1,6 @@
 package dev.swarm.worker.network;
 
-import dev.swarm.core.network.Ipv4;
+import dev.swarm.core.network.view.Ipv4;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -12,8 +12,8 @@ import java.util.Optional;
 public interface Cables {
   /**
    * Creates a veth pair from the network's bridge to the host's namespace, where the free end is
-   * named {@link dev.swarm.core.kernel.KernelNames#PEER_PREFIX} plus the suffix. Blocks until it
-   * exists, usually for a few seconds at most. Idempotent.
+   * named {@link dev.swarm.core.network.kernel.KernelNames#PEER_PREFIX} plus the suffix. Blocks
+   * until it exists, usually for a few seconds at most. Idempotent.
    *
    * @param outlet has a suffix of up to nine letters and digits, unique on this node
    * @return the underlay MTU from which the container's MTU was derived

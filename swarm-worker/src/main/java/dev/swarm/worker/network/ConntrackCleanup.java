@@ -1,6 +1,6 @@
 package dev.swarm.worker.network;
 
-import dev.swarm.core.kernel.Batch;
+import dev.swarm.core.network.kernel.Batch;
 import dev.swarm.host.NodeThreads;
 import dev.swarm.host.Timeouts;
 import java.time.Duration;

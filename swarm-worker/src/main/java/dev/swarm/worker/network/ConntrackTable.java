@@ -2,9 +2,9 @@ package dev.swarm.worker.network;
 
 import static dev.swarm.worker.network.NetlinkSocket.attribute;
 
-import dev.swarm.core.kernel.Batch;
-import dev.swarm.core.kernel.KernelCommand;
-import dev.swarm.core.kernel.KernelState;
+import dev.swarm.core.network.kernel.Batch;
+import dev.swarm.core.network.kernel.KernelCommand;
+import dev.swarm.core.network.kernel.KernelState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

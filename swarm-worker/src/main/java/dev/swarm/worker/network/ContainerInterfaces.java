@@ -1,7 +1,7 @@
 package dev.swarm.worker.network;
 
-import dev.swarm.core.network.Ipv4Prefix;
-import dev.swarm.core.network.MacAddress;
+import dev.swarm.core.network.view.Ipv4Prefix;
+import dev.swarm.core.network.view.MacAddress;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;

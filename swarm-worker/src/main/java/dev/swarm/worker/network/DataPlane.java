@@ -1,6 +1,6 @@
 package dev.swarm.worker.network;
 
-import dev.swarm.core.network.NetworkView;
+import dev.swarm.core.network.view.NetworkView;
 import dev.swarm.worker.engine.EngineException;
 import java.util.List;
 import java.util.Optional;

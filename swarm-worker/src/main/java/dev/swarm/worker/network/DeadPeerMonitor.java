@@ -1,12 +1,12 @@
 package dev.swarm.worker.network;
 
+import dev.swarm.core.api.Cancellable;
+import dev.swarm.core.api.EventLoop;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.network.NetworkView;
-import dev.swarm.core.network.Tombstones;
-import dev.swarm.core.network.UnreachableNodes;
-import dev.swarm.core.network.UnreachableNodes.Target;
-import dev.swarm.core.port.Cancellable;
-import dev.swarm.core.port.EventLoop;
+import dev.swarm.core.network.view.NetworkView;
+import dev.swarm.core.network.view.Tombstones;
+import dev.swarm.core.network.view.UnreachableNodes;
+import dev.swarm.core.network.view.UnreachableNodes.Target;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

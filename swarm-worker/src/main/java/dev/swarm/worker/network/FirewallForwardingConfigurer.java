@@ -1,7 +1,7 @@
 package dev.swarm.worker.network;
 
-import dev.swarm.core.kernel.Batch;
-import dev.swarm.core.kernel.KernelState;
+import dev.swarm.core.network.kernel.Batch;
+import dev.swarm.core.network.kernel.KernelState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

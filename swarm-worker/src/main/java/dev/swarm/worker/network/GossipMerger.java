@@ -1,14 +1,14 @@
 package dev.swarm.worker.network;
 
-import dev.swarm.core.gossip.HeardNetwork;
-import dev.swarm.core.gossip.TableRow;
+import dev.swarm.core.api.Cancellable;
+import dev.swarm.core.api.EventLoop;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.network.IpAddress;
-import dev.swarm.core.network.NetworkNode;
-import dev.swarm.core.network.NetworkState;
-import dev.swarm.core.network.NetworkView;
-import dev.swarm.core.port.Cancellable;
-import dev.swarm.core.port.EventLoop;
+import dev.swarm.core.network.gossip.HeardNetwork;
+import dev.swarm.core.network.gossip.TableRow;
+import dev.swarm.core.network.view.IpAddress;
+import dev.swarm.core.network.view.NetworkNode;
+import dev.swarm.core.network.view.NetworkState;
+import dev.swarm.core.network.view.NetworkView;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -1,14 +1,14 @@
 package dev.swarm.worker.network;
 
-import dev.swarm.core.gossip.OthersRows;
-import dev.swarm.core.gossip.TableRow;
+import dev.swarm.core.api.EventLoop;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.net.HostPort;
-import dev.swarm.core.network.AssignedNetworks;
-import dev.swarm.core.network.IpAddress;
-import dev.swarm.core.network.NetworkState;
-import dev.swarm.core.network.NetworkView;
-import dev.swarm.core.port.EventLoop;
+import dev.swarm.core.network.gossip.OthersRows;
+import dev.swarm.core.network.gossip.TableRow;
+import dev.swarm.core.network.view.AssignedNetworks;
+import dev.swarm.core.network.view.IpAddress;
+import dev.swarm.core.network.view.NetworkState;
+import dev.swarm.core.network.view.NetworkView;
 import dev.swarm.core.store.Table;
 import docker.swarmkit.v1.Node;
 import docker.swarmkit.v1.SessionMessage;

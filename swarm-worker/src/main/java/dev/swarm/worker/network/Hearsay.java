@@ -1,8 +1,8 @@
 package dev.swarm.worker.network;
 
-import dev.swarm.core.gossip.TableRow;
-import dev.swarm.core.network.IpAddress;
-import dev.swarm.core.network.Ipv4;
+import dev.swarm.core.network.gossip.TableRow;
+import dev.swarm.core.network.view.IpAddress;
+import dev.swarm.core.network.view.Ipv4;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;

@@ -1,7 +1,7 @@
 package dev.swarm.worker.network;
 
-import dev.swarm.core.network.Ipv4;
-import dev.swarm.core.network.PublishedPort;
+import dev.swarm.core.network.view.Ipv4;
+import dev.swarm.core.network.view.PublishedPort;
 import java.util.List;
 
 /**

@@ -1,9 +1,9 @@
 package dev.swarm.worker.network;
 
-import dev.swarm.core.kernel.KernelNames;
-import dev.swarm.core.kernel.KernelState;
-import dev.swarm.core.kernel.Link;
-import dev.swarm.core.kernel.Namespace;
+import dev.swarm.core.network.kernel.KernelNames;
+import dev.swarm.core.network.kernel.KernelState;
+import dev.swarm.core.network.kernel.Link;
+import dev.swarm.core.network.kernel.Namespace;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 

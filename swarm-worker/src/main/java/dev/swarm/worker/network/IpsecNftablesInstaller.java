@@ -1,7 +1,7 @@
 package dev.swarm.worker.network;
 
-import dev.swarm.core.kernel.IpsecRules;
-import dev.swarm.core.kernel.KernelState;
+import dev.swarm.core.network.kernel.IpsecRules;
+import dev.swarm.core.network.kernel.KernelState;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package dev.swarm.worker.network;
 
-import dev.swarm.core.network.PublishedPort;
+import dev.swarm.core.network.view.PublishedPort;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -1,8 +1,8 @@
 package dev.swarm.worker.network;
 
-import dev.swarm.core.network.ClientAliases;
-import dev.swarm.core.network.PublishedPort;
-import dev.swarm.core.network.PublishedPort.Transport;
+import dev.swarm.core.network.view.ClientAliases;
+import dev.swarm.core.network.view.PublishedPort;
+import dev.swarm.core.network.view.PublishedPort.Transport;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;

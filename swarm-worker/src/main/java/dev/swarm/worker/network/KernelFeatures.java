@@ -1,6 +1,6 @@
 package dev.swarm.worker.network;
 
-import dev.swarm.core.kernel.Settings;
+import dev.swarm.core.network.kernel.Settings;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

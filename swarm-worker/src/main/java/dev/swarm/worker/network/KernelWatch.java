@@ -1,7 +1,7 @@
 package dev.swarm.worker.network;
 
-import dev.swarm.core.kernel.KernelState;
-import dev.swarm.core.kernel.Settings;
+import dev.swarm.core.network.kernel.KernelState;
+import dev.swarm.core.network.kernel.Settings;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package dev.swarm.worker.network;
 
-import dev.swarm.core.kernel.Batch;
-import dev.swarm.core.kernel.Batches;
-import dev.swarm.core.kernel.KernelState;
+import dev.swarm.core.network.kernel.Batch;
+import dev.swarm.core.network.kernel.Batches;
+import dev.swarm.core.network.kernel.KernelState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.swarm.worker.network;
 
-import dev.swarm.core.network.Ipv4;
+import dev.swarm.core.network.view.Ipv4;
 
 /**
  * Provides swarm DNS to containers that were connected to an overlay network after their creation,

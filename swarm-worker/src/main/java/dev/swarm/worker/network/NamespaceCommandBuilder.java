@@ -1,6 +1,6 @@
 package dev.swarm.worker.network;
 
-import dev.swarm.core.kernel.KernelState;
+import dev.swarm.core.network.kernel.KernelState;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,13 +1,13 @@
 package dev.swarm.worker.network;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.swarm.core.kernel.KernelNames;
-import dev.swarm.core.kernel.Link;
-import dev.swarm.core.kernel.Namespace;
-import dev.swarm.core.network.IpAddress;
-import dev.swarm.core.network.Ipv4;
-import dev.swarm.core.network.Ipv4Prefix;
-import dev.swarm.core.network.MacAddress;
+import dev.swarm.core.network.kernel.KernelNames;
+import dev.swarm.core.network.kernel.Link;
+import dev.swarm.core.network.kernel.Namespace;
+import dev.swarm.core.network.view.IpAddress;
+import dev.swarm.core.network.view.Ipv4;
+import dev.swarm.core.network.view.Ipv4Prefix;
+import dev.swarm.core.network.view.MacAddress;
 import java.util.SortedMap;
 import java.util.TreeMap;
 

@@ -1,7 +1,7 @@
 package dev.swarm.worker.network;
 
-import dev.swarm.core.port.EventLoop;
-import dev.swarm.worker.libc.CLibrary;
+import dev.swarm.core.api.EventLoop;
+import dev.swarm.worker.os.libc.CLibrary;
 import java.io.IOException;
 import java.nio.channels.DatagramChannel;
 import java.nio.file.Files;

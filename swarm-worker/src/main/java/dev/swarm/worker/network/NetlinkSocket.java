@@ -1,6 +1,6 @@
 package dev.swarm.worker.network;
 
-import dev.swarm.worker.libc.CLibrary;
+import dev.swarm.worker.os.libc.CLibrary;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;

@@ -3,11 +3,11 @@ package dev.swarm.worker.network;
 import static dev.swarm.worker.network.NetlinkRequest.NLA_F_NESTED;
 import static dev.swarm.worker.network.NetlinkRequest.NLM_F_CREATE;
 
-import dev.swarm.core.kernel.KernelCommand;
-import dev.swarm.core.kernel.KernelState;
-import dev.swarm.core.kernel.Link;
-import dev.swarm.core.network.IpAddress;
-import dev.swarm.core.network.MacAddress;
+import dev.swarm.core.network.kernel.KernelCommand;
+import dev.swarm.core.network.kernel.KernelState;
+import dev.swarm.core.network.kernel.Link;
+import dev.swarm.core.network.view.IpAddress;
+import dev.swarm.core.network.view.MacAddress;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -1,18 +1,18 @@
 package dev.swarm.worker.network;
 
+import dev.swarm.core.api.EventLoop;
+import dev.swarm.core.base.io.SessionError;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskPhrase;
-import dev.swarm.core.network.NetworkChange;
-import dev.swarm.core.network.NetworkEndpoint;
-import dev.swarm.core.network.NetworkNode;
-import dev.swarm.core.network.NetworkState;
-import dev.swarm.core.network.NetworkView;
-import dev.swarm.core.network.SuspectedTasks;
-import dev.swarm.core.network.Tombstones;
-import dev.swarm.core.network.UpdateReader;
-import dev.swarm.core.network.ViewChange;
-import dev.swarm.core.port.EventLoop;
-import dev.swarm.core.port.SessionError;
+import dev.swarm.core.network.view.NetworkChange;
+import dev.swarm.core.network.view.NetworkEndpoint;
+import dev.swarm.core.network.view.NetworkNode;
+import dev.swarm.core.network.view.NetworkState;
+import dev.swarm.core.network.view.NetworkView;
+import dev.swarm.core.network.view.SuspectedTasks;
+import dev.swarm.core.network.view.Tombstones;
+import dev.swarm.core.network.view.UpdateReader;
+import dev.swarm.core.network.view.ViewChange;
 import dev.swarm.v1.NetworkUpdate;
 import docker.swarmkit.v1.Task;
 import java.time.Duration;
@@ -136,7 +136,6 @@ public final class NetworkFollower {
     change.ifPresent(this::accept);
     return Optional.empty();
   }
-
 
   private void accept(ViewChange change) {
     managerView = fresh ? rebuild(change) : managerView.apply(change);

@@ -1,10 +1,10 @@
 package dev.swarm.worker.network;
 
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.network.NetworkView;
-import dev.swarm.core.network.UpdateReader;
-import dev.swarm.core.network.UpdateWriter;
-import dev.swarm.core.network.ViewChange;
+import dev.swarm.core.network.view.NetworkView;
+import dev.swarm.core.network.view.UpdateReader;
+import dev.swarm.core.network.view.UpdateWriter;
+import dev.swarm.core.network.view.ViewChange;
 import dev.swarm.v1.NetworksRecord;
 import java.io.IOException;
 import java.nio.file.Files;

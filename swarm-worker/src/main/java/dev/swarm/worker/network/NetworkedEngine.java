@@ -1,7 +1,7 @@
 package dev.swarm.worker.network;
 
+import dev.swarm.core.api.EventLoop;
 import dev.swarm.core.model.Node;
-import dev.swarm.core.port.EventLoop;
 import dev.swarm.worker.engine.Dependencies;
 import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.EngineException;

@@ -1,11 +1,11 @@
 package dev.swarm.worker.network;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.swarm.core.kernel.KernelNames;
-import dev.swarm.core.kernel.NftTable;
-import dev.swarm.core.kernel.NftTable.Hook;
-import dev.swarm.core.kernel.NftTable.NftChain;
-import dev.swarm.core.kernel.NftTable.NftSet;
+import dev.swarm.core.network.kernel.KernelNames;
+import dev.swarm.core.network.kernel.NftTable;
+import dev.swarm.core.network.kernel.NftTable.Hook;
+import dev.swarm.core.network.kernel.NftTable.NftChain;
+import dev.swarm.core.network.kernel.NftTable.NftSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

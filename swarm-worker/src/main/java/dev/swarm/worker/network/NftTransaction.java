@@ -2,11 +2,11 @@ package dev.swarm.worker.network;
 
 import static dev.swarm.worker.network.NetlinkRequest.NLM_F_CREATE;
 
-import dev.swarm.core.kernel.BalancingRule;
-import dev.swarm.core.kernel.BalancingRule.Target;
-import dev.swarm.core.kernel.KernelCommand;
-import dev.swarm.core.kernel.KernelNames;
-import dev.swarm.core.network.Ipv4;
+import dev.swarm.core.network.kernel.BalancingRule;
+import dev.swarm.core.network.kernel.BalancingRule.Target;
+import dev.swarm.core.network.kernel.KernelCommand;
+import dev.swarm.core.network.kernel.KernelNames;
+import dev.swarm.core.network.view.Ipv4;
 import java.nio.BufferOverflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,8 +1,8 @@
 package dev.swarm.worker.network;
 
-import dev.swarm.core.kernel.KernelNames;
-import dev.swarm.core.kernel.NodeFacts;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.network.kernel.KernelNames;
+import dev.swarm.core.network.kernel.NodeFacts;
 import java.util.List;
 
 /** Removes the network namespaces that were created for a given node ID. */

@@ -1,10 +1,10 @@
 package dev.swarm.worker.network;
 
-import dev.swarm.core.port.EventLoop;
+import dev.swarm.core.api.EventLoop;
 import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.Exit;
-import dev.swarm.worker.engine.ForwardingEngine;
 import dev.swarm.worker.engine.Unit;
+import dev.swarm.worker.engine.support.ForwardingEngine;
 import docker.swarmkit.v1.Task;
 import java.util.concurrent.CompletionStage;
 

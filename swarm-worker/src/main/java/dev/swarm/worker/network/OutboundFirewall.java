@@ -1,6 +1,6 @@
 package dev.swarm.worker.network;
 
-import dev.swarm.core.kernel.KernelNames;
+import dev.swarm.core.network.kernel.KernelNames;
 import dev.swarm.worker.engine.EngineException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,8 +1,8 @@
 package dev.swarm.worker.network;
 
-import dev.swarm.core.network.Ipv4;
-import dev.swarm.core.network.Ipv4Prefix;
-import dev.swarm.core.network.PublishedPort;
+import dev.swarm.core.network.view.Ipv4;
+import dev.swarm.core.network.view.Ipv4Prefix;
+import dev.swarm.core.network.view.PublishedPort;
 import java.util.List;
 
 /**

@@ -1,7 +1,7 @@
 package dev.swarm.worker.network;
 
-import dev.swarm.core.port.Cancellable;
-import dev.swarm.core.port.EventLoop;
+import dev.swarm.core.api.Cancellable;
+import dev.swarm.core.api.EventLoop;
 import java.time.Duration;
 import java.util.function.Supplier;
 import org.slf4j.Logger;

@@ -1,14 +1,14 @@
 package dev.swarm.worker.network;
 
-import dev.swarm.core.kernel.DesiredIpsec;
-import dev.swarm.core.kernel.Ipsec;
-import dev.swarm.core.kernel.IpsecKeys;
-import dev.swarm.core.kernel.IpsecRules;
-import dev.swarm.core.kernel.NodeFacts;
-import dev.swarm.core.kernel.XfrmCommands;
-import dev.swarm.core.kernel.XfrmListing;
-import dev.swarm.core.kernel.XfrmState;
-import dev.swarm.core.network.NetworkView;
+import dev.swarm.core.network.kernel.DesiredIpsec;
+import dev.swarm.core.network.kernel.Ipsec;
+import dev.swarm.core.network.kernel.IpsecKeys;
+import dev.swarm.core.network.kernel.IpsecRules;
+import dev.swarm.core.network.kernel.NodeFacts;
+import dev.swarm.core.network.kernel.XfrmCommands;
+import dev.swarm.core.network.kernel.XfrmListing;
+import dev.swarm.core.network.kernel.XfrmState;
+import dev.swarm.core.network.view.NetworkView;
 import docker.swarmkit.v1.EncryptionKey;
 import java.util.List;
 import java.util.Optional;

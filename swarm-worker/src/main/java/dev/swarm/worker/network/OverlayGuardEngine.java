@@ -1,14 +1,14 @@
 package dev.swarm.worker.network;
 
+import dev.swarm.core.api.EventLoop;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeCondition;
-import dev.swarm.core.port.EventLoop;
 import dev.swarm.worker.engine.Dependencies;
 import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.EngineException;
 import dev.swarm.worker.engine.EngineOffer;
-import dev.swarm.worker.engine.ForwardingEngine;
 import dev.swarm.worker.engine.Unit;
+import dev.swarm.worker.engine.support.ForwardingEngine;
 import docker.swarmkit.v1.EngineDescription;
 import docker.swarmkit.v1.PluginDescription;
 import docker.swarmkit.v1.Task;

@@ -1,7 +1,7 @@
 package dev.swarm.worker.network;
 
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.network.UnreachableNodes.Target;
+import dev.swarm.core.network.view.UnreachableNodes.Target;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;

@@ -2,10 +2,10 @@ package dev.swarm.worker.network;
 
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.TaskId;
-import dev.swarm.core.network.Ipv4;
-import dev.swarm.core.network.Ipv4Prefix;
-import dev.swarm.core.network.NetworkState;
-import dev.swarm.core.network.NetworkView;
+import dev.swarm.core.network.view.Ipv4;
+import dev.swarm.core.network.view.Ipv4Prefix;
+import dev.swarm.core.network.view.NetworkState;
+import dev.swarm.core.network.view.NetworkView;
 import docker.swarmkit.v1.Network;
 import docker.swarmkit.v1.NetworkAttachment;
 import docker.swarmkit.v1.Task;

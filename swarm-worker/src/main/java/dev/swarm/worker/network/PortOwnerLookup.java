@@ -1,6 +1,6 @@
 package dev.swarm.worker.network;
 
-import dev.swarm.core.network.PublishedPort.Transport;
+import dev.swarm.core.network.view.PublishedPort.Transport;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;

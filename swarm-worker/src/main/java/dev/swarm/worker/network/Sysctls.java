@@ -1,7 +1,7 @@
 package dev.swarm.worker.network;
 
-import dev.swarm.core.kernel.KernelCommand;
-import dev.swarm.core.kernel.KernelState;
+import dev.swarm.core.network.kernel.KernelCommand;
+import dev.swarm.core.network.kernel.KernelState;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

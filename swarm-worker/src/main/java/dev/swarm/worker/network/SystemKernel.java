@@ -1,12 +1,12 @@
 package dev.swarm.worker.network;
 
-import dev.swarm.core.kernel.Batch;
-import dev.swarm.core.kernel.KernelCommand;
-import dev.swarm.core.kernel.KernelState;
-import dev.swarm.core.kernel.Namespace;
-import dev.swarm.core.kernel.NodeFacts;
-import dev.swarm.core.kernel.Settings;
-import dev.swarm.core.network.NetworkView;
+import dev.swarm.core.network.kernel.Batch;
+import dev.swarm.core.network.kernel.KernelCommand;
+import dev.swarm.core.network.kernel.KernelState;
+import dev.swarm.core.network.kernel.Namespace;
+import dev.swarm.core.network.kernel.NodeFacts;
+import dev.swarm.core.network.kernel.Settings;
+import dev.swarm.core.network.view.NetworkView;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

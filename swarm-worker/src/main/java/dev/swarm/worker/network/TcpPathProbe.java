@@ -1,9 +1,9 @@
 package dev.swarm.worker.network;
 
+import dev.swarm.core.api.EventLoop;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.network.Ipv4;
-import dev.swarm.core.network.UnreachableNodes.Target;
-import dev.swarm.core.port.EventLoop;
+import dev.swarm.core.network.view.Ipv4;
+import dev.swarm.core.network.view.UnreachableNodes.Target;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;

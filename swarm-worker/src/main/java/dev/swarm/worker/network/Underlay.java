@@ -1,6 +1,6 @@
 package dev.swarm.worker.network;
 
-import dev.swarm.core.network.IpAddress;
+import dev.swarm.core.network.view.IpAddress;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;

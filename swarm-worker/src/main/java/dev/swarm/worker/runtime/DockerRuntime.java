@@ -2,9 +2,11 @@ package dev.swarm.worker.runtime;
 
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
-import dev.swarm.core.spec.Privilege;
+import dev.swarm.core.api.Privilege;
+import dev.swarm.worker.api.ImagePulls;
 import dev.swarm.worker.engine.Engine;
-import dev.swarm.worker.engine.docker.ImagePulls;
+import dev.swarm.worker.runtime.host.DockerOptions;
+import dev.swarm.worker.runtime.host.EnginePlugin;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,5 @@
-/** Configures a node's use of Docker Engine and overlay networks. */
+/** The settings of a node's Docker Engine. */
 @NullMarked
-@PublicApi
 package dev.swarm.worker.runtime;
 
-import dev.swarm.core.PublicApi;
 import org.jspecify.annotations.NullMarked;

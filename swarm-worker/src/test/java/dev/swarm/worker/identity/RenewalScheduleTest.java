@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.core.api.Clock;
 import dev.swarm.core.pki.IdentityHolder;
 import dev.swarm.core.pki.NodeIdentity;
 import dev.swarm.core.pki.Validity;
-import dev.swarm.core.port.Clock;
 import dev.swarm.core.sim.VirtualTime;
 import docker.swarmkit.v1.NodeRole;
 import java.io.IOException;

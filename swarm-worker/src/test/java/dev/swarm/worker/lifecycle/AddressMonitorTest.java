@@ -3,7 +3,7 @@ package dev.swarm.worker.lifecycle;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.swarm.core.model.NodeCondition;
-import dev.swarm.core.network.IpAddress;
+import dev.swarm.core.network.view.IpAddress;
 import dev.swarm.worker.identity.NodeDirectory;
 import dev.swarm.worker.identity.NodeDirectory.State;
 import java.io.IOException;

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.swarm.core.kernel.KernelCommand;
-import dev.swarm.core.kernel.KernelState;
-import dev.swarm.core.network.Ipv4;
-import dev.swarm.core.network.MacAddress;
+import dev.swarm.core.network.kernel.KernelCommand;
+import dev.swarm.core.network.kernel.KernelState;
+import dev.swarm.core.network.view.Ipv4;
+import dev.swarm.core.network.view.MacAddress;
 import dev.swarm.host.NodeThreads;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package dev.swarm.worker.network;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.swarm.core.kernel.Batch;
-import dev.swarm.core.kernel.KernelState;
+import dev.swarm.core.network.kernel.Batch;
+import dev.swarm.core.network.kernel.KernelState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.network.Ipv4Prefix;
-import dev.swarm.core.network.NetworkShape;
-import dev.swarm.core.network.NetworkState;
-import dev.swarm.core.network.NetworkView;
+import dev.swarm.core.network.view.Ipv4Prefix;
+import dev.swarm.core.network.view.NetworkShape;
+import dev.swarm.core.network.view.NetworkState;
+import dev.swarm.core.network.view.NetworkView;
 import dev.swarm.worker.network.NetworkStateFile.SavedState;
 import java.nio.file.Files;
 import java.nio.file.Path;

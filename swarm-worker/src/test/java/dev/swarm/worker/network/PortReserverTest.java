@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.swarm.core.network.Ipv4;
-import dev.swarm.core.network.PublishedPort;
-import dev.swarm.core.network.PublishedPort.Transport;
+import dev.swarm.core.network.view.Ipv4;
+import dev.swarm.core.network.view.PublishedPort;
+import dev.swarm.core.network.view.PublishedPort.Transport;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.core.kernel.Settings;
-import dev.swarm.core.network.NetworkView;
+import dev.swarm.core.network.kernel.Settings;
+import dev.swarm.core.network.view.NetworkView;
 import dev.swarm.core.sim.VirtualTime;
 import java.io.IOException;
 import java.nio.file.Files;

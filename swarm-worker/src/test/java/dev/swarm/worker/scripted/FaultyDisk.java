@@ -1,6 +1,6 @@
 package dev.swarm.worker.scripted;
 
-import dev.swarm.core.port.Disk;
+import dev.swarm.core.base.io.Disk;
 import java.io.IOException;
 import java.util.Map;
 import java.util.TreeMap;

@@ -3,9 +3,9 @@ package dev.swarm.worker.scripted;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.Duration;
-import dev.swarm.core.port.AgentLink;
-import dev.swarm.core.port.Cancellable;
-import dev.swarm.core.port.StreamReceiver;
+import dev.swarm.core.api.Cancellable;
+import dev.swarm.core.base.io.AgentLink;
+import dev.swarm.core.base.io.StreamReceiver;
 import dev.swarm.core.sim.VirtualTime;
 import dev.swarm.v1.TakeBreakRequest;
 import dev.swarm.v1.TakeBreakResponse;

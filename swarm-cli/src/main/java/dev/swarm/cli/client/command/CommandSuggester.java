@@ -1,6 +1,6 @@
 package dev.swarm.cli.client.command;
 
-import dev.swarm.core.text.Nearest;
+import dev.swarm.core.base.text.Nearest;
 import java.util.List;
 import java.util.stream.Stream;
 

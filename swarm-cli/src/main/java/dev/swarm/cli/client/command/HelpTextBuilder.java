@@ -1,7 +1,7 @@
 package dev.swarm.cli.client.command;
 
 import dev.swarm.cli.client.command.framework.Command;
-import dev.swarm.cli.context.EndpointSelector;
+import dev.swarm.cli.connection.context.EndpointSelector;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.cli.terminal.HelpPageFormatter;
 import java.util.ArrayList;

@@ -3,12 +3,12 @@ package dev.swarm.cli.client.render;
 import static dev.swarm.cli.client.render.ReportTextBuilder.count;
 
 import dev.swarm.cli.json.AdoptionBodies.Preview;
-import dev.swarm.core.adopt.AdoptionReport.AffectedService;
-import dev.swarm.core.adopt.AdoptionReport.Finding;
-import dev.swarm.core.adopt.AdoptionReport.Imported;
-import dev.swarm.core.adopt.AdoptionReport.Procedure;
-import dev.swarm.core.adopt.AdoptionReport.Restart;
-import dev.swarm.core.adopt.AdoptionReport.Step;
+import dev.swarm.core.loop.adopt.AdoptionReport.AffectedService;
+import dev.swarm.core.loop.adopt.AdoptionReport.Finding;
+import dev.swarm.core.loop.adopt.AdoptionReport.Imported;
+import dev.swarm.core.loop.adopt.AdoptionReport.Procedure;
+import dev.swarm.core.loop.adopt.AdoptionReport.Restart;
+import dev.swarm.core.loop.adopt.AdoptionReport.Step;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

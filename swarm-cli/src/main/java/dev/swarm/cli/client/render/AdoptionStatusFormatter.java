@@ -5,7 +5,7 @@ import static dev.swarm.cli.client.render.ReportTextBuilder.count;
 import dev.swarm.cli.json.AdoptionBodies.Awaited;
 import dev.swarm.cli.json.AdoptionBodies.Phase;
 import dev.swarm.cli.json.AdoptionBodies.Status;
-import dev.swarm.core.text.Printable;
+import dev.swarm.core.base.text.Printable;
 import java.util.List;
 
 /** Formats the progress of an adoption, and the steps that remain for the user. */

@@ -1,7 +1,7 @@
 package dev.swarm.cli.client.render;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.swarm.core.backup.BackupDates;
+import dev.swarm.core.operation.backup.BackupDates;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -1,11 +1,11 @@
 package dev.swarm.cli.client.render;
 
 import dev.swarm.cli.json.AdoptionBodies.Preview;
-import dev.swarm.core.adopt.ClusterFacts;
-import dev.swarm.core.adopt.ClusterFacts.Host;
-import dev.swarm.core.adopt.ClusterForecast;
-import dev.swarm.core.adopt.ClusterRecord;
-import dev.swarm.core.adopt.ClusterRecord.Machine;
+import dev.swarm.core.loop.adopt.ClusterFacts;
+import dev.swarm.core.loop.adopt.ClusterFacts.Host;
+import dev.swarm.core.loop.adopt.ClusterForecast;
+import dev.swarm.core.loop.adopt.ClusterRecord;
+import dev.swarm.core.loop.adopt.ClusterRecord.Machine;
 import docker.swarmkit.v1.Node;
 import docker.swarmkit.v1.NodeSpec.Availability;
 import java.util.ArrayList;

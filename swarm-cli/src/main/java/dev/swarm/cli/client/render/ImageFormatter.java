@@ -1,8 +1,8 @@
 package dev.swarm.cli.client.render;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.swarm.core.docker.ImageReference;
-import dev.swarm.core.text.Printable;
+import dev.swarm.core.base.docker.ImageReference;
+import dev.swarm.core.base.text.Printable;
 import java.util.List;
 import java.util.Map;
 

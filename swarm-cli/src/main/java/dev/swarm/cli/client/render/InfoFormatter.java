@@ -1,10 +1,10 @@
 package dev.swarm.cli.client.render;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.swarm.cli.http.DockerCommandHintRewriter;
-import dev.swarm.core.spec.DataPathEncryption;
-import dev.swarm.core.spec.ImagePrunePolicy.Setting;
-import dev.swarm.core.spec.RescheduleDelay;
+import dev.swarm.cli.connection.DockerCommandHintRewriter;
+import dev.swarm.core.api.DataPathEncryption;
+import dev.swarm.core.model.spec.ImagePrunePolicy.Setting;
+import dev.swarm.core.model.spec.RescheduleDelay;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.swarm.cli.client.render;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.swarm.cli.http.Json;
+import dev.swarm.cli.connection.Json;
 import java.util.List;
 
 /**

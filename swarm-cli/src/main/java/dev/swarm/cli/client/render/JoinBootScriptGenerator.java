@@ -1,7 +1,7 @@
 package dev.swarm.cli.client.render;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.swarm.cli.http.Json;
+import dev.swarm.cli.connection.Json;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;

@@ -2,8 +2,8 @@ package dev.swarm.cli.client.render;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.swarm.cli.http.Json;
-import dev.swarm.core.text.Printable;
+import dev.swarm.cli.connection.Json;
+import dev.swarm.core.base.text.Printable;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

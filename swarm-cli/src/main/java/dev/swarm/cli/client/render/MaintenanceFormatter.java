@@ -1,6 +1,6 @@
 package dev.swarm.cli.client.render;
 
-import dev.swarm.core.text.Printable;
+import dev.swarm.core.base.text.Printable;
 import dev.swarm.v1.MaintenanceRun.State;
 import dev.swarm.v1.MaintenanceStatus;
 import dev.swarm.v1.NodeMaintenance.Phase;

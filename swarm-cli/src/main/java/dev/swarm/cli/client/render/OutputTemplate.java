@@ -1,10 +1,10 @@
 package dev.swarm.cli.client.render;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.swarm.cli.http.Json;
-import dev.swarm.core.template.Nothing;
-import dev.swarm.core.template.Template;
-import dev.swarm.core.template.TemplateError;
+import dev.swarm.cli.connection.Json;
+import dev.swarm.core.base.template.Nothing;
+import dev.swarm.core.base.template.Template;
+import dev.swarm.core.base.template.TemplateError;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

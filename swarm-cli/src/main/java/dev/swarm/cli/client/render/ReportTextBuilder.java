@@ -1,6 +1,6 @@
 package dev.swarm.cli.client.render;
 
-import dev.swarm.core.text.Printable;
+import dev.swarm.core.base.text.Printable;
 import java.util.List;
 import java.util.function.Consumer;
 

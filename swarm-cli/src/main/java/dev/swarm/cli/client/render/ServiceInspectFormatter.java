@@ -2,7 +2,7 @@ package dev.swarm.cli.client.render;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.json.GoDurationFormatter;
-import dev.swarm.core.spec.SystemService;
+import dev.swarm.core.model.spec.SystemService;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package dev.swarm.cli.client.render;
 
-import dev.swarm.core.setup.FormerMember;
-import dev.swarm.core.setup.SetupPlan;
-import dev.swarm.core.spec.DataPathEncryption;
-import dev.swarm.core.spec.HostData;
+import dev.swarm.core.api.DataPathEncryption;
+import dev.swarm.core.install.setup.FormerMember;
+import dev.swarm.core.install.setup.SetupPlan;
+import dev.swarm.core.model.spec.HostData;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

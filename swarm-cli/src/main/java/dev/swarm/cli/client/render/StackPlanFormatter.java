@@ -2,7 +2,7 @@ package dev.swarm.cli.client.render;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.json.diff.ChangedFieldFormatter;
-import dev.swarm.core.spec.HiddenValues;
+import dev.swarm.core.model.spec.HiddenValues;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 package dev.swarm.cli.client.render;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.swarm.core.docker.ImageReference;
+import dev.swarm.core.base.docker.ImageReference;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;

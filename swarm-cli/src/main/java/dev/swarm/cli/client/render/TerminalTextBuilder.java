@@ -1,7 +1,7 @@
 package dev.swarm.cli.client.render;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.swarm.core.text.Printable;
+import dev.swarm.core.base.text.Printable;
 import java.util.Map;
 import java.util.TreeMap;
 

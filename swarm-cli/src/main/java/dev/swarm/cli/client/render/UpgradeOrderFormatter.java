@@ -1,7 +1,7 @@
 package dev.swarm.cli.client.render;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.swarm.core.text.Printable;
+import dev.swarm.core.base.text.Printable;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -67,7 +67,7 @@ public final class UpgradeOrderFormatter {
     int others = 0;
     for (JsonNode node : nodes) {
       NodeVersion nodeVersion = NodeVersion.of(node);
-      if (nodeVersion.level > 0 || nodeVersion.role != Role.WORKER ) {
+      if (nodeVersion.level > 0 || nodeVersion.role != Role.WORKER) {
         nativeNodes.add(nodeVersion);
       } else {
         others++;
@@ -76,7 +76,6 @@ public final class UpgradeOrderFormatter {
     nativeNodes.sort(BY_TURN);
     return new UpgradeOrderFormatter(nativeNodes).page(others);
   }
-
 
   private String page(int others) {
     TerminalTextBuilder terminalTextBuilder = new TerminalTextBuilder();

@@ -2,7 +2,7 @@ package dev.swarm.cli.client.render;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.swarm.cli.http.Json;
+import dev.swarm.cli.connection.Json;
 import dev.swarm.core.progress.MoveProgress;
 import dev.swarm.v1.VolumeMove;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package dev.swarm.cli.json.diff;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.swarm.cli.http.Json;
+import dev.swarm.cli.connection.Json;
 import dev.swarm.cli.json.GoDurationFormatter;
-import dev.swarm.core.spec.HiddenValues;
+import dev.swarm.core.model.spec.HiddenValues;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;

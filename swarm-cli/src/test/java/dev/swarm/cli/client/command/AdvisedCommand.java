@@ -4,7 +4,7 @@ import dev.swarm.cli.client.command.flag.CommandLineParser;
 import dev.swarm.cli.client.command.flag.CommandLineParser.ParsedArguments;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
-import dev.swarm.cli.context.EndpointSelector;
+import dev.swarm.cli.connection.context.EndpointSelector;
 import dev.swarm.cli.terminal.Flag;
 import java.util.ArrayList;
 import java.util.List;

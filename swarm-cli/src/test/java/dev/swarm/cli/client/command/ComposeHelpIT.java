@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.cli.client.command.compose.ComposeCompatibility;
+import dev.swarm.cli.client.command.compose.ComposeInvocation;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
-import dev.swarm.cli.client.command.stack.ComposeCompatibility;
-import dev.swarm.cli.client.command.stack.ComposeInvocation;
 import dev.swarm.cli.e2e.lab.ExternalCommands;
 import dev.swarm.cli.e2e.lab.NeedsDockerCompose;
 import dev.swarm.cli.terminal.FlagScanner;

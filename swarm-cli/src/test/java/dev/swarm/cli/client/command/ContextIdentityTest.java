@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.FakeDaemon;
 import dev.swarm.cli.client.command.CommandRunner.Outcome;
-import dev.swarm.cli.context.ClientContext;
-import dev.swarm.cli.context.ContextStore;
-import dev.swarm.cli.context.SshLogin;
-import dev.swarm.cli.http.SshTarget;
+import dev.swarm.cli.connection.SshTarget;
+import dev.swarm.cli.connection.context.ClientContext;
+import dev.swarm.cli.connection.context.ContextStore;
+import dev.swarm.cli.connection.context.SshLogin;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

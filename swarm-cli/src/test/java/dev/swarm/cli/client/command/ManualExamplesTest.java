@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import dev.swarm.cli.client.command.flag.CommandLineParser;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
-import dev.swarm.cli.context.EndpointSelector;
+import dev.swarm.cli.connection.context.EndpointSelector;
 import dev.swarm.compose.ComposeError;
 import dev.swarm.compose.ComposeFile;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package dev.swarm.cli.client.command;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.swarm.cli.FakeDaemon;
-import dev.swarm.cli.http.TlsTestServer;
+import dev.swarm.cli.connection.TlsTestServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.swarm.cli.http.Json;
-import dev.swarm.core.template.TemplateError;
+import dev.swarm.cli.connection.Json;
+import dev.swarm.core.base.template.TemplateError;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Map;

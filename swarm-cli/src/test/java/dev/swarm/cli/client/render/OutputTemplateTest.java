@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.swarm.cli.http.Json;
-import dev.swarm.core.template.TemplateError;
+import dev.swarm.cli.connection.Json;
+import dev.swarm.core.base.template.TemplateError;
 import java.io.IOException;
 import java.util.stream.Stream;
 import net.jqwik.api.ForAll;

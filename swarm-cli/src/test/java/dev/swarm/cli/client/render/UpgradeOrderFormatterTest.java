@@ -102,5 +102,4 @@ class UpgradeOrderFormatterTest {
   private static String narrow(String page) {
     return page.replaceAll(" {2,}", "  ");
   }
-
 }

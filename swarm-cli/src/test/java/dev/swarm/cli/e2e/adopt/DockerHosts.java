@@ -8,7 +8,7 @@ import dev.swarm.cli.e2e.lab.EngineKind;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.Poller;
 import dev.swarm.cli.e2e.lab.TestEnvironment;
-import dev.swarm.worker.engine.docker.DockerEngine;
+import dev.swarm.worker.driver.docker.DockerEngine;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;

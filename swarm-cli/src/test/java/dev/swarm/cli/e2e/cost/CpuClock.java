@@ -3,7 +3,7 @@ package dev.swarm.cli.e2e.cost;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.swarm.cli.e2e.lab.Poller;
-import dev.swarm.worker.libc.CLibrary;
+import dev.swarm.worker.os.libc.CLibrary;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package dev.swarm.cli.e2e.cost;
 import static java.util.Map.entry;
 
 import dev.swarm.compose.ComposeFile;
-import dev.swarm.core.deploy.ResolveImage;
+import dev.swarm.core.api.ResolveImage;
 import dev.swarm.node.client.DeployOptions;
 import dev.swarm.node.client.ExecRequest;
 import dev.swarm.node.client.ExecSession;

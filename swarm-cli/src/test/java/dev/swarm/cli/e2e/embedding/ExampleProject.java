@@ -127,7 +127,9 @@ final class ExampleProject {
     return JavaCommand.onJre(JavaCommand.command(classPath(module), mainClassAndArguments));
   }
 
-  /** Adds a copy of the Spring Boot module on Spring Boot 3.5, with Netty's BOM as the guide says. */
+  /**
+   * Adds a copy of the Spring Boot module on Spring Boot 3.5, with Netty's BOM as the guide says.
+   */
   private static void addBoot3Variant(Path project) throws IOException {
     Path module = project.resolve("spring-boot-3");
     copySources(project.resolve("spring-boot"), module);

@@ -54,7 +54,8 @@ final class ExampleProjectIT {
     assertComposeFileIsDeployed(project, data);
   }
 
-  private static void assertComposeFileIsDeployed(ExampleProject examples, Path data) throws IOException {
+  private static void assertComposeFileIsDeployed(ExampleProject examples, Path data)
+      throws IOException {
     String file = examples.source("cluster", "shop.yml").toString();
     List<String> command = examples.command("cluster", "DeployStack", "" + data, address(), file);
     assertEquals(

@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.core.health.HealthCheckResult;
 import dev.swarm.core.health.HealthReport;
-import dev.swarm.core.health.ManagerHealth;
+import dev.swarm.core.report.health.HealthCheckResult;
+import dev.swarm.core.report.health.ManagerHealth;
 import dev.swarm.node.LocalRole;
 import docker.swarmkit.v1.Node;
 import docker.swarmkit.v1.NodeRole;

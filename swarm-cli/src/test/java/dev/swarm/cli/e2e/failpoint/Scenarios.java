@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.e2e.failpoint.Scenario.Action;
 import dev.swarm.cli.e2e.lab.Poller;
-import dev.swarm.core.health.ManagerHealth;
+import dev.swarm.core.report.health.ManagerHealth;
 import dev.swarm.host.NodeThreads;
 import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.RaftMemberStatus.Reachability;

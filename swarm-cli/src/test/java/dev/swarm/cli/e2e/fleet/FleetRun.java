@@ -1,11 +1,11 @@
 package dev.swarm.cli.e2e.fleet;
 
+import dev.swarm.cli.connection.RequestTarget;
 import dev.swarm.cli.e2e.fleet.agents.FleetStatus;
 import dev.swarm.cli.e2e.lab.ExternalCommands;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.Poller;
 import dev.swarm.cli.e2e.lab.TestEnvironment;
-import dev.swarm.cli.http.RequestTarget;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

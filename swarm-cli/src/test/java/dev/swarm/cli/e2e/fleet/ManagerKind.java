@@ -1,7 +1,7 @@
 package dev.swarm.cli.e2e.fleet;
 
+import dev.swarm.cli.connection.Endpoint;
 import dev.swarm.cli.e2e.lab.Host;
-import dev.swarm.cli.http.Endpoint;
 
 /** The manager implementations, and how to control each on a host. */
 enum ManagerKind {

@@ -1,9 +1,9 @@
 package dev.swarm.cli.e2e.lab;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import dev.swarm.cli.http.ApiClient;
-import dev.swarm.cli.http.Endpoint;
-import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.connection.ApiClient;
+import dev.swarm.cli.connection.Endpoint;
+import dev.swarm.cli.connection.RequestTarget;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package dev.swarm.cli.e2e.lab;
 
-import dev.swarm.cli.node.tasksocket.TaskApiSocketFile;
+import dev.swarm.cli.daemon.tasksocket.TaskApiSocketFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

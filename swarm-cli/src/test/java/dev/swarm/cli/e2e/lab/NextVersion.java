@@ -28,9 +28,9 @@ public final class NextVersion {
 
   private static final List<Edit> EDITS =
       List.of(
-          new Edit("model/FeatureLevel.java", "return KNOWN;", "return KNOWN + 1;"),
+          new Edit("base/level/FeatureLevel.java", "return KNOWN;", "return KNOWN + 1;"),
           new Edit(
-              "codec/EntryCodec.java",
+              "store/codec/EntryCodec.java",
               "case Change.Put<?> put -> encode(put, wire);",
               """
               case Change.Put<?> put when level >= FeatureLevel.known()
@@ -46,7 +46,7 @@ public final class NextVersion {
               case Change.Put<?> put -> encode(put, wire);
               """),
           new Edit(
-              "codec/EntryCodec.java",
+              "store/codec/EntryCodec.java",
               "return switch (wire.getKindCase()) {",
               """
               for (var config : wire.getUnknownFields().getField(10000).getLengthDelimitedList()) {
@@ -90,7 +90,7 @@ public final class NextVersion {
   public static Map<String, String> rotatingKeys(Path directory, Duration every, Path keys)
       throws IOException {
     String seconds = "Duration.ofSeconds(" + every.toSeconds() + ")";
-    String file = "allocator/BootstrapKeys.java";
+    String file = "network/allocator/BootstrapKeys.java";
     String noted =
         """
         private static byte[] noted(byte[] key) {

@@ -1,6 +1,6 @@
 package dev.swarm.cli.e2e.lab;
 
-import dev.swarm.core.spec.DefaultImage;
+import dev.swarm.core.model.spec.DefaultImage;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;

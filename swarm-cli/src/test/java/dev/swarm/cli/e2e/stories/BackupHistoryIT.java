@@ -16,7 +16,7 @@ import dev.swarm.cli.e2e.lab.RealImages;
 import dev.swarm.cli.e2e.lab.SwarmDriver;
 import dev.swarm.cli.e2e.lab.SwarmSetup;
 import dev.swarm.cli.e2e.lab.TestEnvironment;
-import dev.swarm.worker.engine.docker.DockerEngine;
+import dev.swarm.worker.driver.docker.DockerEngine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,12 +1,12 @@
 package dev.swarm.cli.e2e.stories;
 
-import dev.swarm.core.network.Ipv4;
-import dev.swarm.core.network.PublishedPort;
+import dev.swarm.core.network.view.Ipv4;
+import dev.swarm.core.network.view.PublishedPort;
 import dev.swarm.worker.network.Cables;
 import dev.swarm.worker.network.HostPorts;
 import dev.swarm.worker.network.KernelException;
 import dev.swarm.worker.network.Outlet;
-import dev.swarm.worker.runtime.EnginePlugin;
+import dev.swarm.worker.runtime.host.EnginePlugin;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

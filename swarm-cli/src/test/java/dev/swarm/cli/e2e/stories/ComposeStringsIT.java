@@ -9,7 +9,7 @@ import dev.swarm.cli.e2e.lab.ExternalCommands;
 import dev.swarm.cli.e2e.lab.NeedsDockerCompose;
 import dev.swarm.compose.ComposeError;
 import dev.swarm.compose.ComposeFile;
-import dev.swarm.compose.ProjectOutline;
+import dev.swarm.compose.project.ProjectOutline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -127,7 +127,8 @@ final class ComposeStringsIT {
       write(List.of(service));
       try {
         String json =
-            new ProjectOutline(ComposeFile.project(folder).variables(Map.of("V", variable)).read().contents())
+            new ProjectOutline(
+                    ComposeFile.project(folder).variables(Map.of("V", variable)).read().contents())
                 .json();
         values.put(each.getKey(), valueOf(JSON.readTree(json), each.getKey(), kind));
         accepted.put(each.getKey(), service);

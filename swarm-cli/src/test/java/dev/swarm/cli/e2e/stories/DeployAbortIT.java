@@ -10,7 +10,7 @@ import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.SwarmDriver;
 import dev.swarm.cli.e2e.lab.TestEnvironment;
-import dev.swarm.core.deploy.DeployRequests;
+import dev.swarm.core.operation.deploy.DeployRequests;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -17,7 +17,7 @@ import dev.swarm.cli.e2e.lab.RealImages;
 import dev.swarm.cli.e2e.lab.SwarmDriver;
 import dev.swarm.cli.e2e.lab.TestEnvironment;
 import dev.swarm.testing.ComposeFixture;
-import dev.swarm.worker.engine.docker.DockerEngine;
+import dev.swarm.worker.driver.docker.DockerEngine;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

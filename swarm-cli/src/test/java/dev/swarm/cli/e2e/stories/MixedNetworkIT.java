@@ -22,7 +22,7 @@ import dev.swarm.cli.e2e.lab.NextVersion;
 import dev.swarm.cli.e2e.lab.Poller;
 import dev.swarm.cli.e2e.lab.SwarmDriver;
 import dev.swarm.cli.e2e.lab.TestEnvironment;
-import dev.swarm.core.gossip.MalformedException;
+import dev.swarm.core.network.gossip.MalformedException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

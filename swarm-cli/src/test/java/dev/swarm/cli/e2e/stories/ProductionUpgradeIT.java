@@ -13,7 +13,7 @@ import dev.swarm.cli.e2e.lab.PreviousVersion;
 import dev.swarm.cli.e2e.lab.RealImages;
 import dev.swarm.cli.e2e.lab.RentedMachines;
 import dev.swarm.cli.e2e.lab.ScenarioLog;
-import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.base.level.FeatureLevel;
 import dev.swarm.worker.api.SwarmVersion;
 import java.io.IOException;
 import java.nio.file.Files;

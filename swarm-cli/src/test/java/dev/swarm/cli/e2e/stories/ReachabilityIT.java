@@ -10,7 +10,7 @@ import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.SharedFixture;
 import dev.swarm.cli.e2e.lab.SwarmDriver;
 import dev.swarm.cli.e2e.lab.TestEnvironment;
-import dev.swarm.core.network.Ipv4;
+import dev.swarm.core.network.view.Ipv4;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

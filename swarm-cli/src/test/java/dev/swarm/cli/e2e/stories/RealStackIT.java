@@ -15,7 +15,7 @@ import dev.swarm.cli.e2e.lab.Poller;
 import dev.swarm.cli.e2e.lab.RealImages;
 import dev.swarm.cli.e2e.lab.SwarmDriver;
 import dev.swarm.cli.e2e.lab.TestEnvironment;
-import dev.swarm.worker.engine.docker.DockerEngine;
+import dev.swarm.worker.driver.docker.DockerEngine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

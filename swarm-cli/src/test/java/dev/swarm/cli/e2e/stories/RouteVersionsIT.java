@@ -15,7 +15,7 @@ import dev.swarm.cli.e2e.lab.SwarmDriver;
 import dev.swarm.cli.e2e.lab.SwarmSetup;
 import dev.swarm.cli.e2e.lab.TestCa;
 import dev.swarm.cli.e2e.lab.TestEnvironment;
-import dev.swarm.core.spec.CanaryPolicy;
+import dev.swarm.core.model.spec.CanaryPolicy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Instant;

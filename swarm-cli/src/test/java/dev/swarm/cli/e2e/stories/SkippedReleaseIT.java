@@ -9,7 +9,7 @@ import dev.swarm.cli.e2e.lab.LoopbackNode;
 import dev.swarm.cli.e2e.lab.Poller;
 import dev.swarm.cli.e2e.lab.PreviousVersion;
 import dev.swarm.cli.e2e.lab.ScenarioLog;
-import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.base.level.FeatureLevel;
 import dev.swarm.testing.FreePorts;
 import dev.swarm.worker.api.SwarmVersion;
 import java.io.IOException;

@@ -4,12 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.e2e.lab.CommandResult;
 import dev.swarm.cli.e2e.lab.VirtualMachine;
-import dev.swarm.core.kernel.NodeFacts;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.network.IpAddress;
-import dev.swarm.core.network.Ipv4;
-import dev.swarm.core.network.MacAddress;
-import dev.swarm.core.network.NetworkView;
+import dev.swarm.core.network.kernel.NodeFacts;
+import dev.swarm.core.network.view.IpAddress;
+import dev.swarm.core.network.view.Ipv4;
+import dev.swarm.core.network.view.MacAddress;
+import dev.swarm.core.network.view.NetworkView;
 import dev.swarm.core.sim.VirtualTime;
 import dev.swarm.worker.network.KernelException;
 import dev.swarm.worker.network.KernelPrograms;

@@ -13,7 +13,7 @@ import dev.swarm.cli.e2e.lab.SwarmSetup;
 import dev.swarm.cli.e2e.lab.TestEnvironment;
 import dev.swarm.cli.e2e.lab.UserShell;
 import dev.swarm.testing.ComposeFixture;
-import dev.swarm.worker.engine.docker.DockerEngine;
+import dev.swarm.worker.driver.docker.DockerEngine;
 import java.io.IOException;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;

@@ -1,12 +1,12 @@
 package dev.swarm.cli.e2e.torture;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.cli.connection.ApiClient;
+import dev.swarm.cli.connection.Endpoint;
+import dev.swarm.cli.connection.RequestTarget;
 import dev.swarm.cli.e2e.lab.Faketime;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.Poller;
-import dev.swarm.cli.http.ApiClient;
-import dev.swarm.cli.http.Endpoint;
-import dev.swarm.cli.http.RequestTarget;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,11 +1,11 @@
 package dev.swarm.cli.e2e.torture;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.swarm.cli.connection.ApiClient;
+import dev.swarm.cli.connection.Endpoint;
+import dev.swarm.cli.connection.RequestTarget;
 import dev.swarm.cli.e2e.lab.Poller;
 import dev.swarm.cli.e2e.lab.SwarmDriver;
-import dev.swarm.cli.http.ApiClient;
-import dev.swarm.cli.http.Endpoint;
-import dev.swarm.cli.http.RequestTarget;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

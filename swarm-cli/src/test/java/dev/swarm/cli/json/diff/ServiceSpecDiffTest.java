@@ -3,7 +3,7 @@ package dev.swarm.cli.json.diff;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.swarm.cli.http.Json;
+import dev.swarm.cli.connection.Json;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -1,8 +1,8 @@
 package dev.swarm.core.control.cluster;
 
 import dev.swarm.core.model.Node;
+import dev.swarm.core.model.spec.Durations;
 import dev.swarm.core.pki.Validity;
-import dev.swarm.core.spec.Durations;
 import docker.swarmkit.v1.BlacklistedCertificate;
 import docker.swarmkit.v1.CAConfig;
 import docker.swarmkit.v1.Cluster;

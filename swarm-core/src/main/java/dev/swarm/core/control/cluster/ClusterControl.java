@@ -1,17 +1,17 @@
 package dev.swarm.core.control.cluster;
 
-import dev.swarm.core.allocator.NetworkPlan;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.ListFilters;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.Meta;
-import dev.swarm.core.plan.Decision;
-import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.model.wire.ToWire;
+import dev.swarm.core.network.allocator.NetworkPlan;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.wire.ToWire;
+import dev.swarm.core.store.plan.Decision;
+import dev.swarm.core.store.plan.Rejection;
+import dev.swarm.core.store.plan.Verdict;
 import docker.swarmkit.v1.CAConfig;
 import docker.swarmkit.v1.ClusterSpec;
 import docker.swarmkit.v1.GetClusterRequest;

@@ -1,12 +1,12 @@
 package dev.swarm.core.control.cluster;
 
+import dev.swarm.core.api.DataPathEncryption;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.model.Cluster;
-import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.spec.DataPathEncryption;
-import dev.swarm.core.spec.Defaults;
-import dev.swarm.core.spec.ImagePrunePolicy.Setting;
-import dev.swarm.core.spec.RescheduleDelay;
+import dev.swarm.core.model.spec.Defaults;
+import dev.swarm.core.model.spec.ImagePrunePolicy.Setting;
+import dev.swarm.core.model.spec.RescheduleDelay;
+import dev.swarm.core.store.plan.Rejection;
 import docker.swarmkit.v1.AcceptancePolicy.RoleAdmissionPolicy;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.CAConfig;
@@ -141,16 +141,15 @@ final class ClusterSpecValidator {
   private static Optional<Rejection> imagePruning(Cluster old, ClusterSpec spec, Setting setting) {
     return changed(old, spec.getAnnotations(), setting.label())
         .flatMap(value ->
-                    Checks.refuseIf(
-                        !setting.accepts(value),
-                        "--%s (the label %s) must be %s"
-                            .formatted(setting.flag(), setting.label(), setting.expected())));
+            Checks.refuseIf(
+                !setting.accepts(value),
+                "--%s (the label %s) must be %s"
+                    .formatted(setting.flag(), setting.label(), setting.expected())));
   }
 
   private static Optional<Rejection> rescheduleDelay(Cluster old, Annotations labels) {
     return changed(old, labels, RescheduleDelay.LABEL)
-        .flatMap(_ ->
-                    Checks.refuseIf(!RescheduleDelay.isValid(labels), RescheduleDelay.REFUSAL));
+        .flatMap(_ -> Checks.refuseIf(!RescheduleDelay.isValid(labels), RescheduleDelay.REFUSAL));
   }
 
   /** Returns a label's value, if the update sets or changes it. */
@@ -158,5 +157,4 @@ final class ClusterSpecValidator {
     String before = old.object().getSpec().getAnnotations().getLabelsMap().get(label);
     return Optional.ofNullable(labels.getLabelsMap().get(label)).filter(now -> !now.equals(before));
   }
-
 }

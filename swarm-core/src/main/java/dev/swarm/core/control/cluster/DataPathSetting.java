@@ -1,15 +1,15 @@
 package dev.swarm.core.control.cluster;
 
+import dev.swarm.core.api.DataPathEncryption;
+import dev.swarm.core.base.level.ClusterFeature;
 import dev.swarm.core.control.Refuse;
-import dev.swarm.core.feature.internal.ClusterFeature;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Node;
-import dev.swarm.core.network.DataPathRule;
-import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.spec.DataPathEncryption;
+import dev.swarm.core.network.view.DataPathRule;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.plan.Rejection;
 import docker.swarmkit.v1.ClusterSpec;
 import java.util.Comparator;
 import java.util.List;

@@ -1,14 +1,14 @@
 package dev.swarm.core.control.cluster;
 
+import dev.swarm.core.base.level.FeatureLevel;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.model.Cluster;
-import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.plan.Decision;
-import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.plan.Decision;
+import dev.swarm.core.store.plan.Rejection;
+import dev.swarm.core.store.plan.Verdict;
 import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.UpdateClusterRequest;
 import java.util.Collection;

@@ -1,7 +1,7 @@
 package dev.swarm.core.control.cluster;
 
-import dev.swarm.core.spec.Defaults;
-import dev.swarm.core.spec.Durations;
+import dev.swarm.core.model.spec.Defaults;
+import dev.swarm.core.model.spec.Durations;
 import docker.swarmkit.v1.Cluster;
 import docker.swarmkit.v1.ClusterSpec;
 import java.time.Duration;

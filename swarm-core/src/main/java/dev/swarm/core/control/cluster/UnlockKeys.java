@@ -28,7 +28,7 @@ public final class UnlockKeys {
    * key does: with the old data key, an earlier copy of a key file would reveal that unlock key.
    */
   public static boolean needsNewDataKey(Snapshot before, Snapshot after) {
-    if (before.cluster().isEmpty() ) {
+    if (before.cluster().isEmpty()) {
       return false;
     }
     Optional<ByteString> key = after.cluster().map(it -> it.object()).flatMap(UnlockKeys::of);

@@ -1,9 +1,9 @@
 package dev.swarm.core.control.network;
 
-import dev.swarm.core.allocator.NetworkPlan;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
-import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.network.allocator.NetworkPlan;
+import dev.swarm.core.store.plan.Rejection;
 import docker.swarmkit.v1.NetworkSpec;
 import java.util.ArrayList;
 import java.util.List;

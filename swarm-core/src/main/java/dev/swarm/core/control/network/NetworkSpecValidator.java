@@ -1,12 +1,12 @@
 package dev.swarm.core.control.network;
 
-import dev.swarm.core.allocator.NetworkPlan;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.NameRules;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.net.Subnet;
-import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.network.allocator.NetworkPlan;
+import dev.swarm.core.store.plan.Rejection;
 import docker.swarmkit.v1.IPAMConfig;
 import docker.swarmkit.v1.IPAMOptions;
 import docker.swarmkit.v1.NetworkSpec;

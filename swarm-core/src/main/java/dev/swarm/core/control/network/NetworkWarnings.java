@@ -1,10 +1,10 @@
 package dev.swarm.core.control.network;
 
-import dev.swarm.core.allocator.NetworkPlan;
-import dev.swarm.core.kernel.Link;
 import dev.swarm.core.model.Network;
+import dev.swarm.core.model.spec.LabelScope;
 import dev.swarm.core.net.Subnet;
-import dev.swarm.core.spec.LabelScope;
+import dev.swarm.core.network.allocator.NetworkPlan;
+import dev.swarm.core.network.kernel.Link;
 import docker.swarmkit.v1.Driver;
 import docker.swarmkit.v1.IPAMConfig;
 import docker.swarmkit.v1.NetworkSpec;

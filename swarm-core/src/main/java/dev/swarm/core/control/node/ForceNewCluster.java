@@ -2,10 +2,10 @@ package dev.swarm.core.control.node;
 
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.plan.Decision;
-import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.plan.Decision;
+import dev.swarm.core.store.plan.Verdict;
 import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.NodeSpec;
 import java.util.List;

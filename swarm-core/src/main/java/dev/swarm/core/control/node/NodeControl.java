@@ -1,5 +1,6 @@
 package dev.swarm.core.control.node;
 
+import dev.swarm.core.base.level.ClusterFeature;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.cluster.Blacklist;
@@ -7,7 +8,7 @@ import dev.swarm.core.control.cluster.FeatureLevels;
 import dev.swarm.core.control.volume.DataGate;
 import dev.swarm.core.control.volume.VolumeChanges;
 import dev.swarm.core.control.volume.VolumeSettlement;
-import dev.swarm.core.feature.internal.ClusterFeature;
+import dev.swarm.core.data.volume.Volumes;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.Drain;
 import dev.swarm.core.model.Meta;
@@ -18,17 +19,16 @@ import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
 import dev.swarm.core.model.WireMarker;
-import dev.swarm.core.plan.Decision;
-import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.plan.Verdict;
-import dev.swarm.core.spec.LabelScope;
-import dev.swarm.core.spec.LeaveVolumes;
+import dev.swarm.core.model.spec.LabelScope;
+import dev.swarm.core.model.spec.LeaveVolumes;
+import dev.swarm.core.model.wire.ToWire;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.ReplacementPolicy;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.TaskLimit;
-import dev.swarm.core.volume.Volumes;
-import dev.swarm.core.wire.ToWire;
+import dev.swarm.core.store.plan.Decision;
+import dev.swarm.core.store.plan.Rejection;
+import dev.swarm.core.store.plan.Verdict;
 import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.NodeSpec;
 import docker.swarmkit.v1.RemoveNodeRequest;
@@ -127,7 +127,7 @@ public final class NodeControl {
   /** Returns the drain that a node update begins. */
   private static Optional<Drain> newDrain(
       Snapshot draft, Node old, Node updated, boolean leavesData, Instant now) {
-    if (!updated.isDrained() ) {
+    if (!updated.isDrained()) {
       return Optional.empty();
     }
     if (leavesData) {

@@ -1,6 +1,8 @@
 package dev.swarm.core.control.node;
 
+import dev.swarm.core.base.io.AgentLink;
 import dev.swarm.core.control.cluster.RootRotations;
+import dev.swarm.core.data.volume.RestoredNodes;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -8,17 +10,15 @@ import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskReason;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
-import dev.swarm.core.network.IpAddress;
-import dev.swarm.core.plan.Decision;
-import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.plan.Verdict;
-import dev.swarm.core.port.AgentLink;
+import dev.swarm.core.network.view.IpAddress;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.MassDown;
 import dev.swarm.core.store.NodeTaskLimit;
 import dev.swarm.core.store.SlotAttempts;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.volume.RestoredNodes;
+import dev.swarm.core.store.plan.Decision;
+import dev.swarm.core.store.plan.Rejection;
+import dev.swarm.core.store.plan.Verdict;
 import dev.swarm.v1.EndedTasks;
 import docker.swarmkit.v1.NodeDescription;
 import docker.swarmkit.v1.Resources;
@@ -195,7 +195,6 @@ public final class NodeDecisions {
     return changes;
   }
 
-
   private static Node readyAs(Node node, String addr, Instant since) {
     String message = node.lacksItsEngine() ? WITHOUT_ENGINE : "";
     return node.withStatus(new Node.Status(Node.State.READY, message, addr, since));
@@ -236,8 +235,7 @@ public final class NodeDecisions {
       Snapshot snapshot, List<NodeId> ids, Map<NodeId, Duration> suspects, Instant now) {
     List<NodeId> failing = new ArrayList<>(ids);
     failing.addAll(suspects.keySet());
-    if (suspects.isEmpty()
-        || !MassDown.wouldForm(snapshot, failing, now)) {
+    if (suspects.isEmpty() || !MassDown.wouldForm(snapshot, failing, now)) {
       return Instant.EPOCH;
     }
     Duration verdict = Collections.max(suspects.values()).plus(VERDICT_MARGIN);

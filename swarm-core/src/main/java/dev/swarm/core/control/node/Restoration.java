@@ -1,19 +1,19 @@
 package dev.swarm.core.control.node;
 
 import dev.swarm.core.control.volume.VolumeSettlement;
-import dev.swarm.core.csi.internal.RestoredAttachments;
+import dev.swarm.core.data.csi.RestoredAttachments;
+import dev.swarm.core.data.volume.HeldPaths;
+import dev.swarm.core.data.volume.RestoredNodes;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.plan.Decision;
-import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.FencingTokens;
 import dev.swarm.core.store.Generations;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.volume.HeldPaths;
-import dev.swarm.core.volume.RestoredNodes;
+import dev.swarm.core.store.plan.Decision;
+import dev.swarm.core.store.plan.Rejection;
+import dev.swarm.core.store.plan.Verdict;
 import docker.swarmkit.v1.JoinTokens;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package dev.swarm.core.control.node;
 
-import dev.swarm.core.constraint.Constraint;
+import dev.swarm.core.base.constraint.Constraint;
 import dev.swarm.core.model.Attachment;
 import dev.swarm.core.model.Attempt;
 import dev.swarm.core.model.Cause;
@@ -14,7 +14,7 @@ import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
-import dev.swarm.core.spec.Storage;
+import dev.swarm.core.model.spec.Storage;
 import dev.swarm.core.store.Addresses;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;

@@ -1,6 +1,7 @@
 package dev.swarm.core.control.revision;
 
 import com.google.protobuf.ByteString;
+import dev.swarm.core.api.IdSource;
 import dev.swarm.core.control.PayloadRules;
 import dev.swarm.core.control.References;
 import dev.swarm.core.control.Refuse;
@@ -10,13 +11,12 @@ import dev.swarm.core.model.Config;
 import dev.swarm.core.model.Payload;
 import dev.swarm.core.model.Secret;
 import dev.swarm.core.model.Service;
-import dev.swarm.core.plan.Decision;
-import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.plan.Verdict;
-import dev.swarm.core.port.IdSource;
-import dev.swarm.core.spec.LabelScope;
-import dev.swarm.core.spec.Schedule;
+import dev.swarm.core.model.spec.LabelScope;
+import dev.swarm.core.model.spec.Schedule;
 import dev.swarm.core.store.Lookups;
+import dev.swarm.core.store.plan.Decision;
+import dev.swarm.core.store.plan.Rejection;
+import dev.swarm.core.store.plan.Verdict;
 import dev.swarm.v1.ApplyDataRequest;
 import dev.swarm.v1.ApplyDataResponse;
 import dev.swarm.v1.ApplyDataResponse.Action;
@@ -97,9 +97,7 @@ public final class DataVersionControl {
     Payload<?> current = current();
     long recorded = current.dataVersion().getApplicationVersion();
     boolean created = action == Action.CREATED || action == Action.NEW_VERSION;
-    if (build > recorded
-        && (created || recorded != 0)
-        ) {
+    if (build > recorded && (created || recorded != 0)) {
       staged.add(
           type.setVersion(current, current.dataVersion().toBuilder().setApplicationVersion(build)));
     }
@@ -259,7 +257,7 @@ public final class DataVersionControl {
 
   private Optional<Rejection> create(Payload<?> asked, DataVersion.Builder version) {
     Optional<Rejection> refused = staged.run(PayloadType.create(asked));
-    if (refused.isEmpty() ) {
+    if (refused.isEmpty()) {
       staged.add(type.setVersion(current(), version.setPrunable(true)));
     }
     return refused;
@@ -282,5 +280,4 @@ public final class DataVersionControl {
   private static boolean hasData(Payload<?> object, ByteString data) {
     return MessageDigest.isEqual(data.toByteArray(), object.data().toByteArray());
   }
-
 }

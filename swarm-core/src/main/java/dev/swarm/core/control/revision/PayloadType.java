@@ -1,18 +1,18 @@
 package dev.swarm.core.control.revision;
 
 import com.google.protobuf.ByteString;
-import dev.swarm.core.control.config.ConfigControl;
+import dev.swarm.core.control.secret.ConfigControl;
 import dev.swarm.core.control.secret.SecretControl;
 import dev.swarm.core.model.Config;
 import dev.swarm.core.model.Payload;
 import dev.swarm.core.model.Secret;
-import dev.swarm.core.plan.Decision;
-import dev.swarm.core.spec.TaskFiles;
+import dev.swarm.core.model.spec.TaskFiles;
 import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Indexes;
 import dev.swarm.core.store.Lookups;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.Table;
-import dev.swarm.core.store.internal.Indexes;
+import dev.swarm.core.store.plan.Decision;
 import dev.swarm.v1.DataKind;
 import dev.swarm.v1.DataVersion;
 import docker.swarmkit.v1.ConfigReference;

@@ -1,11 +1,11 @@
 package dev.swarm.core.control.revision;
 
 import dev.swarm.core.control.References;
-import dev.swarm.core.rollout.Rollouts;
-import dev.swarm.core.spec.Durations;
+import dev.swarm.core.model.spec.Durations;
+import dev.swarm.core.progress.Rollouts;
 import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Indexes;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.store.internal.Indexes;
 import dev.swarm.v1.ServiceRollout;
 import dev.swarm.v1.StackRevision;
 import docker.swarmkit.v1.ServiceSpec;

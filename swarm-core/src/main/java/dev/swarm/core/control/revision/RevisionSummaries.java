@@ -1,7 +1,7 @@
 package dev.swarm.core.control.revision;
 
 import dev.swarm.core.model.Payload;
-import dev.swarm.core.spec.internal.SpecDifferences;
+import dev.swarm.core.model.spec.SpecDifferences;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.RevisionSummary;
 import dev.swarm.v1.StackRevision;

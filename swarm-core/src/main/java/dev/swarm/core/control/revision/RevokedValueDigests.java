@@ -1,7 +1,7 @@
 package dev.swarm.core.control.revision;
 
 import com.google.protobuf.ByteString;
-import dev.swarm.core.port.IdSource;
+import dev.swarm.core.api.IdSource;
 import dev.swarm.v1.RevokedValues;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;

@@ -1,15 +1,15 @@
 package dev.swarm.core.control.revision;
 
+import dev.swarm.core.base.docker.ImageReference;
 import dev.swarm.core.control.Networks;
 import dev.swarm.core.control.revision.PayloadType.Reference;
-import dev.swarm.core.docker.ImageReference;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Payload;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.VersionNames;
-import dev.swarm.core.spec.Schedule;
-import dev.swarm.core.spec.ServiceMode;
-import dev.swarm.core.spec.StoppedServices;
+import dev.swarm.core.model.spec.Schedule;
+import dev.swarm.core.model.spec.ServiceMode;
+import dev.swarm.core.model.spec.StoppedServices;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.StackRevision;
 import docker.swarmkit.v1.ContainerSpec;

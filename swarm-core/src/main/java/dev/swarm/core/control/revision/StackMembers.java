@@ -1,10 +1,10 @@
 package dev.swarm.core.control.revision;
 
 import dev.swarm.core.model.Service;
-import dev.swarm.core.spec.StackLabel;
-import dev.swarm.core.spec.internal.SpecDifferences;
+import dev.swarm.core.model.spec.SpecDifferences;
+import dev.swarm.core.model.spec.StackLabel;
+import dev.swarm.core.store.Indexes;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.store.internal.Indexes;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.Comparator;

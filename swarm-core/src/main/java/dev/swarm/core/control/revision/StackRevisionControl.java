@@ -4,12 +4,12 @@ import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.service.PortHandover;
 import dev.swarm.core.model.Service;
-import dev.swarm.core.plan.Decision;
-import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.plan.Verdict;
-import dev.swarm.core.rollout.Rollouts;
+import dev.swarm.core.progress.Rollouts;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.plan.Decision;
+import dev.swarm.core.store.plan.Rejection;
+import dev.swarm.core.store.plan.Verdict;
 import dev.swarm.v1.FinishRevisionRequest;
 import dev.swarm.v1.ListRevisionsRequest;
 import dev.swarm.v1.ListRevisionsResponse;
@@ -236,7 +236,7 @@ public final class StackRevisionControl {
             .orElseGet(() -> decide.apply(new StagedChanges(draft, context)));
   }
 
-  private static Optional<Rejection> refusal( String stack) {
+  private static Optional<Rejection> refusal(String stack) {
     return Checks.refuseIf(stack.isBlank(), "the name of the stack is missing");
   }
 }

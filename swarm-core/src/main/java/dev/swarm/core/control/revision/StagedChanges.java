@@ -4,13 +4,13 @@ import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.service.ServiceControl;
 import dev.swarm.core.control.service.SpecChange.Origin;
 import dev.swarm.core.model.Service;
-import dev.swarm.core.plan.Decision;
-import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.plan.Verdict;
-import dev.swarm.core.spec.Schedule;
+import dev.swarm.core.model.spec.Schedule;
+import dev.swarm.core.model.wire.ToWire;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.wire.ToWire;
+import dev.swarm.core.store.plan.Decision;
+import dev.swarm.core.store.plan.Rejection;
+import dev.swarm.core.store.plan.Verdict;
 import dev.swarm.v1.ServiceOutcome;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.UpdateServiceRequest;
@@ -91,8 +91,7 @@ public final class StagedChanges {
   /** Describes the result of {@link #update}, which always reruns a job without a schedule. */
   ServiceOutcome outcomeOfUpdate(Service before) {
     Service after = snapshot.services().getOrDefault(before.id(), before);
-    boolean same =
-        after.spec().equals(before.spec()) && !Schedule.runsOnChange(after.spec());
+    boolean same = after.spec().equals(before.spec()) && !Schedule.runsOnChange(after.spec());
     return ServiceOutcome.newBuilder()
         .setAction(same ? ServiceOutcome.Action.UNCHANGED : ServiceOutcome.Action.UPDATED)
         .setService(ToWire.service(after))

@@ -6,14 +6,14 @@ import dev.swarm.core.control.PayloadKind;
 import dev.swarm.core.control.PayloadRules;
 import dev.swarm.core.control.References;
 import dev.swarm.core.model.Secret;
-import dev.swarm.core.plan.Decision;
-import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.plan.Verdict;
-import dev.swarm.core.spec.DomainWildcards;
+import dev.swarm.core.model.spec.DomainWildcards;
+import dev.swarm.core.model.wire.ToWire;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
-import dev.swarm.core.wire.ToWire;
+import dev.swarm.core.store.plan.Decision;
+import dev.swarm.core.store.plan.Rejection;
+import dev.swarm.core.store.plan.Verdict;
 import docker.swarmkit.v1.CreateSecretRequest;
 import docker.swarmkit.v1.CreateSecretResponse;
 import docker.swarmkit.v1.Driver;
@@ -51,9 +51,9 @@ public final class SecretControl {
 
   public static Decision<CreateSecretResponse> create(CreateSecretRequest request) {
     return CONTROL.create(
-            request.hasSpec(),
-            Secret.of(request.getSpec()),
-            made -> CreateSecretResponse.newBuilder().setSecret(shown(made)).build());
+        request.hasSpec(),
+        Secret.of(request.getSpec()),
+        made -> CreateSecretResponse.newBuilder().setSecret(shown(made)).build());
   }
 
   public static Decision<UpdateSecretResponse> update(UpdateSecretRequest request) {

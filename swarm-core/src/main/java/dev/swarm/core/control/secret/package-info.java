@@ -1,4 +1,4 @@
-/** Control API handlers for secrets. */
+/** Requests about secrets and configs. */
 @NullMarked
 package dev.swarm.core.control.secret;
 

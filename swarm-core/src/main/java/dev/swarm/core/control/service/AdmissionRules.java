@@ -1,14 +1,14 @@
 package dev.swarm.core.control.service;
 
-import dev.swarm.core.constraint.ApplicationVersion;
+import dev.swarm.core.base.constraint.ApplicationVersion;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.References;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.model.Service;
-import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.rollout.LiveCopies;
-import dev.swarm.core.spec.OnDisconnect;
-import dev.swarm.core.spec.ServiceMode;
+import dev.swarm.core.model.spec.OnDisconnect;
+import dev.swarm.core.model.spec.ServiceMode;
+import dev.swarm.core.progress.LiveCopies;
+import dev.swarm.core.store.plan.Rejection;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.List;
 import java.util.Optional;
@@ -95,7 +95,6 @@ final class AdmissionRules {
             "the previous spec needs application version %d, which no live node has"
                 .formatted(required)));
   }
-
 
   /** Rejects changes to the service's name or mode. */
   private static Optional<Rejection> unchangeable(ServiceSpec old, ServiceSpec spec) {

@@ -1,8 +1,8 @@
 package dev.swarm.core.control.service;
 
 import dev.swarm.core.control.Networks;
-import dev.swarm.core.network.InterfaceName;
-import dev.swarm.core.spec.StackLabel;
+import dev.swarm.core.model.spec.StackLabel;
+import dev.swarm.core.network.view.InterfaceName;
 import docker.swarmkit.v1.Network;
 import docker.swarmkit.v1.NetworkAttachmentConfig;
 import docker.swarmkit.v1.PortConfig;

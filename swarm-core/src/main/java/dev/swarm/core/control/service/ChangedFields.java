@@ -8,11 +8,11 @@ import java.util.List;
 import java.util.Map;
 
 /** A three-way merge of service specs. Each label is a field; a list or a payload is one field. */
-final class ChangedFields {
+public final class ChangedFields {
   private ChangedFields() {}
 
   /** Returns {@code current} with the fields that differ between {@code from} and {@code to}. */
-  static ServiceSpec apply(ServiceSpec from, ServiceSpec to, ServiceSpec current) {
+  public static ServiceSpec apply(ServiceSpec from, ServiceSpec to, ServiceSpec current) {
     return (ServiceSpec) merge(from, to, current);
   }
 

@@ -1,6 +1,6 @@
 package dev.swarm.core.control.service;
 
-import dev.swarm.core.spec.Durations;
+import dev.swarm.core.model.spec.Durations;
 import dev.swarm.v1.CheckoutRecord;
 import dev.swarm.v1.CheckoutRecord.Part;
 import dev.swarm.v1.CheckoutRecord.PartOrBuilder;

@@ -1,15 +1,15 @@
 package dev.swarm.core.control.service;
 
+import dev.swarm.core.data.volume.MoveObstacles;
+import dev.swarm.core.data.volume.VolumeRule;
+import dev.swarm.core.data.volume.VolumeRule.Home;
+import dev.swarm.core.data.volume.Volumes;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Service;
-import dev.swarm.core.spec.StackLabel;
-import dev.swarm.core.spec.VolumeKind;
+import dev.swarm.core.model.spec.StackLabel;
+import dev.swarm.core.model.spec.VolumeKind;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.VolumeUsers;
-import dev.swarm.core.volume.MoveObstacles;
-import dev.swarm.core.volume.VolumeRule;
-import dev.swarm.core.volume.VolumeRule.Home;
-import dev.swarm.core.volume.Volumes;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

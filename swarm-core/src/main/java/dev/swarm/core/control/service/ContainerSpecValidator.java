@@ -1,11 +1,11 @@
 package dev.swarm.core.control.service;
 
+import dev.swarm.core.base.docker.ImageReference;
+import dev.swarm.core.base.template.TaskContext;
+import dev.swarm.core.base.template.TemplateError;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
-import dev.swarm.core.docker.ImageReference;
-import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.template.TaskContext;
-import dev.swarm.core.template.TemplateError;
+import dev.swarm.core.store.plan.Rejection;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.ConfigReference;
 import docker.swarmkit.v1.ContainerSpec;

@@ -5,14 +5,14 @@ import dev.swarm.core.control.Networks;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Service;
+import dev.swarm.core.model.spec.DomainRoute;
+import dev.swarm.core.model.spec.StackLabel;
 import dev.swarm.core.net.HostPort;
-import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.route.internal.MainNetwork;
-import dev.swarm.core.route.internal.ProtectedRoutes;
-import dev.swarm.core.route.internal.RouteChanges;
-import dev.swarm.core.spec.DomainRoute;
-import dev.swarm.core.spec.StackLabel;
+import dev.swarm.core.network.route.MainNetwork;
+import dev.swarm.core.network.route.ProtectedRoutes;
+import dev.swarm.core.network.route.RouteChanges;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.plan.Rejection;
 import docker.swarmkit.v1.EndpointSpec;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.Comparator;
@@ -74,7 +74,6 @@ public final class DomainAdmission {
                             .formatted(
                                 HostPort.excerpt(entry), DomainRoute.LABEL, DomainRoute.SYNTAX))));
   }
-
 
   private static boolean isReachable(Snapshot state, ServiceSpec spec) {
     return spec.getEndpoint().getMode() != EndpointSpec.ResolutionMode.DNSRR

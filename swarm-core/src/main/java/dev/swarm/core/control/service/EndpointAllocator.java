@@ -1,14 +1,14 @@
 package dev.swarm.core.control.service;
 
-import dev.swarm.core.allocator.VirtualIps;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Networks;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.model.Service;
-import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.plan.Rejection.RejectedException;
-import dev.swarm.core.spec.HostAddresses;
+import dev.swarm.core.model.spec.HostAddresses;
+import dev.swarm.core.network.allocator.VirtualIps;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.plan.Rejection;
+import dev.swarm.core.store.plan.Rejection.RejectedException;
 import docker.swarmkit.v1.Endpoint;
 import docker.swarmkit.v1.PortConfig;
 import docker.swarmkit.v1.ServiceSpec;

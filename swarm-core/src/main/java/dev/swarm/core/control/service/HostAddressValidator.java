@@ -3,12 +3,12 @@ package dev.swarm.core.control.service;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Networks;
 import dev.swarm.core.control.References;
+import dev.swarm.core.model.spec.HostAddresses;
+import dev.swarm.core.model.spec.NodePort;
 import dev.swarm.core.net.Subnet;
-import dev.swarm.core.network.Ipv4;
-import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.spec.HostAddresses;
-import dev.swarm.core.spec.NodePort;
+import dev.swarm.core.network.view.Ipv4;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.plan.Rejection;
 import docker.swarmkit.v1.PortConfig;
 import docker.swarmkit.v1.ServiceSpec;
 import java.net.Inet6Address;
@@ -24,7 +24,7 @@ import java.util.function.BiPredicate;
 /**
  * Validates published ports that are bound to a specific IP address of the host, such as 127.0.0.1.
  */
-final class HostAddressValidator {
+public final class HostAddressValidator {
   private static final int LABEL_ENTRIES_MAX = 64;
 
   private HostAddressValidator() {}
@@ -118,7 +118,6 @@ final class HostAddressValidator {
         });
   }
 
-
   /**
    * Rejects binding a published port to a specific host IP if the service uses the {@code host}
    * network, where the task opens its ports itself.
@@ -139,7 +138,7 @@ final class HostAddressValidator {
    *
    * @param stored the ports of the stored spec; none for a new service
    */
-  static ServiceSpec withStoredAddresses(List<PortConfig> stored, ServiceSpec requested) {
+  public static ServiceSpec withStoredAddresses(List<PortConfig> stored, ServiceSpec requested) {
     List<PortConfig> ports = new ArrayList<>(requested.getEndpoint().getPortsList());
     if (!HostAddresses.anyIn(stored) && !HostAddresses.anyIn(ports)) {
       return requested;

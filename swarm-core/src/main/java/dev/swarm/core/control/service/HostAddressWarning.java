@@ -1,7 +1,7 @@
 package dev.swarm.core.control.service;
 
 import dev.swarm.core.model.Node;
-import dev.swarm.core.spec.HostAddresses;
+import dev.swarm.core.model.spec.HostAddresses;
 import docker.swarmkit.v1.Service;
 import java.util.List;
 import java.util.Optional;
@@ -25,8 +25,7 @@ public final class HostAddressWarning {
     }
     List<String> unable =
         nodes.get().stream()
-            .filter(node ->
-                !node.runsSupportedDaemon())
+            .filter(node -> !node.runsSupportedDaemon())
             .map(Node::name)
             .sorted()
             .toList();

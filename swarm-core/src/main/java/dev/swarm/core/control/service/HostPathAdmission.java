@@ -2,14 +2,14 @@ package dev.swarm.core.control.service;
 
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
+import dev.swarm.core.data.volume.HostPathRule;
 import dev.swarm.core.model.Service;
-import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.spec.BackupPathsLabel;
-import dev.swarm.core.spec.HostData;
-import dev.swarm.core.spec.HostPathMount;
-import dev.swarm.core.spec.ProjectLabels;
-import dev.swarm.core.spec.RescheduleDelay;
-import dev.swarm.core.volume.HostPathRule;
+import dev.swarm.core.model.spec.BackupPathsLabel;
+import dev.swarm.core.model.spec.HostData;
+import dev.swarm.core.model.spec.HostPathMount;
+import dev.swarm.core.model.spec.ProjectLabels;
+import dev.swarm.core.model.spec.RescheduleDelay;
+import dev.swarm.core.store.plan.Rejection;
 import dev.swarm.v1.VolumeBackup;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.ArrayList;
@@ -85,7 +85,6 @@ final class HostPathAdmission {
                           .formatted(service.name(), mount.path(), ProjectLabels.SHARED_PATHS)));
     }
   }
-
 
   private static Optional<Rejection> checkSharedPaths(SpecChange change) {
     ServiceSpec old = change.old().map(Service::spec).orElse(ServiceSpec.getDefaultInstance());

@@ -1,15 +1,15 @@
 package dev.swarm.core.control.service;
 
 import dev.swarm.core.control.volume.HostPathLosses;
+import dev.swarm.core.data.volume.HostPathRule;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
-import dev.swarm.core.spec.HostPathMount;
+import dev.swarm.core.model.spec.HostPathMount;
 import dev.swarm.core.store.HostPaths;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.VolumeUsers;
-import dev.swarm.core.volume.HostPathRule;
 import dev.swarm.v1.HostPathState;
 import dev.swarm.v1.HostPathUse;
 import java.util.Comparator;

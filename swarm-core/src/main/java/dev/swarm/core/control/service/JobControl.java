@@ -1,20 +1,20 @@
 package dev.swarm.core.control.service;
 
-import dev.swarm.core.constraint.ApplicationVersion;
+import dev.swarm.core.base.constraint.ApplicationVersion;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
-import dev.swarm.core.plan.Decision;
-import dev.swarm.core.plan.Verdict;
-import dev.swarm.core.schedule.JobRuns;
-import dev.swarm.core.schedule.RunAttempts;
-import dev.swarm.core.schedule.RunEditor;
-import dev.swarm.core.spec.Durations;
-import dev.swarm.core.spec.ProjectLabels;
-import dev.swarm.core.spec.Schedule;
+import dev.swarm.core.model.spec.Durations;
+import dev.swarm.core.model.spec.ProjectLabels;
+import dev.swarm.core.model.spec.Schedule;
+import dev.swarm.core.placement.job.JobRuns;
+import dev.swarm.core.placement.job.RunAttempts;
+import dev.swarm.core.placement.job.RunEditor;
 import dev.swarm.core.store.OrchestrationPause;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.plan.Decision;
+import dev.swarm.core.store.plan.Verdict;
 import dev.swarm.v1.JobRun;
 import dev.swarm.v1.ListRunsRequest;
 import dev.swarm.v1.ListRunsResponse;
@@ -40,8 +40,7 @@ public final class JobControl {
    */
   public static Service changed(
       Optional<Service> before, Service job, Snapshot snapshot, Instant now) {
-    if (before.filter(JobRuns::isScheduled).isPresent()
-        || Schedule.of(job.spec()).isPresent()) {
+    if (before.filter(JobRuns::isScheduled).isPresent() || Schedule.of(job.spec()).isPresent()) {
       return new RunEditor(snapshot, job, now).edited(before);
     }
     if (before.filter(old -> continuesRun(old.spec(), job.spec())).isPresent()) {

@@ -1,12 +1,12 @@
 package dev.swarm.core.control.service;
 
-import dev.swarm.core.constraint.Constraint;
+import dev.swarm.core.base.constraint.Constraint;
 import dev.swarm.core.model.Node;
-import dev.swarm.core.spec.ProjectLabels;
-import dev.swarm.core.spec.RescheduleDelay;
-import dev.swarm.core.spec.ServiceMode;
-import dev.swarm.core.spec.Storage;
-import dev.swarm.core.spec.TaskPolicy;
+import dev.swarm.core.model.spec.ProjectLabels;
+import dev.swarm.core.model.spec.RescheduleDelay;
+import dev.swarm.core.model.spec.ServiceMode;
+import dev.swarm.core.model.spec.Storage;
+import dev.swarm.core.model.spec.TaskPolicy;
 import docker.swarmkit.v1.Endpoint;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.List;

@@ -1,11 +1,11 @@
 package dev.swarm.core.control.service;
 
 import dev.swarm.core.control.Checks;
-import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.spec.AutoRebalance;
-import dev.swarm.core.spec.EmbeddedService;
-import dev.swarm.core.spec.ServiceMode;
-import dev.swarm.core.spec.SystemService;
+import dev.swarm.core.model.spec.AutoRebalance;
+import dev.swarm.core.model.spec.EmbeddedService;
+import dev.swarm.core.model.spec.ServiceMode;
+import dev.swarm.core.model.spec.SystemService;
+import dev.swarm.core.store.plan.Rejection;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.Optional;
 import java.util.function.Function;
@@ -56,5 +56,4 @@ final class MaintenanceLabelValidator {
             REBALANCE + " requires the service mode replicated")
         : Checks.refuseIf(true, REBALANCE + " must be " + AutoRebalance.VALUES);
   }
-
 }

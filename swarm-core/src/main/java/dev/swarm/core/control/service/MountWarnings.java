@@ -1,18 +1,18 @@
 package dev.swarm.core.control.service;
 
-import dev.swarm.core.feature.internal.ClusterFeature;
+import dev.swarm.core.base.level.ClusterFeature;
+import dev.swarm.core.data.volume.Volumes;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.VolumeWriter;
-import dev.swarm.core.spec.MultipleWriters;
-import dev.swarm.core.spec.ServiceMode;
-import dev.swarm.core.spec.StoppedServices;
-import dev.swarm.core.spec.Storage;
+import dev.swarm.core.model.spec.MultipleWriters;
+import dev.swarm.core.model.spec.ServiceMode;
+import dev.swarm.core.model.spec.StoppedServices;
+import dev.swarm.core.model.spec.Storage;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.SoleWriters;
-import dev.swarm.core.volume.Volumes;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.UpdateConfig.UpdateOrder;

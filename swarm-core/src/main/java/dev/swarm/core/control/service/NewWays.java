@@ -1,8 +1,8 @@
 package dev.swarm.core.control.service;
 
-import dev.swarm.core.route.internal.OpenWay;
-import dev.swarm.core.route.internal.Site;
-import dev.swarm.core.spec.DomainRoute;
+import dev.swarm.core.model.spec.DomainRoute;
+import dev.swarm.core.network.route.OpenWay;
+import dev.swarm.core.network.route.Site;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.ArrayList;

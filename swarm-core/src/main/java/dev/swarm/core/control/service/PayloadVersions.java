@@ -1,7 +1,7 @@
 package dev.swarm.core.control.service;
 
 import dev.swarm.core.model.Payload;
-import dev.swarm.core.spec.TaskFiles;
+import dev.swarm.core.model.spec.TaskFiles;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.ConfigReference;
 import docker.swarmkit.v1.SecretReference;
@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Finds the versions of secrets and configs that a spec uses. */
-final class PayloadVersions {
+public final class PayloadVersions {
   private PayloadVersions() {}
 
   /** Returns the IDs of the current versions that an update replaces with earlier ones. */
@@ -29,7 +29,7 @@ final class PayloadVersions {
         .anyMatch(value -> !value.dataVersion().getSuperseded());
   }
 
-  static List<Payload<?>> usedBy(Snapshot state, ServiceSpec spec) {
+  public static List<Payload<?>> usedBy(Snapshot state, ServiceSpec spec) {
     return Stream.<Payload<?>>concat(
             TaskFiles.secrets(spec.getTask()).stream()
                 .map(SecretReference::getSecretId)
@@ -41,7 +41,7 @@ final class PayloadVersions {
         .toList();
   }
 
-  static boolean isSameObject(Payload<?> one, Payload<?> other) {
+  public static boolean isSameObject(Payload<?> one, Payload<?> other) {
     return one.getClass() == other.getClass() && one.originalName().equals(other.originalName());
   }
 }

@@ -2,9 +2,9 @@ package dev.swarm.core.control.service;
 
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.model.Service;
-import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.spec.PlacementRules;
+import dev.swarm.core.model.spec.PlacementRules;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.plan.Rejection;
 import docker.swarmkit.v1.Annotations;
 import java.util.ArrayDeque;
 import java.util.Deque;

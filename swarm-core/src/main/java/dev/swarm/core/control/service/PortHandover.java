@@ -1,8 +1,8 @@
 package dev.swarm.core.control.service;
 
 import dev.swarm.core.model.Service;
-import dev.swarm.core.spec.CanaryPolicy;
-import dev.swarm.core.spec.HostAddresses;
+import dev.swarm.core.model.spec.CanaryPolicy;
+import dev.swarm.core.model.spec.HostAddresses;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.PortConfig;
 import docker.swarmkit.v1.ServiceSpec;

@@ -2,10 +2,10 @@ package dev.swarm.core.control.service;
 
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.References;
-import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.spec.HostAddresses;
-import dev.swarm.core.spec.SecretVariables;
-import dev.swarm.core.spec.TaskFiles;
+import dev.swarm.core.model.spec.HostAddresses;
+import dev.swarm.core.model.spec.SecretVariables;
+import dev.swarm.core.model.spec.TaskFiles;
+import dev.swarm.core.store.plan.Rejection;
 import docker.swarmkit.v1.PortConfig;
 import docker.swarmkit.v1.ResourceRequirements;
 import docker.swarmkit.v1.Resources;

@@ -1,23 +1,23 @@
 package dev.swarm.core.control.service;
 
+import dev.swarm.core.base.docker.ImageReference;
+import dev.swarm.core.base.docker.PushedReference;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
-import dev.swarm.core.docker.ImageReference;
-import dev.swarm.core.docker.PushedReference;
 import dev.swarm.core.model.HostPath;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Project;
 import dev.swarm.core.model.Service;
-import dev.swarm.core.plan.Decision;
-import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.plan.Verdict;
-import dev.swarm.core.spec.ProjectLabels;
-import dev.swarm.core.spec.StackLabel;
+import dev.swarm.core.model.spec.ProjectLabels;
+import dev.swarm.core.model.spec.StackLabel;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.HostPaths;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.store.plan.Decision;
+import dev.swarm.core.store.plan.Rejection;
+import dev.swarm.core.store.plan.Verdict;
 import dev.swarm.v1.KeptImage;
 import dev.swarm.v1.ProjectDirectory;
 import dev.swarm.v1.ProjectState;
@@ -82,8 +82,7 @@ public final class ProjectControl {
     List<Change> changes = new ArrayList<>(List.of(new Change.RemoveService(service.id())));
     Annotations annotations = service.spec().getAnnotations();
     String stack = StackLabel.of(annotations);
-    if (ProjectLabels.isProject(annotations)
-        && !stack.isEmpty()) {
+    if (ProjectLabels.isProject(annotations) && !stack.isEmpty()) {
       ProjectState.Builder next =
           without(find(snapshot, stack), image -> image.getService().equals(service.name()));
       imageOf(service.spec())
@@ -104,8 +103,7 @@ public final class ProjectControl {
   static Optional<Rejection> keepLeftTag(SpecChange change) {
     ServiceSpec old = change.old().map(Service::spec).orElse(change.spec());
     Annotations annotations = old.getAnnotations();
-    if (!ProjectLabels.isProject(annotations)
-        || tagOf(old).equals(tagOf(change.spec()))) {
+    if (!ProjectLabels.isProject(annotations) || tagOf(old).equals(tagOf(change.spec()))) {
       return Checks.OK;
     }
     ProjectState.Builder next =
@@ -142,7 +140,7 @@ public final class ProjectControl {
       if (request.getForgetPaths() && !next.hasDirectory()) {
         next.clearCheckouts();
       }
-      if (request.hasCheckout() ) {
+      if (request.hasCheckout()) {
         CheckoutRecords.add(next, request.getCheckout(), context.now());
       }
       List<Change> changes = new ArrayList<>(store(draft, next));

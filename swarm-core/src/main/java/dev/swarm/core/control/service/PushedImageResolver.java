@@ -1,17 +1,17 @@
 package dev.swarm.core.control.service;
 
+import dev.swarm.core.base.docker.ImageReference;
+import dev.swarm.core.base.docker.PushedReference;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
-import dev.swarm.core.docker.ImageReference;
-import dev.swarm.core.docker.PushedReference;
 import dev.swarm.core.model.PushedImage;
 import dev.swarm.core.model.Service;
-import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.plan.Rejection.RejectedException;
-import dev.swarm.core.spec.ImagePlatforms;
-import dev.swarm.core.spec.StackLabel;
+import dev.swarm.core.model.spec.ImagePlatforms;
+import dev.swarm.core.model.spec.StackLabel;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.store.plan.Rejection;
+import dev.swarm.core.store.plan.Rejection.RejectedException;
 import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.ServiceSpec;
@@ -41,7 +41,6 @@ public final class PushedImageResolver {
         .addAllPlatforms(ImagePlatforms.of(image.content().getPlatform()));
   }
 
-
   /** Whether the spec has any version of the pushed image. */
   public static boolean uses(ServiceSpec spec, PushedImage image) {
     return spec.getTask().getContainer().getImage().startsWith(image.name() + "@");
@@ -54,7 +53,7 @@ public final class PushedImageResolver {
   }
 
   /** The admission rule. A restored spec has its digests, and has kept their images. */
-  static Optional<Rejection> admit(SpecChange change) {
+  public static Optional<Rejection> admit(SpecChange change) {
     if (change.origin() != SpecChange.Origin.REQUEST || !change.spec().getTask().hasContainer()) {
       return Checks.OK;
     }

@@ -1,13 +1,13 @@
 package dev.swarm.core.control.service;
 
+import dev.swarm.core.base.text.Nearest;
+import dev.swarm.core.base.text.Printable;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
+import dev.swarm.core.model.spec.HostAddresses;
+import dev.swarm.core.model.spec.OnDisconnect;
 import dev.swarm.core.net.HostPort;
-import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.spec.HostAddresses;
-import dev.swarm.core.spec.OnDisconnect;
-import dev.swarm.core.text.Nearest;
-import dev.swarm.core.text.Printable;
+import dev.swarm.core.store.plan.Rejection;
 import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.ServiceSpec;

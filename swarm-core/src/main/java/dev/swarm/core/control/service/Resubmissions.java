@@ -2,11 +2,11 @@ package dev.swarm.core.control.service;
 
 import dev.swarm.core.model.RolloutHistory;
 import dev.swarm.core.model.Service;
-import dev.swarm.core.rollout.Rollouts;
-import dev.swarm.core.spec.Durations;
+import dev.swarm.core.model.spec.Durations;
+import dev.swarm.core.model.wire.ToWire;
+import dev.swarm.core.progress.Rollouts;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
-import dev.swarm.core.wire.ToWire;
 import dev.swarm.log.v1.Resubmission;
 import docker.swarmkit.v1.UpdateStatus;
 import docker.swarmkit.v1.UpdateStatus.UpdateState;

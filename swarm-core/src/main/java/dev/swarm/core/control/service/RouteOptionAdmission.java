@@ -5,16 +5,16 @@ import dev.swarm.core.control.Refuse;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Secret;
 import dev.swarm.core.model.Service;
+import dev.swarm.core.model.spec.DomainRoute;
+import dev.swarm.core.model.spec.RouteOption;
+import dev.swarm.core.model.spec.RouteOptionException;
+import dev.swarm.core.model.spec.RouteOptionParser;
+import dev.swarm.core.model.spec.RouteOptions;
+import dev.swarm.core.model.spec.StackLabel;
+import dev.swarm.core.model.spec.TaskFiles;
 import dev.swarm.core.net.HostPort;
-import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.spec.DomainRoute;
-import dev.swarm.core.spec.RouteOption;
-import dev.swarm.core.spec.RouteOptionException;
-import dev.swarm.core.spec.RouteOptionParser;
-import dev.swarm.core.spec.RouteOptions;
-import dev.swarm.core.spec.StackLabel;
-import dev.swarm.core.spec.TaskFiles;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.plan.Rejection;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.Collection;
 import java.util.List;
@@ -34,7 +34,6 @@ public final class RouteOptionAdmission {
       throws RouteOptionException {
     return RouteOptionParser.parse(spec, id -> state.secrets().find(id).map(Secret::data));
   }
-
 
   /**
    * Returns the service that a {@code forward-auth} label names. It must be one that the protected

@@ -2,10 +2,10 @@ package dev.swarm.core.control.service;
 
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
-import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.spec.Schedule;
-import dev.swarm.core.spec.ServiceMode;
-import dev.swarm.core.wire.Excerpt;
+import dev.swarm.core.model.spec.Schedule;
+import dev.swarm.core.model.spec.ServiceMode;
+import dev.swarm.core.model.wire.Excerpt;
+import dev.swarm.core.store.plan.Rejection;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.Map;
 import java.util.Optional;
@@ -55,5 +55,4 @@ final class ScheduleValidator {
       return Optional.of(Refuse.invalid(String.valueOf(e.getMessage())));
     }
   }
-
 }

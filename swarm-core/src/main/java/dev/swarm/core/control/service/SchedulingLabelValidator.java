@@ -3,12 +3,12 @@ package dev.swarm.core.control.service;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.model.Service;
-import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.spec.ContainerOption;
-import dev.swarm.core.spec.PlacementRules;
-import dev.swarm.core.spec.ReadOnlySocket;
-import dev.swarm.core.spec.SocketLabelMistakes;
+import dev.swarm.core.model.spec.ContainerOption;
+import dev.swarm.core.model.spec.PlacementRules;
+import dev.swarm.core.model.spec.ReadOnlySocket;
+import dev.swarm.core.model.spec.SocketLabelMistakes;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.plan.Rejection;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.List;
 import java.util.Optional;
@@ -76,7 +76,6 @@ final class SchedulingLabelValidator {
                         "the label %s needs a container, and this service has another runtime"
                             .formatted(option.label()))));
   }
-
 
   private static SpecFieldChange<String> value(SpecFieldChange<ServiceSpec> spec, String label) {
     return spec.at(service -> service.getAnnotations().getLabelsOrDefault(label, ""));

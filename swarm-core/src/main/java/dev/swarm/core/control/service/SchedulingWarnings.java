@@ -1,9 +1,9 @@
 package dev.swarm.core.control.service;
 
+import dev.swarm.core.api.Privilege;
 import dev.swarm.core.model.Node;
-import dev.swarm.core.spec.ContainerOption;
-import dev.swarm.core.spec.PlacementRules;
-import dev.swarm.core.spec.Privilege;
+import dev.swarm.core.model.spec.ContainerOption;
+import dev.swarm.core.model.spec.PlacementRules;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,9 +2,9 @@ package dev.swarm.core.control.service;
 
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
-import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.spec.SecretVariables;
-import dev.swarm.core.spec.TaskFiles;
+import dev.swarm.core.model.spec.SecretVariables;
+import dev.swarm.core.model.spec.TaskFiles;
+import dev.swarm.core.store.plan.Rejection;
 import docker.swarmkit.v1.TaskSpec;
 import java.util.List;
 import java.util.Optional;

@@ -4,20 +4,20 @@ import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.UnchangedWrites;
 import dev.swarm.core.control.service.SpecChange.Origin;
 import dev.swarm.core.control.volume.DataGate;
+import dev.swarm.core.data.volume.AnonymousVolumeRule;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
-import dev.swarm.core.plan.Decision;
-import dev.swarm.core.plan.Rejection.RejectedException;
-import dev.swarm.core.rollout.Rollouts;
-import dev.swarm.core.route.internal.RouteChanges;
-import dev.swarm.core.schedule.JobRuns;
-import dev.swarm.core.spec.ContainerOption;
-import dev.swarm.core.spec.EmbeddedService;
-import dev.swarm.core.spec.RoutePorts;
+import dev.swarm.core.model.spec.ContainerOption;
+import dev.swarm.core.model.spec.EmbeddedService;
+import dev.swarm.core.model.spec.RoutePorts;
+import dev.swarm.core.network.route.RouteChanges;
+import dev.swarm.core.placement.job.JobRuns;
+import dev.swarm.core.progress.Rollouts;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.UpdateRules;
-import dev.swarm.core.volume.AnonymousVolumeRule;
+import dev.swarm.core.store.plan.Decision;
+import dev.swarm.core.store.plan.Rejection.RejectedException;
 import dev.swarm.log.v1.Resubmission;
 import dev.swarm.v1.RollbackAccess;
 import dev.swarm.v1.ServiceRollout;
@@ -40,7 +40,7 @@ public final class ServiceAdmission {
    *
    * @param changes to commit together; empty if the service stays as it is
    */
-  record Admitted(Service service, List<Change> changes, List<String> warnings) {}
+  public record Admitted(Service service, List<Change> changes, List<String> warnings) {}
 
   private final SpecChange change;
   private final Snapshot state;
@@ -56,7 +56,7 @@ public final class ServiceAdmission {
     now = change.context().now();
   }
 
-  static Admitted admit(SpecChange change) throws RejectedException {
+  public static Admitted admit(SpecChange change) throws RejectedException {
     return new ServiceAdmission(change, "manually requested rollback", "").run();
   }
 
@@ -216,7 +216,8 @@ public final class ServiceAdmission {
             behindCanaries.filter(spec -> onTrial),
             Resubmissions.after(change, old, outcome.service()))
         .ifPresent(change::add);
-    StoredDeclarations.afterUpdate(rollouts, change, () -> !sameTasks && returns(old, outcome.service()))
+    StoredDeclarations.afterUpdate(
+            rollouts, change, () -> !sameTasks && returns(old, outcome.service()))
         .ifPresent(change::add);
     return outcome.service();
   }

@@ -7,16 +7,16 @@ import dev.swarm.core.control.volume.DataGate;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
-import dev.swarm.core.plan.Decision;
-import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.plan.Rejection.RejectedException;
-import dev.swarm.core.plan.Verdict;
-import dev.swarm.core.rollout.Rollouts;
-import dev.swarm.core.spec.StoppedServices;
-import dev.swarm.core.spec.SystemService;
+import dev.swarm.core.model.spec.StoppedServices;
+import dev.swarm.core.model.spec.SystemService;
+import dev.swarm.core.model.wire.ToWire;
+import dev.swarm.core.progress.Rollouts;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.wire.ToWire;
+import dev.swarm.core.store.plan.Decision;
+import dev.swarm.core.store.plan.Rejection;
+import dev.swarm.core.store.plan.Rejection.RejectedException;
+import dev.swarm.core.store.plan.Verdict;
 import dev.swarm.v1.RollbackAccess;
 import docker.swarmkit.v1.CreateServiceRequest;
 import docker.swarmkit.v1.CreateServiceResponse;
@@ -60,8 +60,7 @@ public final class ServiceControl {
       CreateServiceRequest request, Origin origin, RollbackAccess access) {
     ServiceSpec spec = HostAddressValidator.withStoredAddresses(List.of(), request.getSpec());
     return Refuse.unless(
-        ServiceSpecValidator.check(request.hasSpec(), spec)
-            ,
+        ServiceSpecValidator.check(request.hasSpec(), spec),
         () ->
             (draft, context) -> {
               SpecChange change = new SpecChange(draft, context, origin, Optional.empty(), spec);
@@ -71,7 +70,7 @@ public final class ServiceControl {
   }
 
   /** Creates a service, and commits the changes that {@code related} returns for its ID with it. */
-  static Verdict<CreateServiceResponse> create(
+  public static Verdict<CreateServiceResponse> create(
       SpecChange change, Function<ServiceId, List<Change>> related) {
     return admit(
         change,
@@ -103,7 +102,7 @@ public final class ServiceControl {
   }
 
   /** Checks an update request apart from its spec. */
-  static Optional<Rejection> check(UpdateServiceRequest request) {
+  public static Optional<Rejection> check(UpdateServiceRequest request) {
     return Checks.refuseIf(
             !request.hasServiceVersion(),
             "the update request does not specify the service's current version")
@@ -114,7 +113,8 @@ public final class ServiceControl {
   }
 
   /** Rejects an update unless its service exists with the request's version. */
-  static Optional<Rejection> checkVersion(UpdateServiceRequest request, Optional<Service> found) {
+  public static Optional<Rejection> checkVersion(
+      UpdateServiceRequest request, Optional<Service> found) {
     if (found.isEmpty()) {
       return Optional.of(Refuse.notFound(KIND, request.getServiceId()));
     }
@@ -225,10 +225,7 @@ public final class ServiceControl {
       Meta touched =
           made.meta().touched(change.context().index(), change.context().now().toEpochMilli());
       return Verdict.accept(
-          Stream.concat(
-                  admitted.changes().stream(),
-                  related.apply(made.id()).stream())
-              .toList(),
+          Stream.concat(admitted.changes().stream(), related.apply(made.id()).stream()).toList(),
           // A later request of the same batch may have removed it again.
           snapshot ->
               reply.apply(

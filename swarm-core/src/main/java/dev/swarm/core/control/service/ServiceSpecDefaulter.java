@@ -1,9 +1,9 @@
 package dev.swarm.core.control.service;
 
-import dev.swarm.core.spec.Defaults;
-import dev.swarm.core.spec.Durations;
-import dev.swarm.core.spec.RestartPolicy;
-import dev.swarm.core.spec.UpdatePolicy;
+import dev.swarm.core.model.spec.Defaults;
+import dev.swarm.core.model.spec.Durations;
+import dev.swarm.core.model.spec.RestartPolicy;
+import dev.swarm.core.model.spec.UpdatePolicy;
 import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.Placement;
 import docker.swarmkit.v1.ResourceRequirements;

@@ -2,11 +2,11 @@ package dev.swarm.core.control.service;
 
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.NameRules;
-import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.spec.AnonymousVolumePolicy;
-import dev.swarm.core.spec.MultipleWriters;
-import dev.swarm.core.spec.OnDisconnect;
-import dev.swarm.core.spec.RescheduleDelay;
+import dev.swarm.core.model.spec.AnonymousVolumePolicy;
+import dev.swarm.core.model.spec.MultipleWriters;
+import dev.swarm.core.model.spec.OnDisconnect;
+import dev.swarm.core.model.spec.RescheduleDelay;
+import dev.swarm.core.store.plan.Rejection;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.EndpointSpec;
@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /** Validates a service spec on its own, without regard to the cluster state. */
-final class ServiceSpecValidator {
+public final class ServiceSpecValidator {
   /** The size limit of a spec, so that the current and previous spec fit into one Raft entry. */
   static final int SPEC_BYTES_MAX = 500 << 10;
 
@@ -26,7 +26,7 @@ final class ServiceSpecValidator {
 
   private ServiceSpecValidator() {}
 
-  static Optional<Rejection> check(boolean present, ServiceSpec spec) {
+  public static Optional<Rejection> check(boolean present, ServiceSpec spec) {
     return check(present, spec, Optional.empty());
   }
 
@@ -34,7 +34,7 @@ final class ServiceSpecValidator {
    * Validates {@code requested}. Most rules skip the parts that equal {@code stored}; some, such as
    * those for size and mode, always apply.
    */
-  static Optional<Rejection> check(
+  public static Optional<Rejection> check(
       boolean present, ServiceSpec requested, Optional<ServiceSpec> stored) {
     SpecFieldChange<ServiceSpec> spec = new SpecFieldChange<>(requested, stored);
     return Checks.refuseIf(!present, "the spec of the service is missing")

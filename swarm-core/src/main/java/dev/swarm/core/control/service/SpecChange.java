@@ -1,15 +1,15 @@
 package dev.swarm.core.control.service;
 
+import dev.swarm.core.data.volume.AnonymousVolumeRule;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
-import dev.swarm.core.plan.Decision;
-import dev.swarm.core.spec.LeaveVolumes;
-import dev.swarm.core.spec.MoveVolumes;
-import dev.swarm.core.spec.RescheduleDelay;
+import dev.swarm.core.model.spec.LeaveVolumes;
+import dev.swarm.core.model.spec.MoveVolumes;
+import dev.swarm.core.model.spec.RescheduleDelay;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.volume.AnonymousVolumeRule;
+import dev.swarm.core.store.plan.Decision;
 import dev.swarm.v1.RollbackAccess;
 import docker.swarmkit.v1.Endpoint;
 import docker.swarmkit.v1.JobStatus;
@@ -66,7 +66,7 @@ public final class SpecChange {
   private Resubmissions.Sender sender = Resubmissions.Sender.OTHER;
   private Optional<ServiceSpec> adoptedPrevious = Optional.empty();
 
-  SpecChange(
+  public SpecChange(
       Snapshot state,
       Decision.Context context,
       Origin origin,
@@ -86,7 +86,7 @@ public final class SpecChange {
   }
 
   /** Returns a change by which a program's declaration, and not an operator, sets the spec. */
-  static SpecChange ofDeclaration(
+  public static SpecChange ofDeclaration(
       Snapshot state, Decision.Context context, Optional<Service> old, ServiceSpec spec) {
     SpecChange change = new SpecChange(state, context, Origin.REQUEST, old, spec);
     change.isDeclared = true;
@@ -168,7 +168,7 @@ public final class SpecChange {
     return old.map(Service::id).orElse(ServiceId.NONE);
   }
 
-  ServiceSpec spec() {
+  public ServiceSpec spec() {
     return spec;
   }
 

@@ -1,7 +1,7 @@
 package dev.swarm.core.control.service;
 
 import dev.swarm.core.control.Checks;
-import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.store.plan.Rejection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;

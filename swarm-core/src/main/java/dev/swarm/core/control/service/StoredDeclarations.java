@@ -4,7 +4,7 @@ import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceDeclaration;
 import dev.swarm.core.model.ServiceId;
-import dev.swarm.core.rollout.Rollouts;
+import dev.swarm.core.progress.Rollouts;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
@@ -15,7 +15,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /** Reads the record of a service's last declaration, and keeps it in step with every update. */
-final class StoredDeclarations {
+public final class StoredDeclarations {
   private StoredDeclarations() {}
 
   /**
@@ -80,13 +80,13 @@ final class StoredDeclarations {
     return known.toBuilder().setOverruled(true).clearDeclinedIds().addAllDeclinedIds(ids).build();
   }
 
-  static Change put(ServiceId service, Declaration declaration) {
+  public static Change put(ServiceId service, Declaration declaration) {
     return new Change.Put<>(
         StoredKinds.DECLARATIONS, new ServiceDeclaration(service.value(), Meta.NONE, declaration));
   }
 
   /** A declaration that never took effect has no digest, so that repeating it is a change. */
-  static Declaration stored(Snapshot state, ServiceId service) {
+  public static Declaration stored(Snapshot state, ServiceId service) {
     return find(state, service)
         .map(last ->
             isRolledBack(state, last)

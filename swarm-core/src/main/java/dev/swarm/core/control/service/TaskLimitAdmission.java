@@ -2,10 +2,10 @@ package dev.swarm.core.control.service;
 
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
-import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.spec.ServiceMode;
+import dev.swarm.core.model.spec.ServiceMode;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.TaskLimit;
+import dev.swarm.core.store.plan.Rejection;
 import java.util.Optional;
 
 /** Refuses a spec that adds tasks beyond the {@link TaskLimit}. Any other change may exceed it. */

@@ -1,10 +1,10 @@
 package dev.swarm.core.control.service;
 
-import dev.swarm.core.constraint.Constraint;
+import dev.swarm.core.base.constraint.Constraint;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.NameRules;
 import dev.swarm.core.control.Refuse;
-import dev.swarm.core.plan.Rejection;
+import dev.swarm.core.store.plan.Rejection;
 import docker.swarmkit.v1.DiscreteGenericResource;
 import docker.swarmkit.v1.GenericResource;
 import docker.swarmkit.v1.GenericRuntimeSpec;

@@ -1,30 +1,30 @@
 package dev.swarm.core.control.service;
 
+import dev.swarm.core.base.level.ClusterFeature;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
-import dev.swarm.core.feature.internal.ClusterFeature;
+import dev.swarm.core.data.volume.AnonymousVolumeRule;
+import dev.swarm.core.data.volume.VolumeRule;
+import dev.swarm.core.data.volume.VolumeRule.Home;
+import dev.swarm.core.data.volume.Volumes;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.NodeVolume.Departure;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.VolumeOperation;
-import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.spec.LeaveVolumes;
-import dev.swarm.core.spec.ServiceMode;
-import dev.swarm.core.spec.Storage;
-import dev.swarm.core.spec.VolumeBackupLabel;
-import dev.swarm.core.spec.VolumeKind;
+import dev.swarm.core.model.spec.LeaveVolumes;
+import dev.swarm.core.model.spec.ServiceMode;
+import dev.swarm.core.model.spec.Storage;
+import dev.swarm.core.model.spec.VolumeBackupLabel;
+import dev.swarm.core.model.spec.VolumeKind;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.VolumeNames;
 import dev.swarm.core.store.VolumeUsers;
 import dev.swarm.core.store.VolumeUsers.User;
-import dev.swarm.core.volume.AnonymousVolumeRule;
-import dev.swarm.core.volume.VolumeRule;
-import dev.swarm.core.volume.VolumeRule.Home;
-import dev.swarm.core.volume.Volumes;
+import dev.swarm.core.store.plan.Rejection;
 import docker.swarmkit.v1.Mount;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -159,10 +159,10 @@ final class VolumeAdmission {
       warnings.stream().limit(WARNINGS_MAX).forEach(change::warn);
     }
     homes.stream()
-          .flatMap(List::stream)
-          .flatMap(home -> copy(home).stream())
-          .distinct()
-          .forEach(this::store);
+        .flatMap(List::stream)
+        .flatMap(home -> copy(home).stream())
+        .distinct()
+        .forEach(this::store);
     return Checks.OK;
   }
 
@@ -188,9 +188,7 @@ final class VolumeAdmission {
         && isChosenNow(home)
         && new VolumeRule(trial).needsConsent(home)) {
       return moveOrRefuse(home);
-    } else if (isChosenNow(home)
-        || undoesLoss(home)
-        || !new VolumeRule(trial).needsConsent(home)) {
+    } else if (isChosenNow(home) || undoesLoss(home) || !new VolumeRule(trial).needsConsent(home)) {
       departures.put(id(home), Departure.WITHOUT_DATA);
     } else {
       warnings.add(

@@ -1,12 +1,12 @@
 package dev.swarm.core.control.service;
 
+import dev.swarm.core.model.spec.DomainRoute;
+import dev.swarm.core.model.spec.RouteOption;
+import dev.swarm.core.model.spec.RouteOptions;
 import dev.swarm.core.net.Subnet;
-import dev.swarm.core.route.internal.OpenWay;
-import dev.swarm.core.route.internal.ProtectedRoutes;
-import dev.swarm.core.route.internal.SiteRoutes;
-import dev.swarm.core.spec.DomainRoute;
-import dev.swarm.core.spec.RouteOption;
-import dev.swarm.core.spec.RouteOptions;
+import dev.swarm.core.network.route.OpenWay;
+import dev.swarm.core.network.route.ProtectedRoutes;
+import dev.swarm.core.network.route.SiteRoutes;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;

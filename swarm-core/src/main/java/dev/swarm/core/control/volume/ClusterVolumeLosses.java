@@ -1,10 +1,10 @@
 package dev.swarm.core.control.volume;
 
 import dev.swarm.core.control.volume.DataGate.Loss;
-import dev.swarm.core.csi.internal.ClusterVolumes;
+import dev.swarm.core.data.csi.ClusterVolumes;
+import dev.swarm.core.data.volume.Volumes;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.volume.Volumes;
 import docker.swarmkit.v1.Mount;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,13 +1,13 @@
 package dev.swarm.core.control.volume;
 
+import dev.swarm.core.data.volume.HostPathRule;
 import dev.swarm.core.model.HostPath;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
-import dev.swarm.core.spec.HostPathMount;
+import dev.swarm.core.model.spec.HostPathMount;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
-import dev.swarm.core.volume.HostPathRule;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;

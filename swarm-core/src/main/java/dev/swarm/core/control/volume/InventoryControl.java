@@ -2,21 +2,21 @@ package dev.swarm.core.control.volume;
 
 import com.google.protobuf.UnknownFieldSet;
 import dev.swarm.core.control.Refuse;
+import dev.swarm.core.data.volume.RestoredNodes;
+import dev.swarm.core.data.volume.UnfinishedInstalls;
+import dev.swarm.core.data.volume.VolumeConflict;
+import dev.swarm.core.data.volume.VolumeMarks;
+import dev.swarm.core.data.volume.Volumes;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.NodeVolume.State;
-import dev.swarm.core.plan.Decision;
-import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.model.wire.VolumeProtocol;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Generations;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
-import dev.swarm.core.volume.RestoredNodes;
-import dev.swarm.core.volume.UnfinishedInstalls;
-import dev.swarm.core.volume.VolumeConflict;
-import dev.swarm.core.volume.VolumeMarks;
-import dev.swarm.core.volume.Volumes;
-import dev.swarm.core.wire.VolumeProtocol;
+import dev.swarm.core.store.plan.Decision;
+import dev.swarm.core.store.plan.Verdict;
 import dev.swarm.v1.ListVolumesResponse;
 import dev.swarm.v1.VolumeCopy;
 import dev.swarm.v1.VolumeInventory;
@@ -52,9 +52,7 @@ public final class InventoryControl {
           || inventory.getUnmarked().getNamesCount() > VolumeMarks.REPORTED_MAX) {
         return Verdict.reject(Refuse.invalid("the node reported too many volumes"));
       }
-      boolean stored =
-          draft.nodes().contains(node)
-              && !RestoredNodes.isNew(draft, node);
+      boolean stored = draft.nodes().contains(node) && !RestoredNodes.isNew(draft, node);
       return Verdict.accept(
           stored ? changes(draft, node, inventory, context) : List.of(), snapshot -> stored);
     };

@@ -1,17 +1,17 @@
 package dev.swarm.core.control.volume;
 
-import dev.swarm.core.feature.internal.ClusterFeature;
+import dev.swarm.core.base.level.ClusterFeature;
+import dev.swarm.core.data.volume.PathHomes;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.PathHome;
-import dev.swarm.core.spec.HostData;
-import dev.swarm.core.spec.ProjectLabels;
-import dev.swarm.core.spec.StackLabel;
+import dev.swarm.core.model.spec.HostData;
+import dev.swarm.core.model.spec.ProjectLabels;
+import dev.swarm.core.model.spec.StackLabel;
+import dev.swarm.core.model.wire.VolumeProtocol;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.HostPaths;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
-import dev.swarm.core.volume.PathHomes;
-import dev.swarm.core.wire.VolumeProtocol;
 import dev.swarm.v1.HostPathContent;
 import dev.swarm.v1.HostPathState;
 import dev.swarm.v1.HostPathsResponse;

@@ -1,16 +1,16 @@
 package dev.swarm.core.control.volume;
 
-import dev.swarm.core.feature.internal.ClusterFeature;
+import dev.swarm.core.base.level.ClusterFeature;
+import dev.swarm.core.data.volume.PathHomes;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.PathHome;
 import dev.swarm.core.model.Service;
-import dev.swarm.core.spec.HostData;
-import dev.swarm.core.spec.HostPathMount;
-import dev.swarm.core.spec.Storage;
+import dev.swarm.core.model.spec.HostData;
+import dev.swarm.core.model.spec.HostPathMount;
+import dev.swarm.core.model.spec.Storage;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.SoleWriters;
 import dev.swarm.core.store.VolumeUsers;
-import dev.swarm.core.volume.PathHomes;
 import docker.swarmkit.v1.Mount;
 import java.util.ArrayList;
 import java.util.List;

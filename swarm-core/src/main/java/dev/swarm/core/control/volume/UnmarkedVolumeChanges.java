@@ -1,13 +1,13 @@
 package dev.swarm.core.control.volume;
 
-import dev.swarm.core.feature.internal.ClusterFeature;
+import dev.swarm.core.base.level.ClusterFeature;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.UnmarkedVolumes;
+import dev.swarm.core.model.wire.VolumeProtocol;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
-import dev.swarm.core.wire.VolumeProtocol;
 import dev.swarm.v1.VolumeInventory;
 import java.util.Comparator;
 import java.util.List;

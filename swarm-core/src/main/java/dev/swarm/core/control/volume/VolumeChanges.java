@@ -1,7 +1,13 @@
 package dev.swarm.core.control.volume;
 
+import dev.swarm.core.base.level.ClusterFeature;
 import dev.swarm.core.control.Refuse;
-import dev.swarm.core.feature.internal.ClusterFeature;
+import dev.swarm.core.data.volume.CopyUse;
+import dev.swarm.core.data.volume.PathHomes;
+import dev.swarm.core.data.volume.UnfinishedInstalls;
+import dev.swarm.core.data.volume.VolumeConflict;
+import dev.swarm.core.data.volume.VolumeMarks;
+import dev.swarm.core.data.volume.Volumes;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
@@ -10,20 +16,13 @@ import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.VolumeOperation;
 import dev.swarm.core.model.VolumeWriter;
-import dev.swarm.core.placement.Filters;
-import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.plan.Verdict;
+import dev.swarm.core.placement.filter.Filters;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.VolumeNames;
 import dev.swarm.core.store.VolumeUsers;
-import dev.swarm.core.volume.CopyUse;
-import dev.swarm.core.volume.PathHomes;
-import dev.swarm.core.volume.UnfinishedInstalls;
-import dev.swarm.core.volume.VolumeConflict;
-import dev.swarm.core.volume.VolumeMarks;
-import dev.swarm.core.volume.Volumes;
+import dev.swarm.core.store.plan.Verdict;
 import dev.swarm.v1.VolumeMark;
 import docker.swarmkit.v1.Mount;
 import java.util.ArrayList;
@@ -39,7 +38,6 @@ import java.util.stream.Stream;
  */
 public final class VolumeChanges {
   private VolumeChanges() {}
-
 
   /** The data was copied: all writers follow it, and the source is left behind. */
   public static List<Change> moved(Snapshot snapshot, String name, NodeId from, NodeId to) {
@@ -138,7 +136,7 @@ public final class VolumeChanges {
   }
 
   /** Returns the copy as the current one, with whatever its node has. */
-  private static NodeVolume accepted( NodeVolume copy) {
+  private static NodeVolume accepted(NodeVolume copy) {
     boolean stale = copy.state() == State.MISSING && copy.mark().getSent() == 0;
     return current(stale ? copy.withMark(VolumeMarks.NONE) : copy);
   }

@@ -1,6 +1,11 @@
 package dev.swarm.core.control.volume;
 
-import dev.swarm.core.feature.internal.ClusterFeature;
+import dev.swarm.core.base.level.ClusterFeature;
+import dev.swarm.core.data.volume.RestoredNodes;
+import dev.swarm.core.data.volume.UnfinishedInstalls;
+import dev.swarm.core.data.volume.VolumeConflict;
+import dev.swarm.core.data.volume.VolumeRule;
+import dev.swarm.core.data.volume.Volumes;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
@@ -10,11 +15,6 @@ import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Generations;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
-import dev.swarm.core.volume.RestoredNodes;
-import dev.swarm.core.volume.UnfinishedInstalls;
-import dev.swarm.core.volume.VolumeConflict;
-import dev.swarm.core.volume.VolumeRule;
-import dev.swarm.core.volume.Volumes;
 import dev.swarm.v1.VolumeMark;
 import docker.swarmkit.v1.NodeRole;
 import java.util.ArrayList;

@@ -1,15 +1,15 @@
 package dev.swarm.core.control.volume;
 
+import dev.swarm.core.data.volume.Volumes;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskReason;
 import dev.swarm.core.model.TaskStatus;
-import dev.swarm.core.plan.Plan;
-import dev.swarm.core.spec.Storage;
+import dev.swarm.core.model.spec.Storage;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.volume.Volumes;
+import dev.swarm.core.store.plan.Plan;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Duration;
+import dev.swarm.core.base.level.FeatureLevel;
 import dev.swarm.core.control.ControlApiFixture;
-import dev.swarm.core.model.FeatureLevel;
-import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.plan.Rejection.Kind;
+import dev.swarm.core.store.plan.Rejection;
+import dev.swarm.core.store.plan.Rejection.Kind;
 import docker.swarmkit.v1.CAConfig;
 import docker.swarmkit.v1.Cluster;
 import docker.swarmkit.v1.ClusterSpec;

@@ -4,16 +4,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.core.codec.EntryCodec;
-import dev.swarm.core.codec.ImageReader;
-import dev.swarm.core.codec.ImageWriter;
+import dev.swarm.core.base.level.FeatureLevel;
 import dev.swarm.core.model.Cluster;
-import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Meta;
-import dev.swarm.core.plan.Decision;
-import dev.swarm.core.plan.Verdict;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.codec.EntryCodec;
+import dev.swarm.core.store.codec.ImageReader;
+import dev.swarm.core.store.codec.ImageWriter;
+import dev.swarm.core.store.plan.Decision;
+import dev.swarm.core.store.plan.Verdict;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -116,5 +116,4 @@ class FeatureLevelsProperties {
         assertThrows(EntryCodec.UnreadableEntryException.class, () -> EntryCodec.decode(entry));
     assertTrue(stopped.toString().contains("feature level " + newer), stopped.toString());
   }
-
 }

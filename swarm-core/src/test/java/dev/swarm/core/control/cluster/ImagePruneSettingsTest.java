@@ -3,11 +3,11 @@ package dev.swarm.core.control.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.core.base.level.FeatureLevel;
 import dev.swarm.core.model.Cluster;
-import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Meta;
-import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.spec.ImagePrunePolicy;
+import dev.swarm.core.model.spec.ImagePrunePolicy;
+import dev.swarm.core.store.plan.Rejection;
 import docker.swarmkit.v1.ClusterSpec;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -20,7 +20,7 @@ class ImagePruneSettingsTest {
     "AFTER, 59s, from 1m",
     "AFTER, off, ''"
   })
-  void valueMustBeValid( ImagePrunePolicy.Setting setting, String value, String error) {
+  void valueMustBeValid(ImagePrunePolicy.Setting setting, String value, String error) {
     Cluster old =
         new Cluster(
             "id",

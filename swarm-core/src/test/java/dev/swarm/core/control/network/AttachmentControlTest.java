@@ -11,11 +11,11 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
-import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.plan.Rejection.Kind;
+import dev.swarm.core.model.wire.ToWire;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.wire.ToWire;
+import dev.swarm.core.store.plan.Rejection;
+import dev.swarm.core.store.plan.Rejection.Kind;
 import docker.swarmkit.v1.AttachNetworkRequest;
 import docker.swarmkit.v1.CreateNetworkRequest;
 import docker.swarmkit.v1.DetachNetworkRequest;
@@ -170,7 +170,8 @@ class AttachmentControlTest {
     Node current = controlApiFixture.snapshot.nodes().find(other).orElseThrow();
     controlApiFixture.apply(
         new Change.PutNode(
-            current.withDescription(current.description().toBuilder().setFeatureLevel(10).build())));
+            current.withDescription(
+                current.description().toBuilder().setFeatureLevel(10).build())));
     assertEquals(
         "cannot attach to node-local network back: upgrade the Swarm daemon on this node",
         controlApiFixture.reject(AttachmentControl.attach(other, request("back"))).message());

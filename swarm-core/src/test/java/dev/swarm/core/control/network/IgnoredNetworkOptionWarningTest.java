@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.control.service.AttachmentWarnings;
-import dev.swarm.core.network.InterfaceName;
+import dev.swarm.core.network.view.InterfaceName;
 import docker.swarmkit.v1.Network;
 import docker.swarmkit.v1.NetworkAttachmentConfig;
 import docker.swarmkit.v1.NetworkSpec;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.control.node.Returned.Told;
+import dev.swarm.core.loop.whatif.RestoreForecast;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
@@ -17,7 +18,6 @@ import dev.swarm.core.model.TaskState;
 import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.core.stage.ServiceSpecFixtures;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.whatif.RestoreForecast;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

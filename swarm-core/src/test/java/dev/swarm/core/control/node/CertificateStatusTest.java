@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import dev.swarm.core.codec.ImageReader;
-import dev.swarm.core.codec.ImageWriter;
 import dev.swarm.core.control.ControlApiFixture;
 import dev.swarm.core.model.IssuedCertificates;
 import dev.swarm.core.model.Meta;
@@ -22,6 +20,8 @@ import dev.swarm.core.pki.PrivateKeys;
 import dev.swarm.core.pki.Validity;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.codec.ImageReader;
+import dev.swarm.core.store.codec.ImageWriter;
 import docker.swarmkit.v1.Certificate;
 import docker.swarmkit.v1.IssuanceStatus;
 import docker.swarmkit.v1.NodeDescription;
@@ -279,7 +279,7 @@ class CertificateStatusTest {
     controlApiFixture.accept(
         NodeControl.remove(RemoveNodeRequest.newBuilder().setNodeId(ID.value()).build()));
     controlApiFixture.now = at;
-    return dev.swarm.core.spec.Durations.toJava(
+    return dev.swarm.core.model.spec.Durations.toJava(
         controlApiFixture
             .snapshot
             .cluster()

@@ -11,10 +11,10 @@ import dev.swarm.core.control.ControlApiFixture;
 import dev.swarm.core.control.network.NetworkControl;
 import dev.swarm.core.control.service.ServiceControl;
 import dev.swarm.core.model.Service;
-import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.spec.StoppedServices;
-import dev.swarm.core.spec.SystemService;
+import dev.swarm.core.model.spec.StoppedServices;
+import dev.swarm.core.model.spec.SystemService;
 import dev.swarm.core.store.Change;
+import dev.swarm.core.store.plan.Rejection;
 import dev.swarm.v1.RecordRevisionRequest;
 import dev.swarm.v1.RevisionSummary;
 import dev.swarm.v1.RollBackStackResponse;
@@ -398,5 +398,4 @@ class StackRevisionControlTest {
     var record = StackRevisionControl.record(recordRequest(StackFixture.STACK));
     assertTrue(api.reject(record).message().contains("256 KiB"));
   }
-
 }

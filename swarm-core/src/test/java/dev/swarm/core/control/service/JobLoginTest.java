@@ -2,8 +2,8 @@ package dev.swarm.core.control.service;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.swarm.core.spec.ProjectLabels;
-import dev.swarm.core.spec.StackLabel;
+import dev.swarm.core.model.spec.ProjectLabels;
+import dev.swarm.core.model.spec.StackLabel;
 import dev.swarm.core.stage.ClusterFixture;
 import docker.swarmkit.v1.ServiceSpec;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -4,15 +4,15 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.core.allocator.NetworkPlan;
+import dev.swarm.core.base.level.FeatureLevel;
 import dev.swarm.core.control.ControlApiFixture;
-import dev.swarm.core.model.FeatureLevel;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
-import dev.swarm.core.spec.HostAddresses;
+import dev.swarm.core.model.spec.HostAddresses;
+import dev.swarm.core.network.allocator.NetworkPlan;
 import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.core.stage.ServiceSpecFixtures;
 import dev.swarm.core.store.Change;

@@ -4,16 +4,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.core.base.docker.ImageReference;
 import dev.swarm.core.control.ControlApiFixture;
 import dev.swarm.core.control.ListFilters;
 import dev.swarm.core.control.NameRules;
 import dev.swarm.core.control.Refuse;
-import dev.swarm.core.docker.ImageReference;
 import dev.swarm.core.model.Service;
+import dev.swarm.core.model.spec.NodePort;
 import dev.swarm.core.net.Subnet;
-import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.plan.Verdict;
-import dev.swarm.core.spec.NodePort;
+import dev.swarm.core.store.plan.Rejection;
+import dev.swarm.core.store.plan.Verdict;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.PortConfig;
 import docker.swarmkit.v1.PortConfig.PublishMode;
@@ -60,7 +60,7 @@ class ServiceControlProperties {
   }
 
   private static <R> void run(
-      ControlApiFixture controlApiFixture, dev.swarm.core.plan.Decision<R> decision) {
+      ControlApiFixture controlApiFixture, dev.swarm.core.store.plan.Decision<R> decision) {
     if (controlApiFixture.decide(decision) instanceof Verdict.Accepted<R> accepted) {
       controlApiFixture.apply(accepted.changes());
     }

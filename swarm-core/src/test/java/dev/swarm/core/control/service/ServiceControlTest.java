@@ -7,12 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.control.ControlApiFixture;
 import dev.swarm.core.model.Service;
-import dev.swarm.core.plan.Decision;
-import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.plan.Rejection.Kind;
-import dev.swarm.core.plan.Verdict;
-import dev.swarm.core.spec.ServiceMode;
+import dev.swarm.core.model.spec.ServiceMode;
 import dev.swarm.core.store.Change;
+import dev.swarm.core.store.plan.Decision;
+import dev.swarm.core.store.plan.Rejection;
+import dev.swarm.core.store.plan.Rejection.Kind;
+import dev.swarm.core.store.plan.Verdict;
 import docker.swarmkit.v1.CreateServiceResponse;
 import docker.swarmkit.v1.GlobalService;
 import docker.swarmkit.v1.PortConfig;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
-import dev.swarm.core.spec.StoppedServices;
+import dev.swarm.core.model.spec.StoppedServices;
 import dev.swarm.core.stage.ClusterFixture;
 import docker.swarmkit.v1.ServiceSpec;
 import org.junit.jupiter.api.Test;

@@ -1,9 +1,9 @@
 package dev.swarm.manager.raft.snapshot;
 
-import dev.swarm.core.port.Reason;
-import dev.swarm.core.port.StateMachine;
-import dev.swarm.core.port.StateMachine.Image;
-import dev.swarm.core.port.StateMachine.SnapshotRule;
+import dev.swarm.core.base.io.Reason;
+import dev.swarm.core.base.io.StateMachine;
+import dev.swarm.core.base.io.StateMachine.Image;
+import dev.swarm.core.base.io.StateMachine.SnapshotRule;
 import dev.swarm.manager.raft.storage.UnsealException;
 import java.io.IOException;
 import java.util.Optional;

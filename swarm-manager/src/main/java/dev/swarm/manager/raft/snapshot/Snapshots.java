@@ -1,6 +1,6 @@
 package dev.swarm.manager.raft.snapshot;
 
-import dev.swarm.core.port.StateMachine.Image;
+import dev.swarm.core.base.io.StateMachine.Image;
 import dev.swarm.host.DurableFiles;
 import dev.swarm.manager.raft.storage.SealedInput;
 import dev.swarm.manager.raft.storage.SealedOutput;

@@ -1,9 +1,9 @@
 package dev.swarm.worker.network.gossip;
 
-import dev.swarm.core.gossip.Keyring;
-import dev.swarm.core.gossip.MalformedException;
-import dev.swarm.core.gossip.Message;
-import dev.swarm.core.gossip.MessageCodec;
+import dev.swarm.core.network.gossip.Keyring;
+import dev.swarm.core.network.gossip.MalformedException;
+import dev.swarm.core.network.gossip.Message;
+import dev.swarm.core.network.gossip.MessageCodec;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;

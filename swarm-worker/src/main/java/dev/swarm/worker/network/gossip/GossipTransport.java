@@ -1,15 +1,15 @@
 package dev.swarm.worker.network.gossip;
 
-import dev.swarm.core.gossip.GossipMember;
-import dev.swarm.core.gossip.Keyring;
-import dev.swarm.core.gossip.MalformedException;
-import dev.swarm.core.gossip.MemberAddress;
-import dev.swarm.core.gossip.Message;
-import dev.swarm.core.gossip.MessageCodec;
-import dev.swarm.core.gossip.Sending;
-import dev.swarm.core.network.IpAddress;
-import dev.swarm.core.port.EventLoop;
-import dev.swarm.core.port.Reason;
+import dev.swarm.core.api.EventLoop;
+import dev.swarm.core.base.io.Reason;
+import dev.swarm.core.network.gossip.GossipMember;
+import dev.swarm.core.network.gossip.Keyring;
+import dev.swarm.core.network.gossip.MalformedException;
+import dev.swarm.core.network.gossip.MemberAddress;
+import dev.swarm.core.network.gossip.Message;
+import dev.swarm.core.network.gossip.MessageCodec;
+import dev.swarm.core.network.gossip.Sending;
+import dev.swarm.core.network.view.IpAddress;
 import dev.swarm.worker.network.Underlay;
 import java.io.IOException;
 import java.net.InetAddress;

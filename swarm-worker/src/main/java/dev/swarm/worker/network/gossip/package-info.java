@@ -1,4 +1,7 @@
-/** The sockets and timers that connect {@code core.gossip} to Docker Engine's gossip network. */
+/**
+ * The sockets and timers that connect {@code core.network.gossip} to Docker Engine's gossip
+ * network.
+ */
 @NullMarked
 package dev.swarm.worker.network.gossip;
 

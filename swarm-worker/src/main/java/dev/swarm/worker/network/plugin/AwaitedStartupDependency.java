@@ -1,6 +1,6 @@
 package dev.swarm.worker.network.plugin;
 
-import dev.swarm.core.port.Reason;
+import dev.swarm.core.base.io.Reason;
 import dev.swarm.worker.network.KernelException;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package dev.swarm.worker.network.plugin;
 
-import dev.swarm.core.network.InterfaceName;
+import dev.swarm.core.network.view.InterfaceName;
 import dev.swarm.worker.network.ContainerInterfaces;
 import dev.swarm.worker.network.KernelException;
 import java.io.File;

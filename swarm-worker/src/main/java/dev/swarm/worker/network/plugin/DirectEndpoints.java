@@ -1,12 +1,12 @@
 package dev.swarm.worker.network.plugin;
 
 import dev.swarm.core.Sha256;
-import dev.swarm.core.network.Ipv4;
+import dev.swarm.core.network.view.Ipv4;
 import dev.swarm.worker.network.Cables;
 import dev.swarm.worker.network.KernelException;
 import dev.swarm.worker.network.NamespaceSockets;
 import dev.swarm.worker.network.Outlet;
-import dev.swarm.worker.network.names.DockerdProcess;
+import dev.swarm.worker.network.dns.DockerdProcess;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;

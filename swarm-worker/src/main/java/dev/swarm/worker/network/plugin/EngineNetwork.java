@@ -2,7 +2,7 @@ package dev.swarm.worker.network.plugin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import dev.swarm.core.network.Ipv4;
+import dev.swarm.core.network.view.Ipv4;
 import java.util.Optional;
 
 /**

@@ -2,7 +2,7 @@ package dev.swarm.worker.network.plugin;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.swarm.core.network.Ipv4Prefix;
+import dev.swarm.core.network.view.Ipv4Prefix;
 
 /**
  * The IPAM driver for overlay networks. The swarm's managers allocate all addresses, so it only

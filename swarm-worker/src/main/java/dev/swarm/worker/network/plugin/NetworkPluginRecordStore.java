@@ -2,8 +2,8 @@ package dev.swarm.worker.network.plugin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.swarm.core.port.Disk;
-import dev.swarm.core.port.Reason;
+import dev.swarm.core.base.io.Disk;
+import dev.swarm.core.base.io.Reason;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

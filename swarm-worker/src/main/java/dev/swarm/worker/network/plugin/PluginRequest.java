@@ -1,11 +1,11 @@
 package dev.swarm.worker.network.plugin;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.swarm.core.network.Ipv4;
-import dev.swarm.core.network.Ipv4Prefix;
-import dev.swarm.core.network.PublishedPort;
-import dev.swarm.core.network.PublishedPort.Transport;
-import dev.swarm.core.spec.HostAddresses;
+import dev.swarm.core.model.spec.HostAddresses;
+import dev.swarm.core.network.view.Ipv4;
+import dev.swarm.core.network.view.Ipv4Prefix;
+import dev.swarm.core.network.view.PublishedPort;
+import dev.swarm.core.network.view.PublishedPort.Transport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package dev.swarm.worker.network.plugin;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import dev.swarm.worker.network.names.HostsFile;
+import dev.swarm.worker.network.dns.HostsFile;
 
 /**
  * The paths of a container's network namespace and hosts file. A path is empty if it is unknown.

@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.swarm.core.network.Ipv4;
-import dev.swarm.worker.disk.MemoryDisk;
+import dev.swarm.core.network.view.Ipv4;
 import dev.swarm.worker.network.Outlet;
+import dev.swarm.worker.os.MemoryDisk;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

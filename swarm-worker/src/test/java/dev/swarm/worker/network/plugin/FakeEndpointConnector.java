@@ -1,7 +1,7 @@
 package dev.swarm.worker.network.plugin;
 
-import dev.swarm.core.network.Ipv4;
-import dev.swarm.core.network.PublishedPort;
+import dev.swarm.core.network.view.Ipv4;
+import dev.swarm.core.network.view.PublishedPort;
 import dev.swarm.worker.network.Cables;
 import dev.swarm.worker.network.HostPorts;
 import dev.swarm.worker.network.Outlet;

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.swarm.core.network.Ipv4;
-import dev.swarm.worker.disk.MemoryDisk;
-import dev.swarm.worker.network.names.HostsFile;
+import dev.swarm.core.network.view.Ipv4;
+import dev.swarm.worker.network.dns.HostsFile;
+import dev.swarm.worker.os.MemoryDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package dev.swarm.cli.client.command.adopt;
 
-import dev.swarm.cli.http.Json;
+import dev.swarm.cli.connection.Json;
 import dev.swarm.cli.json.RecordJson;
-import dev.swarm.core.adopt.ClusterRecord;
-import dev.swarm.core.port.Reason;
+import dev.swarm.core.base.io.Reason;
+import dev.swarm.core.loop.adopt.ClusterRecord;
 import dev.swarm.host.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

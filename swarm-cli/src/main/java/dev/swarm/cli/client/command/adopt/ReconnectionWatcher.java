@@ -10,7 +10,7 @@ import dev.swarm.cli.json.AdoptionBodies.Status;
 import dev.swarm.cli.json.RecordJson;
 import dev.swarm.cli.json.SwarmBodies.State;
 import dev.swarm.cli.terminal.Sleeper;
-import dev.swarm.core.text.Printable;
+import dev.swarm.core.base.text.Printable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;

@@ -1,8 +1,8 @@
 package dev.swarm.cli.client.command.backup;
 
-import dev.swarm.core.backup.BackupHead;
-import dev.swarm.core.backup.SummedInput;
-import dev.swarm.core.port.Reason;
+import dev.swarm.core.base.io.Reason;
+import dev.swarm.core.operation.backup.BackupHead;
+import dev.swarm.core.operation.backup.SummedInput;
 import dev.swarm.host.DurableFiles;
 import java.io.BufferedInputStream;
 import java.io.FilterInputStream;

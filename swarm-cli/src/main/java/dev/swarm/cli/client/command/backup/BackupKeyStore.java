@@ -2,7 +2,7 @@ package dev.swarm.cli.client.command.backup;
 
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.KeyReader;
-import dev.swarm.core.port.Reason;
+import dev.swarm.core.base.io.Reason;
 import dev.swarm.host.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

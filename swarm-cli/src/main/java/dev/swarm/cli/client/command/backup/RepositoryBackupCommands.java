@@ -8,8 +8,8 @@ import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.service.ServiceLogFormatter;
 import dev.swarm.cli.client.render.BackupFormatter;
 import dev.swarm.cli.client.render.InspectOutputFormatter;
-import dev.swarm.cli.http.Json;
-import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.connection.Json;
+import dev.swarm.cli.connection.RequestTarget;
 import dev.swarm.cli.json.BackupJsonMappings;
 import dev.swarm.cli.json.RecordJson;
 import dev.swarm.cli.json.SwarmBodies.BackupsFrom;
@@ -35,7 +35,6 @@ public final class RepositoryBackupCommands {
           .notEmpty();
 
   private RepositoryBackupCommands() {}
-
 
   /** Returns the value of {@link #AT}, in seconds since 1970. */
   static Optional<String> at(CommandContext context, ParsedFlags flags) {
@@ -63,7 +62,10 @@ public final class RepositoryBackupCommands {
                   .setVerifyAll(flags.on("verify-all"))
                   .addAllForgetVolumes(flags.all("forget"))
                   .build();
-          return follow(context, RequestTarget.of("swarm", "backups", "run"), BackupJsonMappings.RUN.write(request));
+          return follow(
+              context,
+              RequestTarget.of("swarm", "backups", "run"),
+              BackupJsonMappings.RUN.write(request));
         });
   }
 
@@ -112,9 +114,11 @@ public final class RepositoryBackupCommands {
           context,
           flags,
           file ->
-              context.api().postWithoutTimeout(
-                  RequestTarget.of("swarm", "backups", "from"),
-                  RecordJson.write(new BackupsFrom(file, at(context, flags), volume))));
+              context
+                  .api()
+                  .postWithoutTimeout(
+                      RequestTarget.of("swarm", "backups", "from"),
+                      RecordJson.write(new BackupsFrom(file, at(context, flags), volume))));
     }
     RecoveryFileFlags.requireFrom(flags);
     if (flags.has("at")) {
@@ -123,7 +127,6 @@ public final class RepositoryBackupCommands {
     RequestTarget target = RequestTarget.of("swarm", "backups");
     return context.api().get(volume.isEmpty() ? target : target.with("volume", volume));
   }
-
 
   public static Command disable() {
     return Command.of(

@@ -4,12 +4,12 @@ import dev.swarm.cli.client.command.cluster.JoinInstructionsPrinter;
 import dev.swarm.cli.client.command.cluster.SwarmSpecFlags;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.connection.RequestTarget;
 import dev.swarm.cli.json.BackupJsonMappings;
 import dev.swarm.cli.json.RecordJson;
 import dev.swarm.cli.json.SwarmBodies.RestoreFrom;
-import dev.swarm.core.text.InvalidValueException;
-import dev.swarm.core.text.TextSplitter;
+import dev.swarm.core.base.text.InvalidValueException;
+import dev.swarm.core.base.text.TextSplitter;
 import dev.swarm.v1.BackupOperation;
 import dev.swarm.v1.BackupOperation.Phase;
 import dev.swarm.v1.ContinueRestoreRequest;
@@ -58,7 +58,9 @@ final class RepositoryRestore {
             flags.text("advertise-addr"),
             flags.text("data-path-addr"));
     context.line("Reading the swarm's state from the repository.");
-    return context.api().postWithoutTimeout(
+    return context
+        .api()
+        .postWithoutTimeout(
             RequestTarget.of("swarm", "restore", flags.on("drill") ? "drill" : "from"),
             RecordJson.write(request))
         .asText();

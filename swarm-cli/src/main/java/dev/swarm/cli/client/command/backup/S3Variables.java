@@ -2,9 +2,9 @@ package dev.swarm.cli.client.command.backup;
 
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.core.backup.BackupTargets;
-import dev.swarm.core.plan.Rejection.RejectedException;
-import dev.swarm.core.port.Reason;
+import dev.swarm.core.base.io.Reason;
+import dev.swarm.core.operation.backup.BackupTargets;
+import dev.swarm.core.store.plan.Rejection.RejectedException;
 import dev.swarm.v1.BackupCredentials;
 import java.io.IOException;
 import java.util.Map;

@@ -3,8 +3,8 @@ package dev.swarm.cli.client.command.cluster;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.json.ApiViews;
 import dev.swarm.cli.json.RecordJson;
+import dev.swarm.core.base.text.Printable;
 import dev.swarm.core.model.WireMarker;
-import dev.swarm.core.text.Printable;
 import java.io.IOException;
 
 /**

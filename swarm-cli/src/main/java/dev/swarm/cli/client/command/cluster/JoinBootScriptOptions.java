@@ -4,7 +4,7 @@ import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.render.JoinBootScriptGenerator;
 import dev.swarm.cli.terminal.Flag;
-import dev.swarm.core.text.InvalidValueException;
+import dev.swarm.core.base.text.InvalidValueException;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;

@@ -5,7 +5,7 @@ import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.terminal.Flag;
-import dev.swarm.core.text.TextSplitter;
+import dev.swarm.core.base.text.TextSplitter;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.swarm.cli.client.command.cluster;
 
 import dev.swarm.cli.client.command.framework.Command;
-import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.connection.RequestTarget;
 import java.util.List;
 
 /** Implements {@code swarm join-token rm}, which revokes join tokens. */

@@ -1,8 +1,8 @@
 package dev.swarm.cli.client.command.cluster;
 
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.cli.http.DaemonErrorException;
-import dev.swarm.cli.http.DockerCommandHintRewriter;
+import dev.swarm.cli.connection.DaemonErrorException;
+import dev.swarm.cli.connection.DockerCommandHintRewriter;
 import dev.swarm.cli.json.SwarmBodies;
 import java.io.IOException;
 

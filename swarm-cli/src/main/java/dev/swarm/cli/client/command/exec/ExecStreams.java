@@ -1,9 +1,9 @@
 package dev.swarm.cli.client.command.exec;
 
-import dev.swarm.cli.http.ExecFrame;
-import dev.swarm.cli.http.UpgradedConnection;
+import dev.swarm.cli.connection.ExecFrame;
+import dev.swarm.cli.connection.UpgradedConnection;
 import dev.swarm.cli.terminal.Terminal;
-import dev.swarm.core.port.Reason;
+import dev.swarm.core.base.io.Reason;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,6 +1,6 @@
 package dev.swarm.cli.client.command.exec;
 
-import dev.swarm.core.port.Reason;
+import dev.swarm.core.base.io.Reason;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PushbackInputStream;

@@ -3,7 +3,7 @@ package dev.swarm.cli.client.command.flag;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.cli.terminal.FlagScanner;
 import dev.swarm.cli.terminal.InvalidFlagException;
-import dev.swarm.core.text.InvalidValueException;
+import dev.swarm.core.base.text.InvalidValueException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.swarm.cli.client.command.flag;
 
 import dev.swarm.cli.terminal.Flag;
-import dev.swarm.core.spec.HiddenValues;
+import dev.swarm.core.model.spec.HiddenValues;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -2,8 +2,8 @@ package dev.swarm.cli.client.command.flag;
 
 import dev.swarm.cli.terminal.ExitCode;
 import dev.swarm.cli.terminal.Flag;
-import dev.swarm.core.text.InvalidValueException;
-import dev.swarm.core.text.TextSplitter;
+import dev.swarm.core.base.text.InvalidValueException;
+import dev.swarm.core.base.text.TextSplitter;
 import java.util.List;
 
 /** Thrown for an invalid command line. Carries the exit code. */

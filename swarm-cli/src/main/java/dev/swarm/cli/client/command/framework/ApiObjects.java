@@ -1,7 +1,7 @@
 package dev.swarm.cli.client.command.framework;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.connection.RequestTarget;
 import dev.swarm.cli.json.ClusterJsonMappings;
 import dev.swarm.cli.json.NodeJsonMappings;
 import docker.swarmkit.v1.Cluster;

@@ -1,6 +1,6 @@
 package dev.swarm.cli.client.command.framework;
 
-import dev.swarm.core.text.TextDecoder;
+import dev.swarm.core.base.text.TextDecoder;
 import java.io.IOException;
 
 /** Asks the user to confirm a destructive operation. */

@@ -1,11 +1,11 @@
 package dev.swarm.cli.client.command.framework;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.swarm.cli.http.DaemonErrorException;
-import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.connection.DaemonErrorException;
+import dev.swarm.cli.connection.RequestTarget;
 import dev.swarm.cli.terminal.Deadline;
 import dev.swarm.cli.terminal.Sleeper;
-import dev.swarm.core.text.Printable;
+import dev.swarm.core.base.text.Printable;
 import dev.swarm.v1.Progress;
 import java.io.IOException;
 import java.io.InterruptedIOException;

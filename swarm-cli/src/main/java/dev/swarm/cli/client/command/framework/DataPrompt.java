@@ -1,12 +1,12 @@
 package dev.swarm.cli.client.command.framework;
 
 import dev.swarm.cli.client.command.flag.ParsedFlags;
-import dev.swarm.cli.http.DaemonErrorException;
-import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.connection.DaemonErrorException;
+import dev.swarm.cli.connection.RequestTarget;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.cli.terminal.Terminal;
-import dev.swarm.core.feature.internal.ClusterFeature;
-import dev.swarm.core.text.Printable;
+import dev.swarm.core.base.level.ClusterFeature;
+import dev.swarm.core.base.text.Printable;
 import java.io.IOException;
 
 /**

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.render.InspectOutputFormatter;
-import dev.swarm.cli.http.DaemonErrorException;
+import dev.swarm.cli.connection.DaemonErrorException;
 import dev.swarm.cli.terminal.Flag;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,14 +1,13 @@
 package dev.swarm.cli.client.command.framework;
 
 import dev.swarm.cli.terminal.Terminal;
-import dev.swarm.core.port.Reason;
-import dev.swarm.core.text.TextDecoder;
+import dev.swarm.core.base.io.Reason;
+import dev.swarm.core.base.text.TextDecoder;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Optional;
 
 /**
  * Reads an unlock key or a backup key: the first non-blank line of a file or of standard input.

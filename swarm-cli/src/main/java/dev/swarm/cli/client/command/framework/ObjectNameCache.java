@@ -2,9 +2,9 @@ package dev.swarm.cli.client.command.framework;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.swarm.cli.http.DaemonErrorException;
-import dev.swarm.cli.http.Json;
-import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.connection.DaemonErrorException;
+import dev.swarm.cli.connection.Json;
+import dev.swarm.cli.connection.RequestTarget;
 import dev.swarm.cli.json.ApiViews.Named;
 import dev.swarm.cli.json.ApiViews.TaskView;
 import dev.swarm.cli.json.RecordJson;

@@ -2,7 +2,7 @@ package dev.swarm.cli.client.command.framework;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.Message;
-import dev.swarm.cli.http.DaemonErrorException;
+import dev.swarm.cli.connection.DaemonErrorException;
 import dev.swarm.cli.json.JsonSpecEditor;
 import dev.swarm.cli.json.ProtobufJsonMapping;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package dev.swarm.cli.client.command.framework;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.connection.RequestTarget;
 import dev.swarm.cli.json.ApiViews;
 import dev.swarm.cli.json.RecordJson;
 

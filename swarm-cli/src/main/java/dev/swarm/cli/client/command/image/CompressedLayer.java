@@ -1,6 +1,6 @@
 package dev.swarm.cli.client.command.image;
 
-import dev.swarm.core.port.Clock;
+import dev.swarm.core.api.Clock;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.zip.Deflater;

@@ -1,9 +1,9 @@
 package dev.swarm.cli.client.command.image;
 
-import dev.swarm.cli.http.ApiClient;
-import dev.swarm.cli.http.DaemonErrorException;
-import dev.swarm.cli.http.RequestBody;
-import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.connection.ApiClient;
+import dev.swarm.cli.connection.DaemonErrorException;
+import dev.swarm.cli.connection.RequestBody;
+import dev.swarm.cli.connection.RequestTarget;
 import dev.swarm.cli.json.PushedImageJsonMappings;
 import dev.swarm.host.SystemClock;
 import dev.swarm.host.image.ImagePush;

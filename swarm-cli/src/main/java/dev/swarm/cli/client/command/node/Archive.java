@@ -1,8 +1,8 @@
 package dev.swarm.cli.client.command.node;
 
 import dev.swarm.core.Sha256;
-import dev.swarm.core.port.Reason;
-import dev.swarm.core.setup.Distribution;
+import dev.swarm.core.base.io.Reason;
+import dev.swarm.core.install.setup.Distribution;
 import dev.swarm.host.exec.Programs;
 import java.io.EOFException;
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package dev.swarm.cli.client.command.node;
 
-import dev.swarm.core.setup.Distribution;
-import dev.swarm.core.setup.Distribution.Format;
+import dev.swarm.core.install.setup.Distribution;
+import dev.swarm.core.install.setup.Distribution.Format;
 import dev.swarm.host.tar.TarHeader;
-import dev.swarm.host.tar.internal.TarMember;
-import dev.swarm.host.tar.internal.TarReader;
+import dev.swarm.host.tar.TarMember;
+import dev.swarm.host.tar.TarReader;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;

@@ -2,8 +2,8 @@ package dev.swarm.cli.client.command.node;
 
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.terminal.Flag;
-import dev.swarm.core.setup.Distribution;
-import dev.swarm.core.setup.HostPlatform;
+import dev.swarm.core.install.setup.Distribution;
+import dev.swarm.core.install.setup.HostPlatform;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

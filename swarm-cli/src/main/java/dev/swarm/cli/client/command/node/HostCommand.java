@@ -1,11 +1,11 @@
 package dev.swarm.cli.client.command.node;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.swarm.cli.context.ContextStore;
-import dev.swarm.cli.context.SshLogin;
-import dev.swarm.cli.http.Json;
-import dev.swarm.cli.http.Sudo;
-import dev.swarm.core.text.Printable;
+import dev.swarm.cli.connection.Json;
+import dev.swarm.cli.connection.Sudo;
+import dev.swarm.cli.connection.context.ContextStore;
+import dev.swarm.cli.connection.context.SshLogin;
+import dev.swarm.core.base.text.Printable;
 import dev.swarm.host.exec.Programs;
 import docker.swarmkit.v1.Node;
 import java.io.ByteArrayOutputStream;

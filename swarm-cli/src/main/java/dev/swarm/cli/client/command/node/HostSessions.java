@@ -2,10 +2,10 @@ package dev.swarm.cli.client.command.node;
 
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.render.SetupPlanFormatter;
-import dev.swarm.cli.context.SshLogin;
-import dev.swarm.core.port.Reason;
-import dev.swarm.core.setup.HostFacts;
-import dev.swarm.core.setup.SetupPlan;
+import dev.swarm.cli.connection.context.SshLogin;
+import dev.swarm.core.base.io.Reason;
+import dev.swarm.core.install.setup.HostFacts;
+import dev.swarm.core.install.setup.SetupPlan;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -11,7 +11,7 @@ import dev.swarm.cli.client.command.spec.FlagValueParsers;
 import dev.swarm.cli.json.JsonSpecEditor;
 import dev.swarm.cli.json.NodeJsonMappings;
 import dev.swarm.cli.terminal.Flag;
-import dev.swarm.core.text.TextSplitter;
+import dev.swarm.core.base.text.TextSplitter;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.NodeSpec;

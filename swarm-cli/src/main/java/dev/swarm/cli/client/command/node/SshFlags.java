@@ -2,7 +2,7 @@ package dev.swarm.cli.client.command.node;
 
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.terminal.Flag;
-import dev.swarm.core.text.InvalidValueException;
+import dev.swarm.core.base.text.InvalidValueException;
 
 /** The flags that say how to connect to the nodes' hosts. */
 public final class SshFlags {

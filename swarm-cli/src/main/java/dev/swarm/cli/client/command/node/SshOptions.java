@@ -1,7 +1,7 @@
 package dev.swarm.cli.client.command.node;
 
-import dev.swarm.cli.context.SshLogin;
-import dev.swarm.cli.http.SshTarget;
+import dev.swarm.cli.connection.SshTarget;
+import dev.swarm.cli.connection.context.SshLogin;
 import docker.swarmkit.v1.Node;
 import java.io.IOException;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package dev.swarm.cli.client.command.node;
 
-import dev.swarm.cli.http.SshTarget;
-import dev.swarm.cli.http.Sudo;
-import dev.swarm.core.text.Printable;
+import dev.swarm.cli.connection.SshTarget;
+import dev.swarm.cli.connection.Sudo;
+import dev.swarm.core.base.text.Printable;
 import dev.swarm.host.exec.Programs;
 import java.io.BufferedReader;
 import java.io.Closeable;

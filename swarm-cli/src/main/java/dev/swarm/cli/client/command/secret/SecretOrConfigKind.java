@@ -1,6 +1,6 @@
 package dev.swarm.cli.client.command.secret;
 
-import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.connection.RequestTarget;
 import java.util.Locale;
 
 /** Distinguishes secrets from configs, with the name, size limit and API paths of each. */

@@ -1,8 +1,8 @@
 package dev.swarm.cli.client.command.service;
 
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.core.deploy.DeploySteps;
-import dev.swarm.core.text.Printable;
+import dev.swarm.core.base.text.Printable;
+import dev.swarm.core.operation.deploy.DeploySteps;
 import dev.swarm.v1.DeployStep;
 
 /** Prints what a deploy, a rollback or a rotation has done. */

@@ -2,11 +2,11 @@ package dev.swarm.cli.client.command.service;
 
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.render.TextWidthCalculator;
-import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.connection.RequestTarget;
 import dev.swarm.cli.json.TaskJsonMappings;
-import dev.swarm.core.docker.LogFrame;
-import dev.swarm.core.spec.QuotedValues;
-import dev.swarm.core.text.Printable;
+import dev.swarm.core.base.docker.LogFrame;
+import dev.swarm.core.base.text.Printable;
+import dev.swarm.core.model.spec.QuotedValues;
 import docker.swarmkit.v1.Task;
 import java.io.IOException;
 import java.io.InputStream;

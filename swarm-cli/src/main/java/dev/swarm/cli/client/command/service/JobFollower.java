@@ -2,11 +2,11 @@ package dev.swarm.cli.client.command.service;
 
 import dev.swarm.cli.client.command.exec.ExecClient;
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.cli.http.RequestTarget;
-import dev.swarm.core.docker.LogFrame;
-import dev.swarm.core.port.Reason;
-import dev.swarm.core.text.Printable;
-import dev.swarm.core.wire.LogCursor;
+import dev.swarm.cli.connection.RequestTarget;
+import dev.swarm.core.base.docker.LogFrame;
+import dev.swarm.core.base.io.Reason;
+import dev.swarm.core.base.text.Printable;
+import dev.swarm.core.model.wire.LogCursor;
 import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.TaskState;
 import java.io.IOException;

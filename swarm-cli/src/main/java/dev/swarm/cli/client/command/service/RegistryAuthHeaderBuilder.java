@@ -1,6 +1,6 @@
 package dev.swarm.cli.client.command.service;
 
-import dev.swarm.cli.http.Json;
+import dev.swarm.cli.connection.Json;
 import dev.swarm.host.registry.Credentials;
 import dev.swarm.host.registry.DockerConfig;
 import java.io.IOException;

@@ -7,7 +7,7 @@ import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.InspectCommandRunner;
 import dev.swarm.cli.client.command.framework.ObjectNameCache;
 import dev.swarm.cli.client.render.ServiceInspectFormatter;
-import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.connection.RequestTarget;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;

@@ -2,7 +2,7 @@ package dev.swarm.cli.client.command.service;
 
 import dev.swarm.cli.client.command.framework.ProgressDisplay.Line;
 import dev.swarm.cli.client.render.TextWidthCalculator;
-import dev.swarm.core.text.Printable;
+import dev.swarm.core.base.text.Printable;
 import dev.swarm.v1.ServiceProgress;
 import docker.swarmkit.v1.TaskState;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package dev.swarm.cli.client.command.service;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.connection.RequestTarget;
 import dev.swarm.cli.terminal.Flag;
 import java.io.IOException;
 import java.util.List;

@@ -3,7 +3,7 @@ package dev.swarm.cli.client.command.service;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.spec.ServiceFlags;
-import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.connection.RequestTarget;
 import java.util.List;
 
 /** Implements {@code swarm service promote}, {@code pause} and {@code resume}. */

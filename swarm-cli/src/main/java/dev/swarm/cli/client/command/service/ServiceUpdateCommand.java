@@ -9,7 +9,7 @@ import dev.swarm.cli.client.command.framework.DataPrompt;
 import dev.swarm.cli.client.command.framework.OptimisticSpecUpdater;
 import dev.swarm.cli.client.command.spec.ServiceFlags;
 import dev.swarm.cli.client.command.spec.ServiceSpecUpdater;
-import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.connection.RequestTarget;
 import dev.swarm.cli.json.ServiceJsonMappings;
 import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;

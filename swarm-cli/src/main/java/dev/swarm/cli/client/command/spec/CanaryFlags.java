@@ -2,8 +2,8 @@ package dev.swarm.cli.client.command.spec;
 
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.terminal.Flag;
-import dev.swarm.core.spec.CanaryPolicy;
-import dev.swarm.core.text.InvalidValueException;
+import dev.swarm.core.base.text.InvalidValueException;
+import dev.swarm.core.model.spec.CanaryPolicy;
 import docker.swarmkit.v1.Annotations;
 import java.util.List;
 

@@ -1,6 +1,6 @@
 package dev.swarm.cli.client.command.spec;
 
-import dev.swarm.core.spec.ContainerSyntax;
+import dev.swarm.core.model.spec.ContainerSyntax;
 import docker.swarmkit.v1.ContainerSpec;
 import java.util.List;
 import java.util.NavigableSet;

@@ -2,10 +2,10 @@ package dev.swarm.cli.client.command.spec;
 
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.terminal.Flag;
-import dev.swarm.core.spec.AutoRebalance;
-import dev.swarm.core.spec.EmbeddedService;
-import dev.swarm.core.spec.SystemService;
-import dev.swarm.core.text.InvalidValueException;
+import dev.swarm.core.base.text.InvalidValueException;
+import dev.swarm.core.model.spec.AutoRebalance;
+import dev.swarm.core.model.spec.EmbeddedService;
+import dev.swarm.core.model.spec.SystemService;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.ServiceSpec;
 

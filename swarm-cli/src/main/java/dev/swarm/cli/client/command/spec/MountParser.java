@@ -1,8 +1,8 @@
 package dev.swarm.cli.client.command.spec;
 
-import dev.swarm.core.text.InvalidValueException;
-import dev.swarm.core.text.NumberParser;
-import dev.swarm.core.text.TextSplitter;
+import dev.swarm.core.base.text.InvalidValueException;
+import dev.swarm.core.base.text.NumberParser;
+import dev.swarm.core.base.text.TextSplitter;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.Mount.BindOptions.Propagation;
 import java.util.List;

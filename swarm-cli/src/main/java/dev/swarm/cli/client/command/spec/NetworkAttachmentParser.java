@@ -1,6 +1,6 @@
 package dev.swarm.cli.client.command.spec;
 
-import dev.swarm.core.text.TextSplitter;
+import dev.swarm.core.base.text.TextSplitter;
 import docker.swarmkit.v1.NetworkAttachmentConfig;
 import java.util.List;
 

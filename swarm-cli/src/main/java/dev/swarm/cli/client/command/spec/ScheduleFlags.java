@@ -2,8 +2,8 @@ package dev.swarm.cli.client.command.spec;
 
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.terminal.Flag;
-import dev.swarm.core.spec.Schedule;
-import dev.swarm.core.text.DurationParser;
+import dev.swarm.core.base.text.DurationParser;
+import dev.swarm.core.model.spec.Schedule;
 import docker.swarmkit.v1.Annotations;
 import java.util.List;
 import java.util.Map;

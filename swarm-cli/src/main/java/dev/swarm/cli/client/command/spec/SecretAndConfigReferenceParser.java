@@ -1,7 +1,7 @@
 package dev.swarm.cli.client.command.spec;
 
-import dev.swarm.core.spec.SecretVariables;
-import dev.swarm.core.text.TextSplitter;
+import dev.swarm.core.base.text.TextSplitter;
+import dev.swarm.core.model.spec.SecretVariables;
 import docker.swarmkit.v1.FileTarget;
 import java.util.List;
 import java.util.Locale;

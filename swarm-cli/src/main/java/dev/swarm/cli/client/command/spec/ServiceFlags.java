@@ -6,7 +6,7 @@ import static dev.swarm.cli.terminal.Flag.value;
 
 import dev.swarm.cli.client.command.framework.DataPrompt;
 import dev.swarm.cli.terminal.Flag;
-import dev.swarm.core.spec.Defaults;
+import dev.swarm.core.model.spec.Defaults;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

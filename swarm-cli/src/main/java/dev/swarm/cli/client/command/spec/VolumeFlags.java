@@ -2,7 +2,7 @@ package dev.swarm.cli.client.command.spec;
 
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.terminal.Flag;
-import dev.swarm.core.spec.MultipleWriters;
+import dev.swarm.core.model.spec.MultipleWriters;
 import docker.swarmkit.v1.Annotations;
 
 /** The flags that decide what happens to a service's data, which several commands share. */

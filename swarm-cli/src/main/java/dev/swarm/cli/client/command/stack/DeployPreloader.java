@@ -4,10 +4,10 @@ import dev.swarm.cli.json.DeployJsonMappings;
 import dev.swarm.v1.DeployRequest;
 
 /** Initializes the protobuf classes of a deploy on a second core, while the files are parsed. */
-final class DeployPreloader {
+public final class DeployPreloader {
   private DeployPreloader() {}
 
-  static void start() {
+  public static void start() {
     Thread.ofPlatform()
         .daemon()
         .start(() -> DeployJsonMappings.REQUEST.write(DeployRequest.getDefaultInstance()));

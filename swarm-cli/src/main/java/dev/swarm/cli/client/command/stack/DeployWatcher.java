@@ -8,13 +8,13 @@ import dev.swarm.cli.client.command.framework.ProgressDisplay;
 import dev.swarm.cli.client.command.service.DeployStepPrinter;
 import dev.swarm.cli.client.command.service.ServiceProgressPrinter;
 import dev.swarm.cli.client.render.TextWidthCalculator;
-import dev.swarm.compose.ServiceDependencies;
-import dev.swarm.core.deploy.DeployReport;
-import dev.swarm.core.deploy.DeployRun;
-import dev.swarm.core.deploy.StackCluster;
-import dev.swarm.core.deploy.StackNamespace;
-import dev.swarm.core.spec.Durations;
-import dev.swarm.core.text.Printable;
+import dev.swarm.compose.file.ServiceDependencies;
+import dev.swarm.core.base.text.Printable;
+import dev.swarm.core.model.spec.Durations;
+import dev.swarm.core.operation.deploy.DeployReport;
+import dev.swarm.core.operation.deploy.DeployRun;
+import dev.swarm.core.operation.deploy.StackCluster;
+import dev.swarm.core.operation.deploy.StackNamespace;
 import dev.swarm.v1.DeployStatus;
 import dev.swarm.v1.DeployStep;
 import dev.swarm.v1.Deployment;
@@ -29,7 +29,7 @@ import java.util.function.Function;
 import java.util.function.IntSupplier;
 
 /** Prints what a deploy does and waits for, until it has ended. */
-final class DeployWatcher {
+public final class DeployWatcher {
   /** Returns a deploy's status after the previous one. */
   private interface Source {
     DeployStatus after(DeployStatus previous) throws IOException;
@@ -60,7 +60,7 @@ final class DeployWatcher {
   }
 
   /** A {@code brief} watcher prints only why services wait or fail, and a rollback. */
-  DeployWatcher(CommandContext context, boolean quiet, boolean detach, boolean brief) {
+  public DeployWatcher(CommandContext context, boolean quiet, boolean detach, boolean brief) {
     this.brief = brief;
     this.waits = ProgressDisplay.of(context, quiet || !brief);
     this.context = context;
@@ -71,7 +71,7 @@ final class DeployWatcher {
   }
 
   /** Ends the wait when the services are healthy, and leaves their monitoring to the managers. */
-  void stopWhenHealthy() {
+  public void stopWhenHealthy() {
     untilHealthy = true;
   }
 

@@ -12,21 +12,21 @@ import dev.swarm.cli.client.command.framework.DataPrompt;
 import dev.swarm.cli.client.command.framework.ObjectNameCache;
 import dev.swarm.cli.client.command.service.ApiObjectIdResolver;
 import dev.swarm.cli.client.command.service.ServiceProgressReader;
-import dev.swarm.cli.http.Json;
-import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.connection.Json;
+import dev.swarm.cli.connection.RequestTarget;
 import dev.swarm.cli.json.ApiViews.Named;
 import dev.swarm.cli.json.NetworkJsonMappings;
 import dev.swarm.cli.json.NodeJsonMappings;
 import dev.swarm.cli.json.RevisionJsonMappings;
 import dev.swarm.cli.json.ServiceJsonMappings;
-import dev.swarm.core.deploy.StackCluster;
-import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
-import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.plan.Rejection.RejectedException;
-import dev.swarm.core.wire.FromWire;
+import dev.swarm.core.model.wire.FromWire;
+import dev.swarm.core.operation.deploy.StackCluster;
+import dev.swarm.core.operation.deploy.StackNamespace;
+import dev.swarm.core.store.plan.Rejection;
+import dev.swarm.core.store.plan.Rejection.RejectedException;
 import dev.swarm.host.registry.Credentials;
 import dev.swarm.v1.ApplyDataRequest;
 import dev.swarm.v1.ApplyDataResponse;
@@ -53,10 +53,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Applies a deploy's steps with one request each, for Docker Engine managers and for stacks
- * above the size limit.
+ * Applies a deploy's steps with one request each, for Docker Engine managers and for stacks above
+ * the size limit.
  */
-class RemoteStackCluster implements StackCluster {
+public class RemoteStackCluster implements StackCluster {
   final CommandContext context;
   final StackRequests requests;
   private final StackResourceFetcher fetcher;
@@ -83,7 +83,7 @@ class RemoteStackCluster implements StackCluster {
     this.warned = warned;
   }
 
-  static RemoteStackCluster of(CommandContext context, String stack) {
+  public static RemoteStackCluster of(CommandContext context, String stack) {
     return new RemoteStackCluster(context, stack, new HashSet<>());
   }
 

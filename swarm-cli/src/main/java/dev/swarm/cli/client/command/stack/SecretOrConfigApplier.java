@@ -3,7 +3,7 @@ package dev.swarm.cli.client.command.stack;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.secret.SecretOrConfigKind;
-import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.connection.RequestTarget;
 import dev.swarm.cli.json.ApiViews.Named;
 import dev.swarm.cli.json.RevisionJsonMappings;
 import dev.swarm.cli.json.SecretAndConfigJsonMappings;
@@ -19,8 +19,8 @@ import java.util.Optional;
  * Makes a stored secret or config match its spec. If the daemon has no versions, it behaves like
  * Docker: only labels can change.
  */
-record SecretOrConfigApplier(CommandContext context, ApplyDataRequest request) {
-  ApplyDataResponse apply() throws IOException {
+public record SecretOrConfigApplier(CommandContext context, ApplyDataRequest request) {
+  public ApplyDataResponse apply() throws IOException {
     SecretOrConfigKind kind =
         request.hasSecret() ? SecretOrConfigKind.SECRET : SecretOrConfigKind.CONFIG;
     JsonNode spec =

@@ -3,7 +3,7 @@ package dev.swarm.cli.client.command.stack;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.connection.RequestTarget;
 import dev.swarm.cli.json.DeployJsonMappings;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.v1.DeployStatus;

@@ -5,8 +5,8 @@ import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.terminal.Flag;
-import dev.swarm.compose.ComposeProject;
-import dev.swarm.core.text.TextSplitter;
+import dev.swarm.compose.file.ComposeProject;
+import dev.swarm.core.base.text.TextSplitter;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -40,7 +40,7 @@ public final class StackConfigCommand {
     return Flag.list("env-file", "file", "File of variables to substitute, such as .env");
   }
 
-  static Flag profileFlag() {
+  public static Flag profileFlag() {
     return Flag.list("profile", "name", "Activate the services of a profile, or of all with \"*\"");
   }
 

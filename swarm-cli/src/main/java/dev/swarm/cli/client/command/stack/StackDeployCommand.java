@@ -7,12 +7,12 @@ import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.DataPrompt;
 import dev.swarm.cli.client.command.service.DomainWaiter;
 import dev.swarm.cli.json.DeployJsonMappings;
-import dev.swarm.core.deploy.DeployRequests;
-import dev.swarm.core.deploy.DryRun;
-import dev.swarm.core.deploy.StackPlans;
-import dev.swarm.core.feature.internal.ClusterFeature;
-import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.plan.Rejection.RejectedException;
+import dev.swarm.core.base.level.ClusterFeature;
+import dev.swarm.core.operation.deploy.DeployRequests;
+import dev.swarm.core.operation.deploy.DryRun;
+import dev.swarm.core.operation.deploy.StackPlans;
+import dev.swarm.core.store.plan.Rejection;
+import dev.swarm.core.store.plan.Rejection.RejectedException;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.DeployResponse;
 import dev.swarm.v1.StackPlan;
@@ -50,7 +50,7 @@ public final class StackDeployCommand {
         context::warn);
   }
 
-  static int deploy(
+  public static int deploy(
       CommandContext context,
       DeployRequest request,
       DataPrompt prompt,

@@ -9,10 +9,10 @@ import dev.swarm.cli.client.command.service.RegistryAuthHeaderBuilder;
 import dev.swarm.cli.client.command.spec.VolumeFlags;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.compose.ComposeFile;
-import dev.swarm.compose.ComposeProject;
-import dev.swarm.core.deploy.ResolveImage;
-import dev.swarm.core.spec.Durations;
-import dev.swarm.core.text.DurationParser;
+import dev.swarm.compose.file.ComposeProject;
+import dev.swarm.core.api.ResolveImage;
+import dev.swarm.core.base.text.DurationParser;
+import dev.swarm.core.model.spec.Durations;
 import dev.swarm.host.registry.Credentials;
 import dev.swarm.host.registry.ImageLookups;
 import dev.swarm.v1.DeployRequest;
@@ -28,7 +28,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /** Reads the command line of {@code stack deploy} or {@code stack plan} into a request. */
-final class StackDeployRequest {
+public final class StackDeployRequest {
   private StackDeployRequest() {}
 
   static List<Flag> waitFlags() {
@@ -39,7 +39,7 @@ final class StackDeployRequest {
             "timeout", "duration", "Fail if the services have not converged after this time"));
   }
 
-  static List<Flag> flags() {
+  public static List<Flag> flags() {
     List<Flag> flags = new ArrayList<>(waitFlags());
     flags.addAll(
         List.of(
@@ -100,7 +100,8 @@ final class StackDeployRequest {
     return pruning(request, flags.on("prune"), ComposeFile.of(project)).setSpec(spec).build();
   }
 
-  static DeployRequest.Builder header(CommandContext context, ParsedFlags flags, String name) {
+  public static DeployRequest.Builder header(
+      CommandContext context, ParsedFlags flags, String name) {
     if (flags.on("detach") && flags.on("rollback-on-failure")) {
       throw UsageError.conflict("--rollback-on-failure conflicts with --detach");
     }
@@ -114,14 +115,14 @@ final class StackDeployRequest {
         .setRollbackOnFailure(flags.on("rollback-on-failure"));
   }
 
-  static DeployRequest.Builder pruning(
+  public static DeployRequest.Builder pruning(
       DeployRequest.Builder request, boolean prune, ComposeFile file) {
     return prune
         ? request.setPrune(true).addAllKeep(file.inactiveServices(request.getStack()))
         : request;
   }
 
-  static ImageLookups lookups(CommandContext context, boolean withAuth) {
+  public static ImageLookups lookups(CommandContext context, boolean withAuth) {
     Map<String, String> environment = context.clientEnvironment().environment();
     return new ImageLookups(
         image ->

@@ -8,7 +8,7 @@ import dev.swarm.cli.client.render.StackHistoryFormatter;
 import dev.swarm.cli.json.ApiViews.Numbered;
 import dev.swarm.cli.json.RecordJson;
 import dev.swarm.cli.terminal.Flag;
-import dev.swarm.core.deploy.StackNamespace;
+import dev.swarm.core.operation.deploy.StackNamespace;
 import java.io.IOException;
 import java.util.List;
 import java.util.OptionalLong;
@@ -40,8 +40,10 @@ public final class StackHistoryCommand {
                 commandContext
                     .api()
                     .get(new StackRequests(commandContext, stack.name()).revisions()))
-            .orElseThrow(
-                () -> new IOException("this swarm keeps no stack revisions: its managers run Docker Engine's swarm mode"));
+            .orElseThrow(() ->
+                new IOException(
+                    "this swarm keeps no stack revisions: its managers run Docker Engine's swarm"
+                        + " mode"));
     if (revisions.isEmpty()) {
       throw new IOException(
           "stack " + stack.name() + " has no revisions: 'swarm stack deploy' records them");

@@ -5,7 +5,7 @@ import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.service.ServiceLogPrinter;
-import dev.swarm.core.deploy.StackNamespace;
+import dev.swarm.core.operation.deploy.StackNamespace;
 import java.io.IOException;
 import java.util.List;
 

@@ -6,7 +6,7 @@ import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.render.InspectOutputFormatter;
 import dev.swarm.cli.client.render.StackPlanFormatter;
-import dev.swarm.cli.http.Json;
+import dev.swarm.cli.connection.Json;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.StackPlan;
@@ -19,7 +19,7 @@ import java.util.Optional;
 public final class StackPlanCommand {
   private static final int EXIT_CHANGES = 2;
 
-  static final Flag SHOW_VALUES =
+  public static final Flag SHOW_VALUES =
       Flag.toggle(
           "show-values",
           "Print the values of variables, commands, labels, options and config lines in the plan");
@@ -49,7 +49,8 @@ public final class StackPlanCommand {
   }
 
   /** Returns the plan with its values, which only {@link #print} may print. */
-  static StackPlan plan(CommandContext commandContext, DeployRequest request) throws IOException {
+  public static StackPlan plan(CommandContext commandContext, DeployRequest request)
+      throws IOException {
     StackRequests requests = new StackRequests(commandContext, request.getStack());
     Optional<StackPlan> plan =
         requests.plan(requests.target("plan").with("showValues", "1"), request);
@@ -57,7 +58,7 @@ public final class StackPlanCommand {
   }
 
   /** Prints a plan, and returns the command's exit code. */
-  static int print(
+  public static int print(
       CommandContext commandContext, DeployRequest request, StackPlan plan, ParsedFlags flags)
       throws IOException {
     plan.getWarningsList().forEach(commandContext::warn);

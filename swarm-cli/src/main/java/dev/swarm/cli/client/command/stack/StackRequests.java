@@ -4,19 +4,19 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.DaemonPoller;
 import dev.swarm.cli.client.command.framework.DaemonPoller.Requests;
-import dev.swarm.cli.http.DaemonErrorException;
-import dev.swarm.cli.http.DaemonUnreachableException;
-import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.connection.DaemonErrorException;
+import dev.swarm.cli.connection.DaemonUnreachableException;
+import dev.swarm.cli.connection.RequestTarget;
 import dev.swarm.cli.json.DeployJsonMappings;
 import dev.swarm.cli.json.RevisionJsonMappings;
-import dev.swarm.core.deploy.DeployRequests;
-import dev.swarm.core.feature.internal.ClusterFeature;
-import dev.swarm.core.plan.Rejection;
-import dev.swarm.core.plan.Rejection.RejectedException;
-import dev.swarm.core.port.Reason;
-import dev.swarm.core.spec.Durations;
-import dev.swarm.core.spec.LeaveVolumes;
-import dev.swarm.core.spec.RouteOption;
+import dev.swarm.core.base.io.Reason;
+import dev.swarm.core.base.level.ClusterFeature;
+import dev.swarm.core.model.spec.Durations;
+import dev.swarm.core.model.spec.LeaveVolumes;
+import dev.swarm.core.model.spec.RouteOption;
+import dev.swarm.core.operation.deploy.DeployRequests;
+import dev.swarm.core.store.plan.Rejection;
+import dev.swarm.core.store.plan.Rejection.RejectedException;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.DeployStatus;
 import dev.swarm.v1.RollBackStackRequest;
@@ -28,15 +28,15 @@ import java.time.Duration;
 import java.util.Optional;
 
 /** Sends a stack's requests to the daemon, and converts its errors for the code in swarm-core. */
-record StackRequests(CommandContext context, String stack) {
+public record StackRequests(CommandContext context, String stack) {
   /** Returns empty if the managers cannot run the deploy themselves. */
-  Optional<JsonNode> deploy(RequestTarget target, DeployRequest request) throws IOException {
+  public Optional<JsonNode> deploy(RequestTarget target, DeployRequest request) throws IOException {
     requireFeatures(request);
     return DeployRequests.fits(request) ? postIfSupported(target, request) : Optional.empty();
   }
 
   /** Returns empty if the managers cannot plan the deploy themselves. */
-  Optional<StackPlan> plan(RequestTarget target, DeployRequest request) throws IOException {
+  public Optional<StackPlan> plan(RequestTarget target, DeployRequest request) throws IOException {
     requireFeatures(request);
     boolean fits =
         DeployRequests.fits(request)
@@ -94,7 +94,7 @@ record StackRequests(CommandContext context, String stack) {
     }
   }
 
-  DeployStatus status(DaemonPoller poller, String id) throws IOException {
+  public DeployStatus status(DaemonPoller poller, String id) throws IOException {
     return DeployJsonMappings.STATUS.readResponse(
         DeployStatus.class, poller.get(RequestTarget.of("stacks", stack, "deploy").with("id", id)));
   }
@@ -111,7 +111,7 @@ record StackRequests(CommandContext context, String stack) {
     return RevisionJsonMappings.ROLLED_BACK.readResponse(RollBackStackResponse.class, reply);
   }
 
-  RequestTarget target(String operation) {
+  public RequestTarget target(String operation) {
     return RequestTarget.of("stacks", stack, operation);
   }
 
@@ -120,7 +120,7 @@ record StackRequests(CommandContext context, String stack) {
   }
 
   /** Returns empty if the route or the object does not exist. */
-  static <T> Optional<T> ifFound(Requests<T> requests) throws IOException {
+  public static <T> Optional<T> ifFound(Requests<T> requests) throws IOException {
     try {
       return Optional.of(requests.send());
     } catch (DaemonErrorException e) {

@@ -6,13 +6,13 @@ import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.DaemonPoller;
 import dev.swarm.cli.client.command.framework.ProgressDisplay;
-import dev.swarm.cli.http.DaemonErrorException;
-import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.connection.DaemonErrorException;
+import dev.swarm.cli.connection.RequestTarget;
 import dev.swarm.cli.json.ApiViews.Named;
 import dev.swarm.cli.json.TaskJsonMappings;
 import dev.swarm.cli.terminal.Flag;
-import dev.swarm.core.deploy.StackNamespace;
 import dev.swarm.core.model.WireMarker;
+import dev.swarm.core.operation.deploy.StackNamespace;
 import dev.swarm.core.progress.NodeProgress;
 import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.TaskState;
@@ -52,7 +52,7 @@ public final class StackRmCommand {
     return remove(commandContext, stacks, parsedFlags.has("detach") && !parsedFlags.on("detach"));
   }
 
-  static int remove(CommandContext commandContext, List<StackNamespace> stacks, boolean wait)
+  public static int remove(CommandContext commandContext, List<StackNamespace> stacks, boolean wait)
       throws IOException {
     for (StackNamespace stackNamespace : stacks) {
       SystemServiceCheck.requireNone(
@@ -107,7 +107,7 @@ public final class StackRmCommand {
   }
 
   /** Removes only the stack's services with these IDs, and waits for their tasks to end. */
-  static int removeServices(CommandContext context, String stack, List<String> ids)
+  public static int removeServices(CommandContext context, String stack, List<String> ids)
       throws IOException {
     StackResourceFetcher selection = new StackResourceFetcher(context, new StackNamespace(stack));
     JsonNode all = selection.all("services");
@@ -122,7 +122,7 @@ public final class StackRmCommand {
   }
 
   /** Removes the secrets that a removed stack's cluster volumes needed. */
-  static int removeSecrets(CommandContext context, String stack) throws IOException {
+  public static int removeSecrets(CommandContext context, String stack) throws IOException {
     JsonNode secrets = new StackResourceFetcher(context, new StackNamespace(stack)).all("secrets");
     return removeAll(context, "secrets", secrets.valueStream().toList()) ? 0 : 1;
   }

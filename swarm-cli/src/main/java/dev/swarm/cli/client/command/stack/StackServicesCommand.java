@@ -6,8 +6,8 @@ import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.ListCommandFlags;
 import dev.swarm.cli.client.render.ServiceTableFormatter;
-import dev.swarm.cli.http.RequestTarget;
-import dev.swarm.core.deploy.StackNamespace;
+import dev.swarm.cli.connection.RequestTarget;
+import dev.swarm.core.operation.deploy.StackNamespace;
 import java.io.IOException;
 import java.util.List;
 

@@ -2,7 +2,7 @@ package dev.swarm.cli.client.command.stack;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.json.ServiceJsonMappings;
-import dev.swarm.core.spec.SystemService;
+import dev.swarm.core.model.spec.SystemService;
 import docker.swarmkit.v1.Service;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -6,11 +6,11 @@ import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.render.AlertTableFormatter;
-import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.connection.RequestTarget;
 import dev.swarm.cli.json.AlertJsonMappings;
 import dev.swarm.cli.terminal.Flag;
-import dev.swarm.core.spec.Durations;
-import dev.swarm.core.text.DurationParser;
+import dev.swarm.core.base.text.DurationParser;
+import dev.swarm.core.model.spec.Durations;
 import dev.swarm.v1.ReceiverSpec;
 import dev.swarm.v1.SilenceRequest;
 import java.io.IOException;
@@ -85,8 +85,7 @@ public final class AlertCommands {
         "List alert receivers",
         List.of(
             Flag.value("format", "string", "\"table\", \"json\" or a Go template for each line")),
-        (context, flags, _) ->
-            print(context, context.api().get(target()), flags.text("format")));
+        (context, flags, _) -> print(context, context.api().get(target()), flags.text("format")));
   }
 
   public static Command rm() {
@@ -145,8 +144,7 @@ public final class AlertCommands {
               context,
               context
                   .api()
-                  .post(
-                      target("silence"), AlertJsonMappings.SILENCE.write(request.build())),
+                  .post(target("silence"), AlertJsonMappings.SILENCE.write(request.build())),
               "");
         });
   }

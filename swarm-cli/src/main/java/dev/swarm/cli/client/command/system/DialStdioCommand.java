@@ -2,7 +2,7 @@ package dev.swarm.cli.client.command.system;
 
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.cli.http.UpgradedConnection;
+import dev.swarm.cli.connection.UpgradedConnection;
 import java.io.IOException;
 import java.util.List;
 

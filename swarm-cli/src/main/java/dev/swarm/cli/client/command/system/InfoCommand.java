@@ -6,7 +6,7 @@ import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.render.InfoFormatter;
 import dev.swarm.cli.client.render.InspectOutputFormatter;
-import dev.swarm.cli.http.Json;
+import dev.swarm.cli.connection.Json;
 import dev.swarm.cli.terminal.Flag;
 import java.io.IOException;
 import java.util.List;

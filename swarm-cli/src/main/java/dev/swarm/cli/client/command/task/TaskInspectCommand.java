@@ -3,7 +3,7 @@ package dev.swarm.cli.client.command.task;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.InspectCommandRunner;
 import dev.swarm.cli.client.render.InspectOutputFormatter;
-import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.connection.RequestTarget;
 import dev.swarm.cli.terminal.Flag;
 import java.util.List;
 

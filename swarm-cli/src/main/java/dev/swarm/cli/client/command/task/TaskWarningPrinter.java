@@ -5,8 +5,8 @@ import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.ObjectNameCache;
 import dev.swarm.cli.json.ApiViews.TaskView;
 import dev.swarm.cli.json.RecordJson;
-import dev.swarm.core.text.Printable;
-import dev.swarm.core.text.StatusWarnings;
+import dev.swarm.core.base.text.Printable;
+import dev.swarm.core.base.text.StatusWarnings;
 import java.util.HashSet;
 import java.util.Set;
 

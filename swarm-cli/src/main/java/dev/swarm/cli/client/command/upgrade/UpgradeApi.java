@@ -6,24 +6,24 @@ import dev.swarm.cli.client.command.cluster.SwarmUpdateCommand;
 import dev.swarm.cli.client.command.framework.ApiObjects;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.DaemonPoller;
-import dev.swarm.cli.http.DaemonErrorException;
-import dev.swarm.cli.http.Json;
-import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.connection.DaemonErrorException;
+import dev.swarm.cli.connection.Json;
+import dev.swarm.cli.connection.RequestTarget;
 import dev.swarm.cli.json.ApiViews;
 import dev.swarm.cli.json.ClusterJsonMappings;
 import dev.swarm.cli.json.ServiceJsonMappings;
 import dev.swarm.cli.json.SwarmBodies;
+import dev.swarm.core.base.io.Reason;
+import dev.swarm.core.base.text.Printable;
+import dev.swarm.core.install.upgrade.UpgradeFacts;
+import dev.swarm.core.install.upgrade.UpgradeFacts.Operations;
+import dev.swarm.core.install.upgrade.UpgradeFacts.Replicas;
+import dev.swarm.core.install.upgrade.UpgradeNode;
 import dev.swarm.core.model.Service;
-import dev.swarm.core.port.Reason;
-import dev.swarm.core.spec.OnDisconnect;
-import dev.swarm.core.spec.StackLabel;
-import dev.swarm.core.spec.UpgradePin;
-import dev.swarm.core.text.Printable;
-import dev.swarm.core.upgrade.UpgradeFacts;
-import dev.swarm.core.upgrade.UpgradeFacts.Operations;
-import dev.swarm.core.upgrade.UpgradeFacts.Replicas;
-import dev.swarm.core.upgrade.UpgradeNode;
-import dev.swarm.core.wire.FromWire;
+import dev.swarm.core.model.spec.OnDisconnect;
+import dev.swarm.core.model.spec.StackLabel;
+import dev.swarm.core.model.spec.UpgradePin;
+import dev.swarm.core.model.wire.FromWire;
 import docker.swarmkit.v1.Cluster;
 import java.io.IOException;
 import java.time.Duration;
@@ -37,8 +37,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * The requests of an upgrade. They use only what the previous release offers, and are retried, because the
- * manager that serves the client restarts too.
+ * The requests of an upgrade. They use only what the previous release offers, and are retried,
+ * because the manager that serves the client restarts too.
  */
 final class UpgradeApi {
   private static final int BAD_REQUEST = 400;

@@ -3,12 +3,9 @@ package dev.swarm.cli.client.command.user;
 import com.google.protobuf.Message;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.terminal.Flag;
-import dev.swarm.core.access.Grant;
-import dev.swarm.v1.UserInfo;
-import java.io.IOException;
+import dev.swarm.core.auth.Grant;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The flags with which {@code user create} and {@code user update} name a deployer's grants. */
@@ -47,5 +44,4 @@ final class GrantFlags {
       kind.set(request, prefix, flags.all(kind.noun() + suffix));
     }
   }
-
 }

@@ -4,11 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.render.UserTableFormatter;
-import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.connection.RequestTarget;
 import dev.swarm.cli.json.UserJsonMappings;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.v1.UpdateUserRequest;
-import dev.swarm.v1.UserInfo;
 import java.util.List;
 
 /** Implements {@code swarm user ls}, {@code update} and {@code rm}. */
@@ -52,10 +51,10 @@ public final class UserCommands {
           }
           String name = operands.getFirst();
           context
-                  .api()
-                  .post(
-                      RequestTarget.of("swarm", "users", name, "update"),
-                      UserJsonMappings.UPDATE.write(request));
+              .api()
+              .post(
+                  RequestTarget.of("swarm", "users", name, "update"),
+                  UserJsonMappings.UPDATE.write(request));
           context.line(name);
           return 0;
         });

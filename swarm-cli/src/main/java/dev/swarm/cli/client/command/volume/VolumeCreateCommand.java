@@ -5,7 +5,7 @@ import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.DaemonPoller;
 import dev.swarm.cli.client.command.spec.ClusterVolumeFlags;
-import dev.swarm.cli.http.RequestTarget;
+import dev.swarm.cli.connection.RequestTarget;
 import dev.swarm.cli.json.ClusterVolumeJsonMappings;
 import docker.swarmkit.v1.Volume;
 import docker.swarmkit.v1.VolumeSpec;

@@ -5,7 +5,7 @@ import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.json.VolumeJsonMappings;
-import dev.swarm.core.text.Printable;
+import dev.swarm.core.base.text.Printable;
 import dev.swarm.v1.ResolveVolumeRequest;
 import dev.swarm.v1.ResolveVolumeResponse;
 import java.io.IOException;

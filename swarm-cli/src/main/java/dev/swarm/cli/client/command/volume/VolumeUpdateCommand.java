@@ -5,7 +5,7 @@ import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.spec.ClusterVolumeFlags;
-import dev.swarm.cli.http.DaemonErrorException;
+import dev.swarm.cli.connection.DaemonErrorException;
 import dev.swarm.cli.json.ClusterVolumeJsonMappings;
 import dev.swarm.cli.terminal.Deadline;
 import docker.swarmkit.v1.Volume;

@@ -29,14 +29,9 @@ class BackupCredentialsTest {
   private final Map<String, String> variables =
       new HashMap<>(Map.of("AWS_ACCESS_KEY_ID", "id", "AWS_SECRET_ACCESS_KEY", "new-secret"));
 
-
   private Outcome run(String line, String reply) throws IOException {
     return new CommandRunner(
-            folder,
-            request ->
-                request.method().equals("GET")
-                    ? FakeDaemon.ok("{}")
-                    : reply)
+            folder, request -> request.method().equals("GET") ? FakeDaemon.ok("{}") : reply)
         .withEnvironment(variables)
         .run(line.replace("FILE", folder + "/recovery").split(" "));
   }

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.terminal.Flag;
-import dev.swarm.core.text.DurationParser;
-import dev.swarm.core.text.InvalidValueException;
-import dev.swarm.core.text.NumberParser;
-import dev.swarm.core.text.TextSplitter;
+import dev.swarm.core.base.text.DurationParser;
+import dev.swarm.core.base.text.InvalidValueException;
+import dev.swarm.core.base.text.NumberParser;
+import dev.swarm.core.base.text.TextSplitter;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.Sha256;
-import dev.swarm.core.setup.Distribution;
-import dev.swarm.core.setup.Distribution.Format;
+import dev.swarm.core.install.setup.Distribution;
+import dev.swarm.core.install.setup.Distribution.Format;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

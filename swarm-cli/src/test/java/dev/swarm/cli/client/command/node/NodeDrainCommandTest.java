@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.swarm.cli.FakeDaemon;
 import dev.swarm.cli.client.command.CommandRunner;
 import dev.swarm.cli.client.command.CommandRunner.Outcome;
-import dev.swarm.cli.http.Json;
+import dev.swarm.cli.connection.Json;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -88,7 +88,6 @@ class NodeDrainCommandTest {
     assertEquals(1, outcome.code());
     assertTrue(outcome.err().contains("volumes of node a: logs fits on no node"), outcome.err());
   }
-
 
   @Test
   void distantDeadlineIsShownInHours() throws IOException {

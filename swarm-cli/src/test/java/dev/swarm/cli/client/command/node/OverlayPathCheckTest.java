@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.swarm.cli.FakeDaemon;
 import dev.swarm.cli.client.command.FakeSleeper;
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.cli.http.ApiClient;
-import dev.swarm.cli.http.Endpoint;
-import dev.swarm.core.health.ProblemKind;
-import dev.swarm.core.port.Reason;
+import dev.swarm.cli.connection.ApiClient;
+import dev.swarm.cli.connection.Endpoint;
+import dev.swarm.core.base.io.Reason;
+import dev.swarm.core.report.health.ProblemKind;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -110,7 +110,8 @@ final class OverlayPathCheckTest {
 
   @Test
   void nodesThatCannotBeCheckedAreNamedInAWarning() throws IOException {
-    String printed = check("", CONFIRMED + ",{'Name':'c','Paths':'unchecked'},{'Name':'d','Paths':'unchecked'}");
+    String printed =
+        check("", CONFIRMED + ",{'Name':'c','Paths':'unchecked'},{'Name':'d','Paths':'unchecked'}");
     assertTrue(printed.contains("WARNING: overlay traffic was not checked on c, d."), printed);
   }
 }

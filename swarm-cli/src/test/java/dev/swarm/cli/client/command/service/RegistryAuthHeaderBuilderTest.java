@@ -10,7 +10,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.FakeDaemon;
 import dev.swarm.cli.client.command.CommandRunner;
 import dev.swarm.cli.client.command.CommandRunner.Outcome;
-import dev.swarm.cli.http.Json;
+import dev.swarm.cli.connection.Json;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -9,7 +9,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.flag.CommandLineParser;
 import dev.swarm.cli.client.command.flag.UsageError;
-import dev.swarm.cli.http.Json;
+import dev.swarm.cli.connection.Json;
 import dev.swarm.cli.json.JsonSpecEditor;
 import dev.swarm.cli.json.ServiceJsonMappings;
 import dev.swarm.cli.terminal.Flag;

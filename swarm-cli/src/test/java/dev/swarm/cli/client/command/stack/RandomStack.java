@@ -1,7 +1,7 @@
 package dev.swarm.cli.client.command.stack;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.swarm.cli.http.Json;
+import dev.swarm.cli.connection.Json;
 import java.util.List;
 import java.util.Random;
 

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.CommandRunner.Outcome;
-import dev.swarm.cli.http.Json;
-import dev.swarm.cli.node.daemon.InProcessNodes;
+import dev.swarm.cli.connection.Json;
+import dev.swarm.cli.daemon.InProcessNodes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -7,14 +7,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.CommandDispatcher;
 import dev.swarm.cli.client.command.CommandRunner.Outcome;
 import dev.swarm.cli.client.command.framework.CommandContext;
-import dev.swarm.cli.http.ApiClient;
-import dev.swarm.cli.http.Endpoint;
-import dev.swarm.cli.http.RequestTarget;
-import dev.swarm.cli.node.daemon.InProcessNodes;
-import dev.swarm.cli.node.engineapi.EngineApiServer;
-import dev.swarm.cli.node.engineapi.http.DaemonVersionAndHostInfo;
-import dev.swarm.cli.node.engineapi.http.HostFacts;
-import dev.swarm.cli.node.engineapi.routes.backend.SwarmNodeApiAdapter;
+import dev.swarm.cli.connection.ApiClient;
+import dev.swarm.cli.connection.Endpoint;
+import dev.swarm.cli.connection.RequestTarget;
+import dev.swarm.cli.daemon.InProcessNodes;
+import dev.swarm.cli.daemon.api.EngineApiServer;
+import dev.swarm.cli.daemon.api.http.DaemonVersionAndHostInfo;
+import dev.swarm.cli.daemon.api.http.HostFacts;
+import dev.swarm.cli.daemon.api.routes.backend.SwarmNodeApiAdapter;
 import dev.swarm.cli.terminal.Sleeper;
 import dev.swarm.host.SystemClock;
 import dev.swarm.manager.RandomIds;
@@ -56,15 +56,15 @@ import java.util.function.Consumer;
  * task does: {@code job} completes, {@code crash} logs and fails, and any other image keeps
  * running.
  */
-final class StackTestCluster implements AutoCloseable {
+public final class StackTestCluster implements AutoCloseable {
   /** The client's clock runs this many times faster, which shortens its monitor periods. */
   private static final int SPEEDUP = 20;
 
   /** Entries such as "app_web started" and "app_migrate completed", in order. */
-  final List<String> events = new CopyOnWriteArrayList<>();
+  public final List<String> events = new CopyOnWriteArrayList<>();
 
   /** Each permit lets one running task exit. */
-  final Semaphore exits = new Semaphore(0);
+  public final Semaphore exits = new Semaphore(0);
 
   /** Receives the name of each gRPC method before the daemon calls it. */
   volatile Consumer<String> beforeCall = _ -> {};
@@ -76,7 +76,7 @@ final class StackTestCluster implements AutoCloseable {
   private final EngineApiServer server;
   private final String host;
 
-  StackTestCluster(Path directory) throws IOException {
+  public StackTestCluster(Path directory) throws IOException {
     this(directory, (engine, _) -> engine);
   }
 
@@ -169,12 +169,12 @@ final class StackTestCluster implements AutoCloseable {
     return run(file, words.toArray(String[]::new));
   }
 
-  void deploy(String stack, String file, String... flags) {
+  public void deploy(String stack, String file, String... flags) {
     Outcome outcome = stack("deploy", stack, file, flags);
     assertEquals(0, outcome.code(), outcome.err());
   }
 
-  Outcome run(String input, String... words) {
+  public Outcome run(String input, String... words) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     ByteArrayOutputStream err = new ByteArrayOutputStream();
     int code =
@@ -201,14 +201,14 @@ final class StackTestCluster implements AutoCloseable {
     return new ApiClient(Endpoint.parse(host));
   }
 
-  JsonNode get(String... path) throws IOException {
+  public JsonNode get(String... path) throws IOException {
     try (ApiClient api = api()) {
       return api.get(RequestTarget.of(path));
     }
   }
 
   /** Returns the IDs of the stack's tasks that run and should keep running. */
-  Set<String> runningTasks(String stack) throws IOException {
+  public Set<String> runningTasks(String stack) throws IOException {
     Set<String> ids = new TreeSet<>();
     for (JsonNode task : get("tasks")) {
       if (task.at("/Spec/ContainerSpec/Labels/com.docker.stack.namespace").asText().equals(stack)

@@ -17,13 +17,15 @@ class TaskNamesTest {
     StringBuilder file = new StringBuilder("services:\n");
     Set<String> names = new TreeSet<>();
     for (int i = 0; i < 101; i++) {
-      file.append("  s%d: {image: busybox, deploy: {update_config: {monitor: 1ms}}}\n".formatted(i));
+      file.append(
+          "  s%d: {image: busybox, deploy: {update_config: {monitor: 1ms}}}\n".formatted(i));
       names.add("app_s%d.1".formatted(i));
     }
     try (StackTestCluster cluster = new StackTestCluster(directory)) {
       Outcome deploy =
           cluster.run(
-              file.toString(), "stack deploy --detach=false --resolve-image=never -c - app".split(" "));
+              file.toString(),
+              "stack deploy --detach=false --resolve-image=never -c - app".split(" "));
       assertEquals(0, deploy.code(), deploy.err());
 
       Outcome list = cluster.run("", "task", "ls", "--format", "{{.Name}}");

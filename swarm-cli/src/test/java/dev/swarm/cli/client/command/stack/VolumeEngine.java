@@ -1,15 +1,15 @@
 package dev.swarm.cli.client.command.stack;
 
 import com.google.protobuf.ByteString;
-import dev.swarm.core.spec.ProjectLabels;
+import dev.swarm.core.model.spec.ProjectLabels;
 import dev.swarm.host.FileTrees;
 import dev.swarm.v1.ExecStart;
 import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.EngineOffer;
-import dev.swarm.worker.engine.ForwardingEngine;
 import dev.swarm.worker.engine.TaskCommand;
 import dev.swarm.worker.engine.Unit;
 import dev.swarm.worker.engine.VolumeStore;
+import dev.swarm.worker.engine.support.ForwardingEngine;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.Task;
 import java.io.IOException;

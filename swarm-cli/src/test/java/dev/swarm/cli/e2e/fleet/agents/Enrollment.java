@@ -1,7 +1,7 @@
 package dev.swarm.cli.e2e.fleet.agents;
 
 import com.google.protobuf.ByteString;
-import dev.swarm.core.model.FeatureLevel;
+import dev.swarm.core.base.level.FeatureLevel;
 import dev.swarm.core.pki.CertificateRequest;
 import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.NodeIdentity;

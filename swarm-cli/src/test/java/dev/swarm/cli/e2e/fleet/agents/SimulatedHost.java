@@ -1,12 +1,12 @@
 package dev.swarm.cli.e2e.fleet.agents;
 
 import com.google.protobuf.ByteString;
+import dev.swarm.core.api.Cancellable;
+import dev.swarm.core.api.Clock;
+import dev.swarm.core.api.EventLoop;
 import dev.swarm.core.pki.IdentityHolder;
 import dev.swarm.core.pki.NodeIdentity;
 import dev.swarm.core.pki.PeerIdentity;
-import dev.swarm.core.port.Cancellable;
-import dev.swarm.core.port.Clock;
-import dev.swarm.core.port.EventLoop;
 import dev.swarm.host.SystemClock;
 import dev.swarm.host.tls.TolerantSslContext;
 import docker.swarmkit.v1.EngineDescription;

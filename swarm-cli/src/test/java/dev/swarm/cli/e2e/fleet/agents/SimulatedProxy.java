@@ -1,6 +1,6 @@
 package dev.swarm.cli.e2e.fleet.agents;
 
-import dev.swarm.core.proxy.DomainCheck;
+import dev.swarm.core.operation.proxy.DomainCheck;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ServerSocket;

@@ -2,8 +2,8 @@ package dev.swarm.cli.e2e.fleet.agents;
 
 import com.google.protobuf.Timestamp;
 import dev.swarm.core.Sha256;
-import dev.swarm.core.port.Cancellable;
-import dev.swarm.core.port.EventLoop;
+import dev.swarm.core.api.Cancellable;
+import dev.swarm.core.api.EventLoop;
 import docker.swarmkit.v1.AssignmentChange;
 import docker.swarmkit.v1.AssignmentsMessage;
 import docker.swarmkit.v1.ContainerStatus;

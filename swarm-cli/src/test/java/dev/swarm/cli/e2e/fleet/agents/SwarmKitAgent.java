@@ -1,11 +1,11 @@
 package dev.swarm.cli.e2e.fleet.agents;
 
+import dev.swarm.core.api.Cancellable;
+import dev.swarm.core.base.io.AgentLink;
+import dev.swarm.core.base.io.StreamReceiver;
 import dev.swarm.core.pki.IdentityHolder;
-import dev.swarm.core.port.AgentLink;
-import dev.swarm.core.port.Cancellable;
-import dev.swarm.core.port.StreamReceiver;
-import dev.swarm.worker.session.GrpcAgentLink;
-import dev.swarm.worker.session.Managers;
+import dev.swarm.worker.agent.session.GrpcAgentLink;
+import dev.swarm.worker.agent.session.Managers;
 import docker.swarmkit.v1.AssignmentsMessage;
 import docker.swarmkit.v1.AssignmentsRequest;
 import docker.swarmkit.v1.HeartbeatRequest;

@@ -1,7 +1,0 @@
-/**
- * Selects the daemon for a client: from flags, variables, a credential file or a stored context.
- */
-@NullMarked
-package dev.swarm.cli.context;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/** Routes for deploys, revisions, secrets and configs. */
+@NullMarked
+package dev.swarm.cli.daemon.api.routes.stack;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The commands that run a server: {@code daemon}, {@code dashboard} and {@code demo}. */
-@NullMarked
-package dev.swarm.cli.node.command;
-
-import org.jspecify.annotations.NullMarked;

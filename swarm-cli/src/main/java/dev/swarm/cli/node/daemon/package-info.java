@@ -1,7 +1,0 @@
-/**
- * The running daemon: a {@code SwarmNode} with API servers, signal handling and systemd support.
- */
-@NullMarked
-package dev.swarm.cli.node.daemon;
-
-import org.jspecify.annotations.NullMarked;

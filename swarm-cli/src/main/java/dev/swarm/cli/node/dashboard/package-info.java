@@ -1,5 +1,0 @@
-/** The web dashboard's server: static files, authentication and a restricted Engine API proxy. */
-@NullMarked
-package dev.swarm.cli.node.dashboard;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-package dev.swarm.cli.node.engineapi.http;
-
-/** The name and size of this machine, at one moment. */
-public record HostFacts(String hostname, int processors, long memoryBytes) {}

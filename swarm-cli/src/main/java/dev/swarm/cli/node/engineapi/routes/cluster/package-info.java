@@ -1,5 +1,0 @@
-/** Routes for the swarm as a whole: membership, users, backups and adoption. */
-@NullMarked
-package dev.swarm.cli.node.engineapi.routes.cluster;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The event stream, from the leader and the local engine. */
-@NullMarked
-package dev.swarm.cli.node.engineapi.routes.event;
-
-import org.jspecify.annotations.NullMarked;

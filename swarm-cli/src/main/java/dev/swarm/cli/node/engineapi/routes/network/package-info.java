@@ -1,5 +1,0 @@
-/** Routes for networks, and for the containers on them. */
-@NullMarked
-package dev.swarm.cli.node.engineapi.routes.network;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Serves the Engine API to the users from {@code swarm user create}. */
-@NullMarked
-package dev.swarm.cli.node.engineapi.users;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-/**
- * The daemon log: one line per message, escaped for terminals. Library messages are rate-limited.
- */
-@NullMarked
-package dev.swarm.cli.node.log;
-
-import org.jspecify.annotations.NullMarked;

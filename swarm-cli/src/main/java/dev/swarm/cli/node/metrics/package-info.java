@@ -1,5 +1,0 @@
-/** The daemon's Prometheus metrics. Loaded only if {@code --metrics-addr} is set. */
-@NullMarked
-package dev.swarm.cli.node.metrics;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Gives a task that mounts the Docker socket a socket of this daemon instead, so that the task can
- * use the swarm API.
- */
-@NullMarked
-package dev.swarm.cli.node.tasksocket;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.swarm.cli.daemon.dashboard;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.swarm.cli.daemon.options;
+
+import org.jspecify.annotations.NullMarked;

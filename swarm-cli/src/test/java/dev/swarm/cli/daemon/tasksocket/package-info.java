@@ -1,0 +1,4 @@
+@NullMarked
+package dev.swarm.cli.daemon.tasksocket;
+
+import org.jspecify.annotations.NullMarked;

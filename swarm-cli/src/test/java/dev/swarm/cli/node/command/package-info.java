@@ -1,4 +1,0 @@
-@NullMarked
-package dev.swarm.cli.node.command;
-
-import org.jspecify.annotations.NullMarked;

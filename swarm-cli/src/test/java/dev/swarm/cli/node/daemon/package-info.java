@@ -1,5 +1,0 @@
-/** Tests of the daemon and its node lifecycle. */
-@NullMarked
-package dev.swarm.cli.node.daemon;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Tests of the daemon log's format and rate limits. */
-@NullMarked
-package dev.swarm.cli.node.log;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.swarm.cli.node.options;
-
-import org.jspecify.annotations.NullMarked;

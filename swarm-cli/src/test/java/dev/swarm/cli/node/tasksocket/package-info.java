@@ -1,4 +1,0 @@
-@NullMarked
-package dev.swarm.cli.node.tasksocket;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,138 @@
+package dev.swarm.compose.file;
+
+import dev.swarm.compose.ComposeError;
+import dev.swarm.compose.yaml.YamlValue.Mapping;
+import dev.swarm.compose.yaml.YamlValue.Scalar;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/** Rejects the settings of a project that cannot work across nodes. */
+public final class ProjectLimits {
+  private static final String NAMESPACE =
+      "tasks cannot share a namespace; remove the key, or run both programs in one service";
+  private static final String ADDRESS =
+      "a task gets a new address when it is replaced; remove the key, and connect to the service's"
+          + " name";
+  private static final String HOOK = "tasks have no hooks; run the command from the entrypoint";
+  private static final String PLUGIN =
+      "the nodes do not run Compose plugins; run it as a service with an image";
+  private static final Map<String, String> REMEDIES =
+      Map.ofEntries(
+          Map.entry("pid", NAMESPACE),
+          Map.entry("ipc", NAMESPACE),
+          Map.entry("uts", NAMESPACE),
+          Map.entry("cgroup", NAMESPACE),
+          Map.entry("userns_mode", NAMESPACE),
+          Map.entry("ipv4_address", ADDRESS),
+          Map.entry("ipv6_address", ADDRESS),
+          Map.entry("mac_address", ADDRESS),
+          Map.entry("link_local_ips", ADDRESS),
+          Map.entry("post_start", HOOK),
+          Map.entry("pre_stop", HOOK),
+          Map.entry("provider", PLUGIN),
+          Map.entry("models", PLUGIN),
+          Map.entry(
+              "volumes_from",
+              "tasks cannot borrow mounts; declare a volume, and mount it in each service"),
+          Map.entry(
+              "volume_driver", "a service has no volume driver; set \"driver:\" on each volume"),
+          Map.entry("cpuset", "the nodes have different CPUs; use \"cpus:\""),
+          Map.entry(
+              "external_links",
+              "the container may be on another node; share an external overlay network with it"),
+          Map.entry(
+              "use_api_socket",
+              "the client's engine is not on the nodes; mount /var/run/docker.sock"),
+          Map.entry(
+              "network_mode",
+              "a task can use only the host's network or overlay networks; remove the key, and use"
+                  + " \"networks:\", with \"internal: true\" for isolation"),
+          Map.entry(
+              "runtime",
+              "a task cannot choose a container runtime; remove the key, and set the default"
+                  + " runtime of the nodes' engines"),
+          Map.entry(
+              "platform", "the nodes run only Linux images; use a platform such as linux/amd64"));
+
+  /** Patterns of the values that work. */
+  private static final Map<String, String> ALLOWED =
+      Map.of(
+          "ipc",
+          "private|shareable",
+          "cgroup",
+          "private",
+          "network_mode",
+          "host|bridge|default",
+          "runtime",
+          "runc|process",
+          "platform",
+          "linux(/.*)?");
+
+  private ProjectLimits() {}
+
+  public static Set<String> keys() {
+    return REMEDIES.keySet();
+  }
+
+  static String remedy(String key) {
+    return Objects.requireNonNull(REMEDIES.get(key));
+  }
+
+  /** Reports all problems in one {@link ComposeError}. */
+  public static void check(Mapping tree) {
+    List<String> problems = new ArrayList<>();
+    if (tree.child("services").names().isEmpty()) {
+      problems.add(
+          tree.at("services")
+              .describe(
+                  "the project has no active service; add one, or activate a profile with"
+                      + " --profile"));
+    }
+    for (Mapping service : tree.child("services").children()) {
+      checkKeys(service, problems);
+      service.child("networks").children().forEach(network -> checkKeys(network, problems));
+      if (service.has("network_mode") && !service.child("networks").names().isEmpty()) {
+        problems.add(
+            service
+                .at("network_mode")
+                .describe("conflicts with \"networks:\"; remove one of the two"));
+      }
+      if (!service.has("image")
+          && !service.has("build")
+          && !ComposeProcessSpecConverter.isProcess(service)) {
+        problems.add(
+            service.position().describe("the service has no image; add \"image:\" or \"build:\""));
+      }
+    }
+    for (Mapping network : tree.child("networks").children()) {
+      if (!network.on("external")
+          && !network.text("driver").orElse("").matches("|bridge|overlay")) {
+        problems.add(
+            network
+                .at("driver")
+                .describe(
+                    "this driver does not connect nodes; remove the key, or create a swarm-scoped"
+                        + " network and mark it \"external: true\""));
+      }
+    }
+    if (!problems.isEmpty()) {
+      throw new ComposeError(String.join("\n", problems));
+    }
+  }
+
+  private static void checkKeys(Mapping settings, List<String> problems) {
+    settings
+        .entries()
+        .forEach((key, value) -> {
+          String remedy = REMEDIES.get(key);
+          if (remedy != null
+              && !(value instanceof Scalar given
+                  && given.text().matches("|false|" + ALLOWED.getOrDefault(key, "")))) {
+            problems.add(settings.at(key).describe(remedy));
+          }
+        });
+  }
+}

@@ -1,0 +1,136 @@
+package dev.swarm.compose.mount;
+
+import dev.swarm.compose.file.ComposeProject;
+import dev.swarm.compose.file.InputFiles;
+import dev.swarm.compose.yaml.ComposeValues;
+import dev.swarm.compose.yaml.YamlValue.Mapping;
+import dev.swarm.core.model.spec.TaskFiles;
+import dev.swarm.core.operation.deploy.StackNamespace;
+import docker.swarmkit.v1.ConfigReference;
+import docker.swarmkit.v1.FileTarget;
+import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.TaskSpec;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * A config or secret of a service whose content comes from a file of the project.
+ *
+ * @param name the same in every checkout, such as {@code ./certs/a.pem} or {@code secret shop_key}
+ * @param path the client's file, which need not exist
+ * @param source the bind source that has the file, or the file itself
+ * @param object the name of the config or secret
+ * @param id the ID of its version, if it is deployed or planned
+ */
+public record ProjectFile(
+    String service,
+    String name,
+    Path path,
+    Path source,
+    boolean secret,
+    String object,
+    String id,
+    FileTarget target) {
+  /** A reference of a service to a config or secret. */
+  private record Reference(boolean secret, String object, String id, FileTarget target) {
+    String noun() {
+      return secret ? "secret" : "config";
+    }
+  }
+
+  /** Returns those files of a deployed or planned service that the project still mounts. */
+  public static List<ProjectFile> of(
+      ServiceSpec spec, ComposeProject project, StackNamespace stack, LocalBinds local) {
+    String service = stack.descope(spec.getAnnotations().getName());
+    // Another checkout may have given a source to another service.
+    List<Path> sources =
+        Stream.concat(
+                Stream.of(project.allServices().child(service)),
+                project.allServices().children().stream())
+            .flatMap(each -> each.mappings("volumes").stream())
+            .flatMap(mount -> local.source(mount).stream())
+            .distinct()
+            .toList();
+    List<ProjectFile> files = new ArrayList<>();
+    for (Reference reference : references(spec.getTask())) {
+      declared(reference, project, stack)
+          .map(path ->
+              of(service, reference.noun() + " " + reference.object(), path, path, reference))
+          .or(() ->
+              sources.stream()
+                  .flatMap(source ->
+                      find(reference, source, local)
+                          .map(path -> of(service, local.shown(path), path, source, reference))
+                          .stream())
+                  .findFirst())
+          .ifPresent(files::add);
+    }
+    return files;
+  }
+
+  private static ProjectFile of(
+      String service, String name, Path path, Path source, Reference reference) {
+    return new ProjectFile(
+        service,
+        name,
+        path,
+        source,
+        reference.secret(),
+        reference.object(),
+        reference.id(),
+        reference.target());
+  }
+
+  private static List<Reference> references(TaskSpec task) {
+    return Stream.concat(
+            TaskFiles.secrets(task).stream()
+                .map(each ->
+                    new Reference(true, each.getSecretName(), each.getSecretId(), each.getFile())),
+            TaskFiles.configs(task).stream()
+                .filter(ConfigReference::hasFile)
+                .map(each ->
+                    new Reference(false, each.getConfigName(), each.getConfigId(), each.getFile())))
+        .toList();
+  }
+
+  /** A pipe is no file of the checkout. */
+  private static Optional<Path> declared(
+      Reference reference, ComposeProject project, StackNamespace stack) {
+    Mapping all = project.whole().child(reference.noun() + "s");
+    return all.names().stream()
+        .filter(key -> ComposeValues.name(stack, key, all.child(key)).equals(reference.object()))
+        .flatMap(key -> all.child(key).text("file").stream())
+        .map(file -> Path.of(file).normalize())
+        .filter(path -> !InputFiles.isPipe(path))
+        .findFirst();
+  }
+
+  /** The file's path in its source is some end of its path in the container. */
+  private static Optional<Path> find(Reference reference, Path source, LocalBinds local) {
+    List<String> names = List.of(reference.target().getName().split("/+", -1));
+    try {
+      return IntStream.range(0, names.size())
+          .mapToObj(depth ->
+              source.resolve(String.join("/", names.subList(names.size() - depth, names.size()))))
+          .filter(path -> local.fileName(path).equals(reference.object()))
+          .findFirst();
+    } catch (InvalidPathException notOnThisSystem) {
+      return Optional.empty();
+    }
+  }
+
+  /** Whether the Compose file declares it under {@code configs} or {@code secrets}. */
+  public boolean isDeclared() {
+    return name.startsWith("secret ") || name.startsWith("config ");
+  }
+
+  /** Returns the section of a Compose file for its kind. */
+  String section() {
+    return secret ? "secrets" : "configs";
+  }
+}

@@ -1,0 +1,189 @@
+package dev.swarm.compose.project;
+
+import dev.swarm.compose.ComposeError;
+import dev.swarm.compose.file.ComposeLoader;
+import dev.swarm.compose.file.ComposeProject;
+import dev.swarm.compose.file.DotEnvReader;
+import dev.swarm.compose.file.InputFiles;
+import dev.swarm.compose.yaml.ComposeDialect;
+import dev.swarm.core.model.spec.ContainerOption;
+import dev.swarm.core.model.spec.ExecLabels;
+import dev.swarm.core.model.spec.ProjectLabels;
+import dev.swarm.core.model.spec.SocketLabelMistakes;
+import dev.swarm.core.model.spec.StackLabel;
+import dev.swarm.core.operation.deploy.DeployReport;
+import dev.swarm.core.operation.deploy.StackNamespace;
+import dev.swarm.v1.DeployStatus;
+import docker.swarmkit.v1.ContainerSpec;
+import docker.swarmkit.v1.Driver;
+import docker.swarmkit.v1.EngineDescription;
+import docker.swarmkit.v1.HealthConfig;
+import docker.swarmkit.v1.NetworkAttachmentConfig;
+import docker.swarmkit.v1.PluginDescription;
+import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.TaskSpec;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/** Derives the job of {@code swarm compose run} from a project's service. */
+public final class ProjectJob {
+  private static final int NAME_LENGTH_MAX = 63;
+
+  private static final Pattern OLD_ENGINE = Pattern.compile("(1\\d?|20)\\..*");
+
+  /** The labels that place a job with its service's host paths. */
+  private static final List<String> INHERITED_LABELS =
+      List.of(
+          ProjectLabels.PROJECT,
+          ProjectLabels.NODE,
+          ProjectLabels.ON_NODE,
+          ProjectLabels.SHARED_PATHS);
+
+  private ProjectJob() {}
+
+  /**
+   * Returns a job with the service's image, networks, files and volumes. It has no ports and no DNS
+   * aliases, so it gets none of the service's traffic.
+   */
+  public static ServiceSpec.Builder of(ServiceSpec service, List<ServiceSpec> deployed) {
+    ServiceSpec.Builder job = ServiceSpec.newBuilder().setTask(service.getTask());
+    job.getReplicatedJobBuilder().setMaxConcurrent(1).setTotalCompletions(1);
+    job.getAnnotationsBuilder()
+        .setName(freeName(service.getAnnotations().getName(), deployed))
+        .putLabels(StackNamespace.LABEL, StackLabel.of(service.getAnnotations()))
+        .putAllLabels(ContainerOption.replacingTasks(service.getAnnotations().getLabelsMap()));
+    service.getAnnotations().getLabelsMap().entrySet().stream()
+        .filter(label ->
+            INHERITED_LABELS.contains(label.getKey())
+                || SocketLabelMistakes.resembles(label.getKey(), label.getValue()))
+        .forEach(label -> job.getAnnotationsBuilder().putLabels(label.getKey(), label.getValue()));
+    TaskSpec.Builder task = job.getTaskBuilder().clearRestart();
+    task.getRestartBuilder().setCondition(docker.swarmkit.v1.RestartPolicy.RestartCondition.NONE);
+    task.getNetworksBuilderList().forEach(NetworkAttachmentConfig.Builder::clearAliases);
+    if (!task.hasContainer()) {
+      throw new ComposeError(
+          "cannot run a command for service "
+              + service.getAnnotations().getName()
+              + ": it has no image");
+    }
+    ContainerSpec.Builder container = task.getContainerBuilder().setTty(false).setOpenStdin(false);
+    container.setHealthcheck(HealthConfig.newBuilder().addTest("NONE"));
+    container.getMountsBuilderList().stream()
+        .filter(mount -> ProjectLabels.isAnonymous(mount.build()))
+        .forEach(mount -> mount.clearSource().clearVolumeOptions());
+    return job;
+  }
+
+  /** Checks a name for {@link #rename}. */
+  public static void checkName(ComposeProject project, String name) {
+    String scoped = new StackNamespace(project.name().orElseThrow()).scope(name);
+    if (!name.matches("\\p{Alnum}([\\w-]*\\p{Alnum})?") || scoped.length() > NAME_LENGTH_MAX) {
+      throw new ComposeError(
+          "invalid job name %s: use letters and digits, with - or _ between them, and at most %d characters"
+              .formatted(scoped, NAME_LENGTH_MAX));
+    }
+    if (project.allServices().has(name)) {
+      throw new ComposeError(
+          "cannot name the job " + name + ": the project has such a service; choose another name");
+    }
+  }
+
+  /**
+   * Gives the job of {@code service} a name in its stack. DNS and exec also find it without the
+   * prefix.
+   */
+  public static void rename(ServiceSpec.Builder job, ServiceSpec service, String name) {
+    job.getAnnotationsBuilder()
+        .setName(new StackNamespace(StackLabel.of(service.getAnnotations())).scope(name))
+        .putLabels(ExecLabels.CONTAINER_NAME, name);
+    for (int i = 0; i < service.getTask().getNetworksCount(); i++) {
+      // The host's network allows no aliases.
+      if (service.getTask().getNetworks(i).getAliasesCount() > 0) {
+        job.getTaskBuilder().getNetworksBuilder(i).addAliases(name);
+      }
+    }
+  }
+
+  /** Reads files of variables, with the syntax of {@code env_file}. */
+  public static Map<String, String> variables(List<Path> files, Map<String, String> environment)
+      throws IOException {
+    Map<String, String> variables = new TreeMap<>();
+    for (Path file : files) {
+      DotEnvReader.read(
+          file,
+          environment,
+          variables,
+          new ComposeLoader.Shared(
+              ComposeDialect.PROJECT, new InputFiles(), InputStream.nullInputStream(), true));
+    }
+    return variables;
+  }
+
+  /**
+   * Returns the job as one that runs only on a node that can attach a client, and only once it has.
+   *
+   * @param terminal the size, as in {@link ExecLabels#ATTACH}
+   */
+  public static ServiceSpec attached(ServiceSpec job, boolean input, Optional<String> terminal) {
+    ServiceSpec.Builder result = job.toBuilder();
+    result.getAnnotationsBuilder().putLabels(ExecLabels.ATTACH, terminal.orElse(""));
+    result.getTaskBuilder().getContainerBuilder().setOpenStdin(input).setTty(terminal.isPresent());
+    return result.build();
+  }
+
+  /**
+   * Whether deploying a job's dependencies now would cancel steps or the rollback of the stack's
+   * deploy.
+   */
+  public static boolean mustAwait(DeployStatus deploy) {
+    return DeployReport.isActive(deploy.getDeployment())
+        && (!deploy.getSubmitted() || deploy.getDeployment().getRollbackOnFailure());
+  }
+
+  /**
+   * Makes the job's log a complete copy of its output, which may be a database's dump. Rotation
+   * would drop lines, and {@code json-file} replaces the bytes that are not UTF-8. A driver that
+   * sends the log elsewhere stays.
+   */
+  public static void keepWholeOutput(TaskSpec.Builder job, List<EngineDescription> engines) {
+    List<EngineDescription> logging =
+        engines.stream().filter(engine -> !logDrivers(engine).isEmpty()).toList();
+    if (Set.of("", "json-file", "local", "none").contains(job.getLogDriver().getName())
+        && !logging.isEmpty()
+        && logging.stream().allMatch(engine -> logDrivers(engine).contains("local"))) {
+      job.setLogDriver(Driver.newBuilder().setName("local").putOptions("max-size", "1t"));
+    }
+  }
+
+  /** Before Engine 23, the local log driver drops the line break after a line of 16 KiB or more. */
+  public static boolean dropsLineBreaks(EngineDescription engine) {
+    return OLD_ENGINE.matcher(engine.getEngineVersion()).matches();
+  }
+
+  private static List<String> logDrivers(EngineDescription engine) {
+    return engine.getPluginsList().stream()
+        .filter(plugin -> plugin.getType().equals("Log"))
+        .map(PluginDescription::getName)
+        .toList();
+  }
+
+  /** Names are reused, because the managers remember each service that wrote a volume. */
+  private static String freeName(String service, List<ServiceSpec> deployed) {
+    for (int number = 1; ; number++) {
+      String suffix = "-run-" + number;
+      String name =
+          service.substring(0, Math.min(service.length(), NAME_LENGTH_MAX - suffix.length()))
+              + suffix;
+      if (deployed.stream().noneMatch(other -> other.getAnnotations().getName().equals(name))) {
+        return name;
+      }
+    }
+  }
+}

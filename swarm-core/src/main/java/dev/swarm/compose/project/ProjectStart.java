@@ -1,0 +1,150 @@
+package dev.swarm.compose.project;
+
+import dev.swarm.compose.file.ComposeProject;
+import dev.swarm.compose.mount.ProjectCluster;
+import dev.swarm.compose.mount.ProjectOptions;
+import dev.swarm.core.operation.deploy.StackNamespace;
+import docker.swarmkit.v1.Service;
+import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.Task;
+import docker.swarmkit.v1.TaskState;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Starts or restarts a project's deployed services in their order, for the CLI and the Java client.
+ */
+public final class ProjectStart<W> {
+  /**
+   * The requests of a start.
+   *
+   * @param <W> identifies a change to wait for
+   */
+  public interface Services<W> extends ProjectRestart.DataStore {
+    /** Returns the services' tasks, including those that have ended. */
+    List<Task> tasks(List<Service> services) throws IOException;
+
+    /**
+     * Changes a service's spec. The edit returns false if another client has changed the service,
+     * which must then fail.
+     */
+    W update(Service service, Predicate<ServiceSpec.Builder> edit) throws IOException;
+
+    /** Replaces the tasks that have exited. Returns empty if there are none. */
+    Optional<W> startExited(Service service) throws IOException;
+
+    /** Identifies a service to wait for, although nothing has changed it. */
+    W unchanged(Service service);
+
+    /** Returns whether all changes have succeeded. */
+    boolean await(List<W> changes) throws IOException;
+  }
+
+  private final Services<W> client;
+  private final boolean restart;
+
+  /** With {@code restart}, the running tasks are replaced too. */
+  public ProjectStart(Services<W> client, boolean restart) {
+    this.client = client;
+    this.restart = restart;
+  }
+
+  /** Starts the services with their edited files. Returns whether all have started. */
+  public boolean run(
+      ComposeProject project,
+      List<Service> selected,
+      ProjectOptions options,
+      ProjectCluster cluster)
+      throws IOException {
+    List<Service> services = startable(selected);
+    List<Task> tasks = restart ? List.of() : client.tasks(services);
+    List<ServiceSpec> starting =
+        services.stream()
+            .filter(service ->
+                restart
+                    || ProjectStops.isStopped(service.getSpec())
+                    || ProjectStops.hasEnded(service, tasks))
+            .map(Service::getSpec)
+            .toList();
+    return run(
+        stages(project, services),
+        new ProjectRestart(project, starting, options, cluster).send(client));
+  }
+
+  /** Starts the services as they are deployed, and in the file's order if there is one. */
+  public boolean runUnchanged(Optional<ComposeProject> project, List<Service> selected)
+      throws IOException {
+    List<Service> services = startable(selected);
+    return run(project.map(found -> stages(found, services)).orElse(List.of(services)), Map.of());
+  }
+
+  /** A job starts only if {@code create} has left it stopped. */
+  private static List<Service> startable(List<Service> services) {
+    return services.stream()
+        .filter(service ->
+            ProjectStops.canStop(service.getSpec()) || ProjectStops.isStopped(service.getSpec()))
+        .toList();
+  }
+
+  private static List<List<Service>> stages(ComposeProject project, List<Service> services) {
+    StackNamespace stack = new StackNamespace(project.name().orElseThrow());
+    return ProjectStops.stages(project, services, service -> stack.descope(nameOf(service)));
+  }
+
+  private boolean run(List<List<Service>> stages, Map<String, ServiceSpec> edited)
+      throws IOException {
+    boolean succeeded = true;
+    for (List<Service> stage : stages) {
+      List<W> changes = new ArrayList<>();
+      for (Service service : stage) {
+        start(service, edited.getOrDefault(nameOf(service), service.getSpec()))
+            .ifPresent(changes::add);
+      }
+      if (!client.await(changes)) {
+        succeeded = false;
+        if (!stage.stream().map(Service::getSpec).allMatch(ProjectStops::canStop)) {
+          break; // later stages need the job to complete
+        }
+      }
+    }
+    return succeeded;
+  }
+
+  private Optional<W> start(Service service, ServiceSpec wanted) throws IOException {
+    ServiceSpec before = service.getSpec();
+    boolean edited = !wanted.equals(before);
+    if (!restart && !edited && !ProjectStops.isStopped(before)) {
+      Optional<W> started = client.startExited(service);
+      return started.isEmpty() && isStarting(service)
+          ? Optional.of(client.unchanged(service))
+          : started;
+    }
+    return Optional.of(
+        client.update(
+            service,
+            spec -> {
+              if (edited && !spec.build().equals(before)) {
+                return false;
+              }
+              ProjectStops.start(edited ? spec.clear().mergeFrom(wanted) : spec);
+              return true;
+            }));
+  }
+
+  /** An earlier start may have left tasks that cannot run. */
+  private boolean isStarting(Service service) throws IOException {
+    return client.tasks(List.of(service)).stream()
+        .filter(task -> task.getServiceId().equals(service.getId()))
+        .anyMatch(task ->
+            task.getDesiredStateValue() <= TaskState.RUNNING_VALUE
+                && task.getStatus().getState() != TaskState.RUNNING);
+  }
+
+  private static String nameOf(Service service) {
+    return service.getSpec().getAnnotations().getName();
+  }
+}

@@ -1,0 +1,434 @@
+package dev.swarm.compose.sync;
+
+import dev.swarm.compose.file.ComposeProject;
+import dev.swarm.compose.file.InPlaceFiles;
+import dev.swarm.compose.local.Checkout;
+import dev.swarm.compose.local.GitFiles;
+import dev.swarm.compose.mount.KeptFiles;
+import dev.swarm.compose.mount.LocalBinds;
+import dev.swarm.compose.mount.ProjectFile;
+import dev.swarm.compose.mount.ProjectOptions;
+import dev.swarm.compose.yaml.ComposeValues;
+import dev.swarm.compose.yaml.YamlValue.Mapping;
+import dev.swarm.compose.yaml.YamlWriter;
+import dev.swarm.core.base.text.Printable;
+import dev.swarm.core.operation.deploy.StackNamespace;
+import dev.swarm.v1.CheckoutRecord;
+import dev.swarm.v1.CheckoutRecord.Part;
+import dev.swarm.v1.ProjectState;
+import docker.swarmkit.v1.ServiceSpec;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Compares three states of a project: what runs, what this checkout last deployed, and what it has
+ * now. Every command that sends local files, or trusts them, asks this class.
+ *
+ * <p>Without records, everything local counts as an edit.
+ */
+public final class CheckoutComparison {
+  /** The part for a service's keys in the Compose file. */
+  public static final String DEFINITION = "definition";
+
+  /** The part for a service's pushed image. */
+  public static final String IMAGE = "image";
+
+  /** The service of the parts for volumes and for paths in place. */
+  public static final String SHARED = "";
+
+  private final ComposeProject project;
+  private final StackNamespace stack;
+  private final LocalBinds local;
+  private final List<Path> forced;
+  private final long id;
+  private final boolean inOwnDirectory;
+  private final Map<List<String>, Part> own = new HashMap<>();
+  private final List<CheckoutRecord> others = new ArrayList<>();
+  private final Map<String, List<ProjectFile>> running = new HashMap<>();
+  private final Map<Path, Boolean> ignored = new HashMap<>();
+
+  /**
+   * The files whose last deploy came from the project's own directory, and whether git ignores them
+   * there.
+   */
+  private final Map<String, Part> fromOwnDirectory = new TreeMap<>();
+
+  /** {@code forced} are the paths of {@code --send}. */
+  public CheckoutComparison(
+      ComposeProject project,
+      StackNamespace stack,
+      ProjectState state,
+      Collection<ServiceSpec> deployed,
+      List<Path> forced)
+      throws IOException {
+    this.project = project;
+    this.stack = stack;
+    this.forced = forced;
+    local = new LocalBinds(project, stack, Set.of(), Set.of());
+    id = Checkout.id(local.projectDirectory(), local.projectDirectory());
+    inOwnDirectory = project.inPlace().filter(InPlaceFiles::isHere).isPresent();
+    for (CheckoutRecord checkout : state.getCheckoutsList()) {
+      if (checkout.getId() == id) {
+        checkout
+            .getPartsList()
+            .forEach(part -> own.put(List.of(part.getService(), part.getName()), part));
+      } else {
+        others.add(checkout);
+      }
+      if (checkout.getOwnDirectory() && project.inPlace().isPresent() && !inOwnDirectory) {
+        checkout.getPartsList().stream()
+            .filter(part -> !part.getSuperseded())
+            .forEach(part -> fromOwnDirectory.put(part.getName(), part));
+      }
+    }
+    deployed.forEach(
+        spec -> running.put(stack.descope(spec.getAnnotations().getName()), filesOf(spec)));
+  }
+
+  /** Returns the header of this checkout's record. */
+  CheckoutRecord.Builder newRecord() {
+    return CheckoutRecord.newBuilder()
+        .setId(id)
+        .setHost(Checkout.hostName())
+        .setOwnDirectory(inOwnDirectory);
+  }
+
+  /** Returns what this checkout last deployed. */
+  public Collection<Part> ownParts() {
+    return own.values();
+  }
+
+  public Optional<Part> own(String service, String name) {
+    return Optional.ofNullable(own.get(List.of(service, name)));
+  }
+
+  /** Returns the other checkouts' versions of a part, the latest first. */
+  Stream<Part> ofOthers(String service, String name) {
+    return others.reversed().stream()
+        .flatMap(checkout -> checkout.getPartsList().stream())
+        .filter(part -> part.getService().equals(service) && part.getName().equals(name));
+  }
+
+  public String shown(Path path) {
+    return local.shown(path);
+  }
+
+  public List<ProjectFile> filesOf(ServiceSpec spec) {
+    return ProjectFile.of(spec, project, stack, local);
+  }
+
+  public List<ProjectFile> running(String service) {
+    return running.getOrDefault(service, List.of());
+  }
+
+  public boolean isForced(Path path) {
+    return forced.stream().anyMatch(path::startsWith);
+  }
+
+  /** Returns the other checkout whose version of a part was deployed last. */
+  public Optional<CheckoutRecord> laterCheckout(String service, String name) {
+    return others.reversed().stream()
+        .filter(checkout ->
+            checkout.getPartsList().stream()
+                .anyMatch(part ->
+                    part.getService().equals(service)
+                        && part.getName().equals(name)
+                        && !part.getSuperseded()))
+        .findFirst();
+  }
+
+  /** Whether another checkout has deployed a part since this one did. */
+  public boolean isBehind(String service, String name) {
+    return own(service, name)
+        .map(Part::getSuperseded)
+        .orElseGet(() -> ofOthers(service, name).findAny().isPresent());
+  }
+
+  /** Names the checkout that this one is behind. */
+  public String describeLater(String service) {
+    return laterCheckout(service, DEFINITION)
+        .map(checkout ->
+            checkout.getOwnDirectory()
+                ? "the project's own directory"
+                : "another checkout on " + Printable.of(checkout.getHost()))
+        .orElse("another checkout");
+  }
+
+  long definition(String service) {
+    return Fingerprints.of(YamlWriter.write(project.allServices().child(service)));
+  }
+
+  /** Whether the service's keys have changed here since this checkout deployed it. */
+  public boolean isDefinitionEdited(String service) {
+    Path file = Path.of(project.allServices().at(service).file()).toAbsolutePath();
+    return own(service, DEFINITION)
+        .map(part -> part.getFingerprint() != definition(service))
+        .orElseGet(() -> isNewerThanOthers(service, DEFINITION, file));
+  }
+
+  /**
+   * Whether a read-only file has changed, appeared or disappeared here since this checkout deployed
+   * it.
+   */
+  boolean isEdited(String service, String name, Path path) {
+    Optional<Part> last = own(service, name);
+    if (last.isPresent()) {
+      return last.get().getFingerprint() != Fingerprints.ofContent(path)
+          || last.get().getAccess() != Fingerprints.ofAccess(path);
+    }
+    return own(service, DEFINITION).isPresent()
+        ? Files.exists(path)
+        : isNewerThanOthers(service, DEFINITION, path);
+  }
+
+  public boolean isEdited(ProjectFile file) {
+    return isEdited(file.service(), file.name(), file.path());
+  }
+
+  /** A checkout that has never deployed can only tell an edit by its time. */
+  private boolean isNewerThanOthers(String service, String name, Path path) {
+    return ofOthers(service, name).allMatch(part -> Fingerprints.modified(path) > nanos(part));
+  }
+
+  private static long nanos(Part part) {
+    return TimeUnit.SECONDS.toNanos(part.getDeployedAt().getSeconds())
+        + part.getDeployedAt().getNanos();
+  }
+
+  /** Like {@link #isEdited}, for a whole read-only source, such as one that is an image layer. */
+  public boolean isSourceEdited(String service, Path source) {
+    return own(service, DEFINITION)
+        .or(() -> ofOthers(service, DEFINITION).findFirst())
+        .map(part -> Fingerprints.isTreeNewer(source, nanos(part)))
+        .orElse(true);
+  }
+
+  /**
+   * Whether another checkout has deployed the service since, and nothing of it has been edited
+   * here.
+   */
+  public boolean isOutdated(String service) {
+    return isBehind(service, DEFINITION)
+        && !isDefinitionEdited(service)
+        && running(service).stream()
+            .noneMatch(file -> isForced(file.path()) || (isEdited(file) && !isProtected(file)));
+  }
+
+  /**
+   * Selects the files of a writable source that differ from its volume only because this checkout
+   * is older.
+   */
+  Predicate<Path> outdatedIn(Path source) {
+    String name = local.shown(source);
+    if (!isBehind(SHARED, name)) {
+      return path -> false;
+    }
+    // The part has the newest modification time that the source had.
+    return own(SHARED, name)
+        .<Predicate<Path>>map(part ->
+            path -> Files.notExists(path) || Fingerprints.modified(path) <= part.getFingerprint())
+        .orElse(path -> !isNewerThanOthers(SHARED, name, path));
+  }
+
+  /** Whether a source that stays in place is here as it was in the project's own directory. */
+  public boolean matchesOwnDirectory(String name, Path source) {
+    Part there = fromOwnDirectory.get(name);
+    return there != null
+        && there.getFingerprint() == inPlaceFingerprint(source)
+        && (!Files.isDirectory(source) || GitFiles.isClean(source));
+  }
+
+  /** Only the tracked files of a directory count, because the tasks write the others. */
+  static long inPlaceFingerprint(Path source) {
+    if (!Files.isDirectory(source)) {
+      return Fingerprints.ofContent(source);
+    }
+    String tracked = GitFiles.tracked(source);
+    return tracked.isEmpty() ? Fingerprints.NONE : Fingerprints.of(tracked);
+  }
+
+  /** Asks git once about each source, for {@link #isIgnored}. */
+  public void checkIgnored(Collection<ProjectFile> files) {
+    files.stream()
+        .filter(file -> !ignored.containsKey(file.path()))
+        .collect(
+            Collectors.groupingBy(
+                ProjectFile::source, Collectors.mapping(ProjectFile::path, Collectors.toSet())))
+        .forEach(this::checkIgnored);
+  }
+
+  private void checkIgnored(Path source, Set<Path> paths) {
+    Set<Path> found = GitFiles.ignoredAmong(source, paths);
+    paths.forEach(path -> ignored.put(path, found.contains(path)));
+  }
+
+  /** Whether git ignores a path in this checkout. */
+  public boolean isIgnored(Path path) {
+    if (!ignored.containsKey(path)) {
+      checkIgnored(path, Set.of(path));
+    }
+    return ignored.getOrDefault(path, false);
+  }
+
+  /** Whether git ignores a file here, or did in the project's own directory. */
+  public boolean isIgnored(ProjectFile file) {
+    Part there = fromOwnDirectory.get(file.name());
+    return (there != null && there.getIgnored()) || isIgnored(file.path());
+  }
+
+  /**
+   * Whether only {@code --send} may change a deployed file from here. The project's own directory
+   * is the only place that has production's version of an ignored file, or of a source that this
+   * checkout lacks.
+   */
+  public boolean isProtected(ProjectFile file) {
+    return isProtected(file.name(), file.path(), file.source());
+  }
+
+  private boolean isProtected(String name, Path path, Path source) {
+    Part there = fromOwnDirectory.get(name);
+    return there != null
+        && !there.getService().equals(SHARED)
+        && !isForced(path)
+        && (there.getIgnored() || !InPlaceFiles.hasContent(source) || isIgnored(path));
+  }
+
+  /** Whether a protected file has other content here. */
+  public boolean differsFromOwnDirectory(ProjectFile file) {
+    Part there = fromOwnDirectory.get(file.name());
+    return there != null && there.getFingerprint() != Fingerprints.ofContent(file.path());
+  }
+
+  /** Returns what a deploy keeps. It sends everything else, whether or not that was edited here. */
+  public KeptFiles keptInDeploy() {
+    List<ProjectFile> all = running.values().stream().flatMap(List::stream).toList();
+    checkIgnored(all.stream().filter(file -> fromOwnDirectory.containsKey(file.name())).toList());
+    List<ProjectFile> kept = all.stream().filter(this::isProtected).toList();
+    requireDeclaredFiles(kept);
+    Set<Path> sent =
+        all.stream()
+            .filter(file ->
+                own(file.service(), file.name()).isPresent()
+                    || isBehind(file.service(), file.name()))
+            .map(ProjectFile::source)
+            .collect(Collectors.toSet());
+    // After a 'down', the swarm no longer has the files.
+    Set<Path> onNode = new TreeSet<>(sources(project.selection().all()));
+    onNode.removeIf(source ->
+        all.stream().anyMatch(file -> file.path().startsWith(source)) || !hasProtectedFile(source));
+    return new KeptFiles(kept, path -> false, onNode, sent);
+  }
+
+  /** Returns the local bind sources of services. */
+  List<Path> sources(Collection<String> services) {
+    return services.stream()
+        .flatMap(service -> project.allServices().child(service).mappings("volumes").stream())
+        .flatMap(mount -> local.source(mount).stream())
+        .distinct()
+        .toList();
+  }
+
+  private boolean hasProtectedFile(Path source) {
+    for (String name : fromOwnDirectory.keySet()) {
+      Path path =
+          name.equals(local.shown(source))
+              ? source
+              : local.projectDirectory().resolve(name).normalize();
+      if (name.matches("[.~].*") && path.startsWith(source) && isProtected(name, path, source)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** A declared secret or config cannot be mounted from the node instead. */
+  private void requireDeclaredFiles(List<ProjectFile> kept) {
+    for (String noun : List.of("secret", "config")) {
+      Mapping all = project.tree().child(noun + "s");
+      for (String key : all.names()) {
+        String name = noun + " " + ComposeValues.name(stack, key, all.child(key));
+        Path path = all.child(key).text("file").map(file -> Path.of(file).normalize()).orElse(null);
+        Part there = fromOwnDirectory.get(name);
+        if (path != null
+            && there != null
+            && project.selection().all().contains(there.getService())
+            && there.getFingerprint() != Fingerprints.ofContent(path)
+            && kept.stream().noneMatch(file -> file.name().equals(name))
+            && isProtected(name, path, path)) {
+          throw all.child(key)
+              .at("file")
+              .error(
+                  "production's version of this ignored file is only in %s; deploy there, or pass --send %s to use this checkout's"
+                      .formatted(project.inPlace().orElseThrow().location(), local.shown(path)));
+        }
+      }
+    }
+  }
+
+  /** Returns what a start keeps: everything that was not edited here. */
+  public KeptFiles keptInStart(String service) {
+    checkIgnored(
+        running(service).stream()
+            .filter(file -> fromOwnDirectory.containsKey(file.name()))
+            .toList());
+    Set<Path> deployed =
+        running(service).stream().map(ProjectFile::path).collect(Collectors.toSet());
+    return new KeptFiles(
+        running(service).stream()
+            .filter(file -> isProtected(file) || !(isForced(file.path()) || isEdited(file)))
+            .toList(),
+        path ->
+            !deployed.contains(path)
+                && !isForced(path)
+                && !isEdited(service, local.shown(path), path),
+        Set.of(),
+        Set.of());
+  }
+
+  /** Returns the options without the paths of {@code --send} that name only read-only files. */
+  public ProjectOptions forVolumes(ProjectOptions options, LocalBinds binds) {
+    List<Path> readOnly = new ArrayList<>(sources(project.selection().all()));
+    readOnly.removeIf(source -> binds.volumes().containsKey(source) || binds.staysInPlace(source));
+    Stream.of("secrets", "configs")
+        .flatMap(section -> project.whole().child(section).children().stream())
+        .flatMap(object -> object.text("file").stream())
+        .forEach(file -> readOnly.add(Path.of(file).normalize()));
+    List<Path> send =
+        options.send().stream()
+            .filter(path ->
+                binds.volumeOf(path).isPresent()
+                    || readOnly.stream()
+                        .noneMatch(source -> source.startsWith(path) || isIn(path, source)))
+            .toList();
+    return new ProjectOptions(
+        options.recreate(),
+        options.renew(),
+        send,
+        options.skip(),
+        options.replace(),
+        options.confirmed());
+  }
+
+  /** A misspelled path must not count as sent. */
+  private boolean isIn(Path path, Path source) {
+    return path.startsWith(source)
+        && (Files.exists(path)
+            || running.values().stream()
+                .flatMap(List::stream)
+                .anyMatch(file -> file.path().startsWith(path)));
+  }
+}

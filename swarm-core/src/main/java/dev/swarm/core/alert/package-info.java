@@ -1,5 +1,0 @@
-/** Decides which problems are sent to which alert receiver, and when. */
-@NullMarked
-package dev.swarm.core.alert;
-
-import org.jspecify.annotations.NullMarked;

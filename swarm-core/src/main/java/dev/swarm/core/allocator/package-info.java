@@ -1,8 +1,0 @@
-/**
- * Allocates subnets, VXLAN IDs, IP addresses and gossip keys. Values in use are derived from the
- * stored networks, services, tasks and nodes.
- */
-@NullMarked
-package dev.swarm.core.allocator;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,84 @@
+package dev.swarm.core.auth.permission;
+
+import dev.swarm.core.auth.Grant;
+import dev.swarm.core.auth.Principal;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A setting that a deployer may not use without a grant.
+ *
+ * @param key the Compose key
+ * @param field the field or label in the API
+ * @param value empty if it could be secret
+ * @param grant the kind of grant that allows the setting, if any does
+ * @param reason may be empty
+ */
+record Setting(String key, String field, String value, Optional<Grant> grant, String reason) {
+  /** The Compose keys of the fields that are denied with any value. */
+  private static final Map<String, String> KEYS =
+      Map.of(
+          "task.container.isolation", "isolation",
+          "task.container.privileges.credential_spec", "credential_spec",
+          "task.container.configs.runtime", "credential_spec",
+          "task.container.mounts.bind_options", "volumes.bind",
+          "task.container.mounts.tmpfs_options.options", "tmpfs",
+          "task.resources.reservations.generic", "generic_resources",
+          "task.networks.driver_attachment_opts", "networks.driver_opts",
+          "ipam.configs", "networks.ipam");
+
+  static Setting of(String key, String field, String value) {
+    return new Setting(
+        key,
+        field,
+        value,
+        Optional.of(Grant.SETTING).filter(grant -> Grant.SETTING_KEYS.contains(key)),
+        "");
+  }
+
+  static Setting ofField(String field) {
+    boolean isSecurityOption = field.matches("task\\.container\\.privileges\\.\\w+");
+    return of(KEYS.getOrDefault(field, isSecurityOption ? "security_opt" : field), field, "");
+  }
+
+  /** Describes the use of an object that is not the deployer's. */
+  static Setting ofObject(Grant kind, String field, String name, String reason) {
+    return new Setting(kind.noun() + "s", field, name, Optional.of(kind), reason);
+  }
+
+  static Setting neverGranted(String key, String field, String value, String reason) {
+    return new Setting(key, field, value, Optional.empty(), reason);
+  }
+
+  boolean isGrantedTo(Principal user) {
+    List<String> granted = grant.map(user::granted).orElse(List.of());
+    return granted.contains(grantText()) || (!isObject() && granted.contains(key));
+  }
+
+  private boolean isObject() {
+    return grant.filter(kind -> kind != Grant.SETTING).isPresent();
+  }
+
+  private String grantText() {
+    return isObject() ? value : assignment();
+  }
+
+  private String assignment() {
+    return value.isEmpty() ? key : key + "=" + value;
+  }
+
+  /** Names the setting in {@code object}, with the reason and the remedy. */
+  String explain(String object, Principal user) {
+    return assignment()
+        + (key.equals(field) ? "" : " (" + field + ")")
+        + " in "
+        + object
+        + (reason.isEmpty() ? "" : ": " + reason)
+        + grant
+            .map(kind ->
+                "; an administrator can grant it with 'swarm user update %s --%s-add %s'"
+                    .formatted(user.name(), kind.noun(), grantText()))
+            .orElse("");
+  }
+}

@@ -1,0 +1,52 @@
+package dev.swarm.core.base.level;
+
+/**
+ * Each feature that a manager of the minimum level would ignore or misread, with the feature level
+ * that adds it. A swarm may use a feature once all its managers support that level. CONTRIBUTING.md
+ * says when to add a level. The order is by level.
+ */
+public enum ClusterFeature {
+
+  /** A removed route with access rules stays closed, and rollbacks take a choice about access. */
+  PROTECTED_ROUTES(12, "keep a protected page protected"),
+  /** By default, a task starts neither without its data nor beside a second writer. */
+  DATA_SAFETY(12, "keep every task with its data"),
+  /** Also daemons that change a network's encryption, or isolate it if they cannot encrypt. */
+  DATA_PATH_ENCRYPTION(12, "set --data-path-encryption"),
+  LARGE_PLANS(12, "plan a stack of more than 2000 objects");
+
+  private final int level;
+  private final String operation;
+
+  /**
+   * @param operation completes the error message "cannot"
+   */
+  ClusterFeature(int level, String operation) {
+    this.level = level;
+    this.operation = operation;
+  }
+
+  /** Returns the highest level of any feature. */
+  public static int newestLevel() {
+    return values()[values().length - 1].level;
+  }
+
+  public int level() {
+    return level;
+  }
+
+  /** Whether a swarm or a node with this feature level has the feature. */
+  public boolean isIn(int featureLevel) {
+    return featureLevel >= level;
+  }
+
+  /** Returns the error message for a swarm whose level is too low. */
+  public String refusal() {
+    return refusal(operation);
+  }
+
+  /** Like {@link #refusal()}, for one use of the feature, such as "set the label X". */
+  public String refusal(String use) {
+    return "cannot %s: that requires feature level %d; upgrade all managers".formatted(use, level);
+  }
+}

@@ -1,5 +1,0 @@
-/** Control API handlers for Docker configs. */
-@NullMarked
-package dev.swarm.core.control.config;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Requests about cluster volumes. */
-@NullMarked
-package dev.swarm.core.control.volume.internal;
-
-import org.jspecify.annotations.NullMarked;

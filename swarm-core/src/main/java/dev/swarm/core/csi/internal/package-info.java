@@ -1,5 +1,0 @@
-/** Cluster volumes: which task gets which volume, and when it is attached and detached. */
-@NullMarked
-package dev.swarm.core.csi.internal;
-
-import org.jspecify.annotations.NullMarked;

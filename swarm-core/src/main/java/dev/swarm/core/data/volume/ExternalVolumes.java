@@ -1,0 +1,90 @@
+package dev.swarm.core.data.volume;
+
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeVolume;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.model.Slot;
+import dev.swarm.core.model.TaskTemplate;
+import dev.swarm.core.model.UnmarkedVolumes;
+import dev.swarm.core.model.spec.ExternalMounts;
+import dev.swarm.core.model.spec.Storage;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.store.VolumeNames;
+import dev.swarm.core.store.VolumeNodes;
+import dev.swarm.core.store.VolumeUsers;
+import docker.swarmkit.v1.Mount;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Keeps a service's tasks from the nodes on which the engine would create an external volume. */
+public final class ExternalVolumes {
+  private final Snapshot snapshot;
+  private final Service service;
+  private final Map<String, Boolean> reportedAnywhere = new HashMap<>();
+
+  public ExternalVolumes(Snapshot snapshot, Service service) {
+    this.snapshot = snapshot;
+    this.service = service;
+  }
+
+  /** Returns the error of a task that would have to run on the node, and cannot. */
+  public Optional<String> obstacle(TaskTemplate template, Slot slot, Node node) {
+    return missing(template, slot, node)
+        .findFirst()
+        .map(name ->
+            "%s%s, which lacks external volume %s%s"
+                .formatted(
+                    VolumeNodes.WAITING,
+                    node.name(),
+                    name,
+                    VolumeRemedy.CREATE_VOLUME.suffix(name)));
+  }
+
+  /** Returns the names of the replica's external volumes that the node lacks. */
+  public Stream<String> missing(TaskTemplate template, Slot slot, Node node) {
+    List<Mount> mounts = ExternalMounts.of(template.service(), template.spec());
+    return mounts.stream()
+        .map(mount -> VolumeNames.of(mount, template, slot, node))
+        .filter(name -> !has(node, name) && (reportsAll(node) || hasAlternative(slot, name)));
+  }
+
+  private Optional<UnmarkedVolumes> unmarked(Node node) {
+    return snapshot
+        .table(StoredKinds.UNMARKED_VOLUMES)
+        .find(node.idText())
+        .filter(_ -> node.runsDaemon());
+  }
+
+  private boolean reportsAll(Node node) {
+    return unmarked(node).isPresent();
+  }
+
+  private boolean has(Node node, String name) {
+    Optional<NodeVolume> copy =
+        Volumes.find(snapshot, name, node.id())
+            .filter(found -> found.state() != NodeVolume.State.MISSING);
+    // Without a data ID, a copy's record outlives the volume.
+    return unmarked(node)
+        .map(reported ->
+            reported.names().contains(name)
+                || copy.filter(found -> found.mark().getDataId() != 0).isPresent())
+        .orElseGet(() -> copy.isPresent() || Storage.isShared(node.description(), name));
+  }
+
+  /** A node that cannot report the volume gets a replica only if no suitable node reports it. */
+  private boolean hasAlternative(Slot slot, String name) {
+    return slot instanceof Slot.Replica
+        && reportedAnywhere.computeIfAbsent(
+            name,
+            key ->
+                snapshot.nodes().stream()
+                    .anyMatch(other ->
+                        reportsAll(other)
+                            && has(other, name)
+                            && VolumeUsers.admits(service, other)));
+  }
+}

@@ -1,0 +1,346 @@
+package dev.swarm.core.data.volume;
+
+import dev.swarm.core.data.volume.HostPathLimits.Kind;
+import dev.swarm.core.data.volume.HostPathLimits.Limit;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.model.Slot;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.model.spec.HostPathMount;
+import dev.swarm.core.model.spec.ProjectLabels;
+import dev.swarm.core.model.spec.StackLabel;
+import dev.swarm.core.model.spec.TaskPolicy;
+import dev.swarm.core.store.HostPaths;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.store.VolumeNodes;
+import dev.swarm.core.store.VolumeUsers;
+import dev.swarm.v1.HostPathContent;
+import dev.swarm.v1.HostPathState;
+import dev.swarm.v1.HostPathUse;
+import dev.swarm.v1.ProjectDirectory;
+import docker.swarmkit.v1.Annotations;
+import docker.swarmkit.v1.TaskSpec;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Finds the nodes of the host paths of a Compose project's service. A host path cannot be moved, so
+ * only new constraints release a service from its node. No drain, timeout or node removal does.
+ * {@link PathHomes} gives the limits of other services.
+ */
+public final class HostPathRule {
+  private final Snapshot snapshot;
+  private final Service service;
+  private final HostPaths paths;
+
+  public HostPathRule(Snapshot snapshot, Service service) {
+    this.snapshot = snapshot;
+    this.service = service;
+    paths = HostPaths.of(snapshot, service);
+  }
+
+  /** Returns the mounts that the rule applies to. */
+  public List<HostPathMount> mounts() {
+    return mounts(service.spec().getTask());
+  }
+
+  private List<HostPathMount> mounts(TaskSpec task) {
+    List<HostPathMount> all = HostPathMount.of(service.spec(), task);
+    return all.isEmpty()
+        ? List.of()
+        : all.stream().filter(mount -> !isSpecial(paths.get(mount.path()))).toList();
+  }
+
+  /** Once a path has a node, only that node can report it as a socket or a device. */
+  public static boolean isSpecial(HostPathState state) {
+    List<NodeId> special = HostPaths.nodesWith(state, HostPathContent.PATH_SPECIAL);
+    return state.getUsesCount() > 0
+        ? special.contains(new NodeId(state.getUses(0).getNodeId()))
+        : !special.isEmpty() && HostPaths.nodesWith(state, HostPathContent.PATH_DATA).isEmpty();
+  }
+
+  /** Returns the limits that all replicas have. */
+  public HostPathLimits limits() {
+    return limits(service.spec().getTask());
+  }
+
+  /** Like {@link #limits()}, for tasks that may have an earlier spec. */
+  public HostPathLimits limits(TaskSpec task) {
+    if (PathHomes.appliesTo(snapshot, service)) {
+      return new PathHomes(snapshot, service).limits(task);
+    }
+    List<HostPathMount> mounts = mounts(task);
+    if (mounts.isEmpty()
+        && !service.spec().getAnnotations().containsLabels(ProjectLabels.ON_NODE)) {
+      return HostPathLimits.NONE;
+    }
+    List<Limit> limits = mounts.stream().map(this::limit).toList();
+    return new HostPathLimits(
+        limits.stream().anyMatch(limit -> limit.mount().writes())
+            ? limits
+            : Stream.concat(limits.stream(), machineLimit().stream()).toList());
+  }
+
+  /**
+   * A service that uses its machine stays with the project's directory, as if it read that path.
+   */
+  private Optional<Limit> machineLimit() {
+    Annotations annotations = service.spec().getAnnotations();
+    if (!annotations.containsLabels(ProjectLabels.ON_NODE)) {
+      return Optional.empty();
+    }
+    HostPathMount directory =
+        new HostPathMount(annotations.getLabelsOrThrow(ProjectLabels.ON_NODE), false, false);
+    return declaredNode(snapshot, service)
+        .map(Node::id)
+        .filter(this::admits)
+        .map(node -> new Limit(directory, Kind.ON, List.of(node)));
+  }
+
+  /** Keeps a replica where it ran, if an earlier version has spread its path over several nodes. */
+  public HostPathLimits forReplica(HostPathLimits shared, Slot slot) {
+    return new HostPathLimits(
+        shared.limits().stream().map(limit -> forReplica(limit, slot)).toList());
+  }
+
+  private Limit forReplica(Limit limit, Slot slot) {
+    if (limit.homes().size() < 2 || paths.uses(limit.mount()).isEmpty()) {
+      return limit;
+    }
+    List<NodeId> last =
+        Stream.of(slot, new Slot.Replica(1)).flatMap(one -> lastNode(one).stream()).toList();
+    // A reader that ran apart from all writers has no data to lose.
+    boolean anyWriter =
+        !limit.mount().writes()
+            && !last.isEmpty()
+            && paths.uses(limit.mount()).stream().anyMatch(HostPathUse::getConverted);
+    return last.stream()
+        .filter(limit::allows)
+        .findFirst()
+        .or(() -> anyWriter ? Optional.of(limit.nodes().getFirst()) : Optional.empty())
+        .map(node -> new Limit(limit.mount(), Kind.ON, List.of(node)))
+        .orElse(limit);
+  }
+
+  /** Returns the node on which a replica last ran. */
+  public Optional<NodeId> lastNode(Slot slot) {
+    return VolumeNodes.ofHostPaths(snapshot, service.id(), slot)
+        .or(() ->
+            snapshot.tasksIn(service.id(), slot).reversed().stream()
+                .filter(task -> task.attempt().hasRun())
+                .map(Task::node)
+                .findFirst());
+  }
+
+  /** Returns the limit of one mount. The first source that names a node decides. */
+  public Limit limit(HostPathMount mount) {
+    return Stream.<Supplier<List<NodeId>>>of(
+            () -> recorded(mount),
+            () -> admitted(starting(mount)),
+            () -> admitted(declared(mount)),
+            () -> mount.writes() ? suitingGroup(admitted(withData(mount))) : List.of(),
+            () -> mount.writes() ? suitingGroup(admitted(withDataAround(mount))) : List.of(),
+            () -> ofOtherProjects(mount))
+        .map(Supplier::get)
+        .filter(nodes -> !nodes.isEmpty())
+        .findFirst()
+        .map(nodes -> new Limit(mount, Kind.ON, nodes))
+        .orElseGet(() -> withoutData(mount));
+  }
+
+  /** Returns the nodes on which this service has written the path. */
+  public List<NodeId> writtenOn(HostPathMount mount) {
+    return nodes(paths.uses(mount).stream().filter(this::isOwn));
+  }
+
+  /** Returns the nodes with the project's data in the path, whatever the constraints. */
+  public List<NodeId> dataNodes(HostPathMount mount) {
+    return Stream.of(
+            nodes(paths.uses(mount).stream()),
+            starting(mount),
+            declared(mount),
+            mount.writes() ? withData(mount) : List.<NodeId>of())
+        .filter(nodes -> !nodes.isEmpty())
+        .findFirst()
+        .orElse(List.of());
+  }
+
+  /** A job of {@code compose run} finds its service's node by their equal constraints. */
+  private List<NodeId> recorded(HostPathMount mount) {
+    List<String> constraints = HostPaths.constraints(service.spec());
+    Predicate<HostPathUse> alike = use -> use.getConstraintsList().equals(constraints);
+    List<HostPathUse> binding =
+        paths.uses(mount).stream()
+            .filter(alike.or(use -> admits(new NodeId(use.getNodeId()))))
+            .toList();
+    return Stream.<Predicate<HostPathUse>>of(
+            this::isOwn,
+            alike.and(use -> snapshot.serviceNamed(use.getService()).isPresent()),
+            use -> snapshot.nodes().contains(new NodeId(use.getNodeId())))
+        .map(rank -> nodes(binding.stream().filter(rank)))
+        .filter(nodes -> !nodes.isEmpty())
+        .findFirst()
+        .orElseGet(() -> nodes(binding.stream()));
+  }
+
+  private boolean isOwn(HostPathUse use) {
+    return use.getService().equals(service.name());
+  }
+
+  /** An assigned task may write the path before its node reports that. */
+  private List<NodeId> starting(HostPathMount mount) {
+    return paths
+        .services(snapshot.services())
+        .flatMap(other ->
+            assignedTasks(snapshot, other)
+                .filter(task -> writes(other, task.template().spec(), mount)))
+        .sorted(
+            Comparator.comparing((Task task) -> !admits(task.node()))
+                .thenComparing(task -> !task.serviceId().equals(service.id())))
+        .map(Task::node)
+        .limit(1)
+        .toList();
+  }
+
+  static Stream<Task> assignedTasks(Snapshot snapshot, Service service) {
+    return snapshot.tasksOf(service.id()).slots().keys().stream()
+        .sorted()
+        .flatMap(slot -> snapshot.tasksIn(service.id(), slot).stream())
+        .filter(task -> task.occupiesNode() && task.isRunnable());
+  }
+
+  private static boolean writes(Service service, TaskSpec task, HostPathMount mount) {
+    return HostPathMount.of(service.spec(), task).stream()
+        .anyMatch(other -> other.writes() && other.overlaps(mount.path()));
+  }
+
+  /** Returns the node in the label of this service, or else of another writer of the path. */
+  private List<NodeId> declared(HostPathMount mount) {
+    Stream<Service> writers =
+        paths
+            .services(snapshot.services())
+            .filter(other -> writes(other, other.spec().getTask(), mount));
+    return Stream.concat(Stream.of(service), writers)
+        .flatMap(one -> declaredNode(snapshot, one).stream())
+        .map(Node::id)
+        .filter(node -> !paths.get(mount.path()).getStaleNodesList().contains(node.value()))
+        .limit(1)
+        .toList();
+  }
+
+  /**
+   * Returns the node that {@link ProjectLabels#NODE} names. If that is lost, a restore may have
+   * given the project's directory another node.
+   */
+  static Optional<Node> declaredNode(Snapshot snapshot, Service service) {
+    Annotations annotations = service.spec().getAnnotations();
+    return Optional.ofNullable(annotations.getLabelsMap().get(ProjectLabels.NODE))
+        .map(node ->
+            snapshot
+                .table(StoredKinds.PROJECTS)
+                .find(StackLabel.of(annotations))
+                .map(project -> project.state().getDirectory())
+                .filter(directory -> directory.getFormerNodeIdsList().contains(node))
+                .map(ProjectDirectory::getNodeId)
+                .orElse(node))
+        .map(NodeId::new)
+        .flatMap(snapshot.nodes()::find);
+  }
+
+  private List<NodeId> withData(HostPathMount mount) {
+    return HostPaths.nodesWith(paths.get(mount.path()), HostPathContent.PATH_DATA).stream()
+        .filter(snapshot.nodes()::contains)
+        .toList();
+  }
+
+  /** A new directory belongs on the node with the data of the writable path that contains it. */
+  private List<NodeId> withDataAround(HostPathMount mount) {
+    return paths
+        .services(snapshot.services())
+        .flatMap(other -> HostPathMount.of(other.spec()).stream())
+        .filter(other -> other.writes() && other.overlaps(mount.path()))
+        .flatMap(other -> withData(other).stream())
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  /** One service's constraint chooses for all services that must run with it. */
+  private List<NodeId> suitingGroup(List<NodeId> nodes) {
+    List<String> suitable = HostPathGroups.find(snapshot, service).getNodeIdsList();
+    List<NodeId> both = nodes.stream().filter(node -> suitable.contains(node.value())).toList();
+    return both.isEmpty() ? nodes : both;
+  }
+
+  /** A project can read another's directory, or write one that is still empty. */
+  private List<NodeId> ofOtherProjects(HostPathMount mount) {
+    List<NodeId> nodes =
+        admitted(
+            nodes(
+                OverlappingPaths.of(paths.table(), mount)
+                    .filter(state -> mount.writes() || mount.isInside(state.getPath()))
+                    .flatMap(state -> state.getUsesList().stream())
+                    .filter(use -> snapshot.serviceNamed(use.getService()).isPresent())));
+    return nodes.size() == 1 && withoutData(mount).allows(nodes.getFirst()) ? nodes : List.of();
+  }
+
+  private Limit withoutData(HostPathMount mount) {
+    HostPathState state = paths.get(mount.path());
+    // A drain of a Down node is the operator's request not to wait for it.
+    List<NodeId> candidates =
+        admitted(
+            snapshot.nodes().stream()
+                .filter(node -> node.supportsRuntime(TaskPolicy.CONTAINER))
+                .filter(node -> !node.hostname().isEmpty() && !(node.isDown() && node.isDrained()))
+                .map(Node::id)
+                .sorted()
+                .toList());
+    List<NodeId> unanswered =
+        candidates.stream().filter(node -> !state.containsContents(node.value())).toList();
+    if (candidates.size() > 1
+        && (mount.writes() ? !unanswered.isEmpty() : unanswered.equals(candidates))) {
+      return new Limit(mount, Kind.UNANSWERED, unanswered);
+    }
+    List<NodeId> lacking =
+        mount.writes() || mount.creates()
+            ? List.of()
+            : HostPaths.nodesWith(state, HostPathContent.PATH_MISSING);
+    return !candidates.isEmpty() && Set.copyOf(lacking).containsAll(candidates)
+        ? new Limit(mount, Kind.NOWHERE, candidates)
+        : new Limit(mount, Kind.NOT_ON, lacking);
+  }
+
+  /** Whether a task reads a path on one node, which the project has begun to write on another. */
+  boolean missesWriter(Task task) {
+    return !service.mode().isJob()
+        && mounts(task.template().spec()).stream()
+            .filter(mount -> !mount.writes())
+            .anyMatch(mount -> missesWriter(task, mount));
+  }
+
+  private boolean missesWriter(Task task, HostPathMount mount) {
+    List<NodeId> homes = admitted(recorded(mount));
+    return homes.size() == 1
+        && !homes.contains(task.node())
+        && paths.uses(mount).stream().noneMatch(HostPathUse::getConverted);
+  }
+
+  private List<NodeId> admitted(List<NodeId> nodes) {
+    return nodes.stream().filter(this::admits).toList();
+  }
+
+  private boolean admits(NodeId id) {
+    return snapshot.nodes().find(id).filter(node -> VolumeUsers.admits(service, node)).isPresent();
+  }
+
+  private static List<NodeId> nodes(Stream<HostPathUse> uses) {
+    return uses.map(use -> new NodeId(use.getNodeId())).distinct().sorted().toList();
+  }
+}

@@ -1,0 +1,77 @@
+package dev.swarm.core.data.volume;
+
+import dev.swarm.core.model.NodeVolume;
+import dev.swarm.core.model.NodeVolume.State;
+import dev.swarm.core.model.VolumeOperation;
+import dev.swarm.core.model.VolumeOperation.Phase;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoredKinds;
+import dev.swarm.v1.VolumeMark;
+import java.util.Comparator;
+import java.util.Optional;
+
+/** Decides whether a copy that looks like a leftover may have writes that no other copy has. */
+public final class UniqueWrites {
+  private UniqueWrites() {}
+
+  public static boolean mayBeIn(Snapshot snapshot, NodeVolume copy) {
+    if (Volumes.isShared(snapshot, copy.name(), copy.node())) {
+      return false;
+    }
+    return switch (copy.state()) {
+      case FOUND -> isContested(snapshot, copy);
+      case LEFT_BEHIND -> !wasMoved(snapshot, copy);
+      // Of two current copies of the same data, the tasks use only one.
+      case CURRENT ->
+          Volumes.writers(snapshot, copy).isEmpty()
+              && Volumes.isGuarded(snapshot, copy)
+              && VolumeConflict.latestLike(snapshot, copy).isPresent();
+      case INCOMPLETE, MISSING -> false;
+    };
+  }
+
+  /** Whether only the operator can make a found copy the current one. */
+  static boolean isContested(Snapshot snapshot, NodeVolume found) {
+    return VolumeConflict.involves(snapshot, found)
+        || (Volumes.isSingle(snapshot, found.name())
+            && Volumes.named(snapshot, found.name()).stream().anyMatch(NodeVolume::isLatest));
+  }
+
+  /** Only a move proves that another copy has got all writes. A later generation does not. */
+  private static boolean wasMoved(Snapshot snapshot, NodeVolume copy) {
+    VolumeMark mark = copy.mark();
+    if (mark.getSent() == 0) {
+      // The source reports its new mark after the move.
+      return destinationOfLastMove(snapshot, copy)
+          .filter(next -> next.mark().getDataId() == 0 || isOnBranch(next, mark))
+          .isPresent();
+    }
+    boolean discarded =
+        !Volumes.isMounted(snapshot, copy)
+            && Volumes.named(snapshot, copy.name()).stream().noneMatch(NodeVolume::isLatest);
+    return discarded
+        || destinationOfLastMove(snapshot, copy)
+            .filter(next -> next.mark().getDataId() == 0)
+            .isPresent()
+        || Volumes.named(snapshot, copy.name()).stream()
+            .filter(other -> other.state() != State.MISSING && other.state() != State.INCOMPLETE)
+            .anyMatch(
+                other -> isOnBranch(other, mark) && other.mark().getGeneration() >= mark.getSent());
+  }
+
+  private static boolean isOnBranch(NodeVolume other, VolumeMark mark) {
+    return other.mark().getDataId() == mark.getDataId()
+        && other.mark().getBranch() == mark.getBranch();
+  }
+
+  /** Returns the current copy, if the volume's last successful move made it from {@code source}. */
+  private static Optional<NodeVolume> destinationOfLastMove(Snapshot snapshot, NodeVolume source) {
+    return snapshot.table(StoredKinds.VOLUME_OPERATIONS).stream()
+        .filter(move -> move.phase() == Phase.STARTING || move.phase() == Phase.DONE)
+        .filter(move -> move.volumes().contains(source.name()))
+        .max(Comparator.comparingLong((VolumeOperation move) -> move.meta().version()))
+        .filter(move -> move.source().equals(source.node()))
+        .flatMap(move -> Volumes.find(snapshot, source.name(), move.destination()))
+        .filter(next -> next.state() == State.CURRENT);
+  }
+}

@@ -1,0 +1,115 @@
+package dev.swarm.core.data.volume;
+
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.NodeVolume;
+import dev.swarm.core.model.NodeVolume.State;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.store.Generations;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoredKinds;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Two copies of the same data, of which either may have writes that the other lacks. A conflict is
+ * not stored: it is a found copy beside another one, until the operator chooses.
+ *
+ * @param first the copy that tasks use; if it is also just found, tasks wait
+ */
+public record VolumeConflict(NodeVolume first, NodeVolume found) {
+  public static List<VolumeConflict> of(Snapshot snapshot, String name) {
+    List<NodeVolume> copies = Volumes.named(snapshot, name);
+    List<VolumeConflict> conflicts = new ArrayList<>();
+    for (NodeVolume found : copies) {
+      if (found.state() == State.FOUND && !Volumes.isShared(snapshot, name, found.node())) {
+        // A copy of a per-node volume matters only to the replicas that have written it.
+        latestLike(snapshot, found)
+            .filter(latest -> snapshot.nodes().contains(latest.node()))
+            .or(() ->
+                copies.stream()
+                    .filter(one -> one.state() == State.FOUND && isSame(snapshot, one, found))
+                    .filter(one -> one.id().compareTo(found.id()) < 0)
+                    .filter(one ->
+                        copies.stream().noneMatch(copy -> Volumes.isDeclared(snapshot, copy)))
+                    .findFirst())
+            .filter(first ->
+                Volumes.isSingle(snapshot, name) || !Volumes.writers(snapshot, first).isEmpty())
+            .ifPresent(first -> conflicts.add(new VolumeConflict(first, found)));
+      }
+    }
+    return conflicts;
+  }
+
+  /** Returns the conflicts of the volumes that services mount, except of a failover in progress. */
+  public static List<VolumeConflict> open(Snapshot snapshot) {
+    return snapshot.table(StoredKinds.VOLUMES).stream()
+        .filter(copy -> copy.state() == State.FOUND)
+        .map(NodeVolume::name)
+        .distinct()
+        .sorted()
+        .flatMap(name -> of(snapshot, name).stream())
+        .filter(conflict -> Volumes.isMounted(snapshot, conflict.first))
+        .filter(conflict -> Volumes.writing(snapshot, conflict.found).noneMatch(Task::isRunnable))
+        .toList();
+  }
+
+  /** Returns the latest copy, on another node, of the data in {@code copy}. */
+  public static Optional<NodeVolume> latestLike(Snapshot snapshot, NodeVolume copy) {
+    return Volumes.named(snapshot, copy.name()).stream()
+        .filter(other -> other.isLatest() && isSame(snapshot, other, copy))
+        .findFirst();
+  }
+
+  /**
+   * Whether {@code copy} is another copy of the data in {@code known}. A copy that its node could
+   * not mark is recognized by the host name.
+   */
+  public static boolean isSame(Snapshot snapshot, NodeVolume known, NodeVolume copy) {
+    if (known.node().equals(copy.node()) || copy.mark().getDataId() == 0) {
+      return false;
+    }
+    if (known.mark().getDataId() != 0) {
+      return known.mark().getDataId() == copy.mark().getDataId();
+    }
+    String hostname = hostname(snapshot, copy.node());
+    return !hostname.isEmpty()
+        && (hostname.equals(hostname(snapshot, known.node()))
+            || Volumes.writers(snapshot, known).stream()
+                .anyMatch(writer -> writer.hostname().equals(hostname)));
+  }
+
+  private static String hostname(Snapshot snapshot, NodeId node) {
+    return snapshot.nodes().find(node).map(Node::hostname).orElse("");
+  }
+
+  public static boolean involves(Snapshot snapshot, NodeVolume copy) {
+    return of(snapshot, copy.name()).stream()
+        .flatMap(VolumeConflict::copies)
+        .anyMatch(copy::equals);
+  }
+
+  public String volume() {
+    return first.name();
+  }
+
+  public Stream<NodeVolume> copies() {
+    return Stream.of(first, found);
+  }
+
+  /** Whether no record says which copy tasks use. */
+  public boolean isUndecided() {
+    return !first.isLatest();
+  }
+
+  /**
+   * Whether the found copy may be the real data, so that no timeout may start a task on a third
+   * one. It is not if these managers started a task there without the data, and cancelled it.
+   */
+  public boolean mayBeRealData(Snapshot snapshot) {
+    long branch = found.mark().getBranch();
+    return branch == first.mark().getBranch() || branch <= Generations.restoredAt(snapshot);
+  }
+}

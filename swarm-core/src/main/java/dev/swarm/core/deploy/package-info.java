@@ -1,5 +1,0 @@
-/** Plans a stack's deploy, and carries it out step by step. */
-@NullMarked
-package dev.swarm.core.deploy;
-
-import org.jspecify.annotations.NullMarked;

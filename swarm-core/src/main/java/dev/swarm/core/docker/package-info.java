@@ -1,8 +1,0 @@
-/**
- * Docker's formats for image references and log stream frames, shared by the client, the API server
- * and the worker.
- */
-@NullMarked
-package dev.swarm.core.docker;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-package dev.swarm.core.health;
-
-/** The diagnosis of one health check, with the facts from which it is derived. */
-public record HealthCheckResult(HealthFacts facts, Diagnosis diagnosis) {
-  public HealthReport report() {
-    return diagnosis.report();
-  }
-}

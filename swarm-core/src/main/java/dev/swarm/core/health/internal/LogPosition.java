@@ -1,4 +1,0 @@
-package dev.swarm.core.health.internal;
-
-/** The Raft term and index of the last entry in a manager's log. */
-public record LogPosition(String managerId, String address, long term, long index) {}

@@ -1,5 +1,0 @@
-/** Finds the tasks that run an outdated build of their image tag. */
-@NullMarked
-package dev.swarm.core.image;
-
-import org.jspecify.annotations.NullMarked;

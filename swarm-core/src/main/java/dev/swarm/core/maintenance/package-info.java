@@ -1,7 +1,0 @@
-/**
- * The decisions of rolling host maintenance: the order of the nodes, and when to continue or stop.
- */
-@NullMarked
-package dev.swarm.core.maintenance;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,110 @@
+package dev.swarm.core.model.spec;
+
+import dev.swarm.core.base.text.DurationParser;
+import dev.swarm.core.base.text.InvalidValueException;
+import docker.swarmkit.v1.ServiceSpec;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * A job's schedule, as its service labels set it.
+ *
+ * @param replaces whether a new run stops an unfinished one, instead of being skipped
+ * @param deadline how late a run may start
+ */
+public record Schedule(
+    Cron cron,
+    ZoneId zone,
+    boolean replaces,
+    Duration deadline,
+    Optional<Duration> timeLimit,
+    boolean suspended) {
+  public static final String LABEL = "dev.swarm.schedule";
+  public static final String TIME_ZONE_LABEL = LABEL + ".time-zone";
+  public static final String OVERLAP_LABEL = LABEL + ".overlap";
+  public static final String DEADLINE_LABEL = LABEL + ".deadline";
+  public static final String TIME_LIMIT_LABEL = LABEL + ".time-limit";
+  public static final String SUSPENDED_LABEL = LABEL + ".suspended";
+  public static final List<String> LABELS =
+      List.of(
+          LABEL, TIME_ZONE_LABEL, OVERLAP_LABEL, DEADLINE_LABEL, TIME_LIMIT_LABEL, SUSPENDED_LABEL);
+
+  /** An election must not make a run miss its deadline. */
+  private static final Duration DEADLINE_MIN = Duration.ofSeconds(10);
+
+  /** Returns empty if the service is not a job, or has no valid schedule. */
+  public static Optional<Schedule> of(ServiceSpec spec) {
+    if (!spec.getAnnotations().containsLabels(LABEL) || !ServiceMode.parse(spec).isJob()) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(parse(spec.getAnnotations().getLabelsMap()));
+    } catch (IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** Whether creating or updating the service runs it as a job. */
+  public static boolean runsOnChange(ServiceSpec spec) {
+    return ServiceMode.parse(spec).isJob() && of(spec).isEmpty();
+  }
+
+  /**
+   * Parses a service's labels.
+   *
+   * @throws IllegalArgumentException with a message that names the invalid label
+   */
+  public static Schedule parse(Map<String, String> labels) {
+    return new Schedule(
+        value(labels, LABEL, "", Cron::parse),
+        value(labels, TIME_ZONE_LABEL, "UTC", Schedule::zone),
+        value(labels, OVERLAP_LABEL, "skip", text -> either("replace", "skip", text)),
+        value(labels, DEADLINE_LABEL, "1h", text -> duration(text, DEADLINE_MIN)),
+        Optional.of(TIME_LIMIT_LABEL)
+            .filter(labels::containsKey)
+            .map(label -> value(labels, label, "", text -> duration(text, Duration.ofSeconds(1)))),
+        value(labels, SUSPENDED_LABEL, "false", text -> either("true", "false", text)));
+  }
+
+  private static <T> T value(
+      Map<String, String> labels, String label, String absent, Function<String, T> parser) {
+    try {
+      return parser.apply(labels.getOrDefault(label, absent));
+    } catch (InvalidValueException e) {
+      throw new IllegalArgumentException("the label " + label + " must be " + e.getMessage(), e);
+    }
+  }
+
+  private static ZoneId zone(String text) {
+    try {
+      return ZoneId.of(text);
+    } catch (DateTimeException e) {
+      throw new InvalidValueException("a time zone such as UTC or Europe/Berlin", text);
+    }
+  }
+
+  private static boolean either(String yes, String no, String text) {
+    if (!text.equals(yes) && !text.equals(no)) {
+      throw new InvalidValueException(yes + " or " + no, text);
+    }
+    return text.equals(yes);
+  }
+
+  private static Duration duration(String text, Duration min) {
+    Duration duration = Duration.ofNanos(DurationParser.parseNanos(text));
+    if (duration.compareTo(min) < 0) {
+      throw new InvalidValueException("at least " + min.toSeconds() + "s", text);
+    }
+    return duration;
+  }
+
+  /** Whether both schedules start runs at the same times. */
+  public boolean hasTimesOf(Schedule other) {
+    return cron.equals(other.cron) && zone.equals(other.zone) && suspended == other.suspended;
+  }
+}

@@ -1,8 +1,0 @@
-/**
- * DNS service discovery: resolves the names of services, tasks and containers on a container's
- * networks.
- */
-@NullMarked
-package dev.swarm.core.names;
-
-import org.jspecify.annotations.NullMarked;

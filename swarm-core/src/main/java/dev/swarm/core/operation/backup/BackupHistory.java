@@ -1,0 +1,224 @@
+package dev.swarm.core.operation.backup;
+
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.v1.BackupPlan;
+import dev.swarm.v1.BackupRepository;
+import dev.swarm.v1.BackupSettings;
+import dev.swarm.v1.BackupTarget;
+import dev.swarm.v1.BackupWork;
+import dev.swarm.v1.EarlierRepository;
+import dev.swarm.v1.StoredBackup;
+import dev.swarm.v1.VolumeBackup;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Keeps the backups in earlier repositories within reach. They leave the catalog like any other
+ * backup, but nothing is ever written to or deleted from those repositories.
+ *
+ * <p>An {@link EarlierRepository} omits what it shares with the present target, so that it follows
+ * a rotation of the keys: the credentials, or the whole repository if the swarm has returned to it.
+ */
+public final class BackupHistory {
+  /** The plan has the credentials of each. */
+  private static final int REPOSITORIES_MAX = 10;
+
+  private BackupHistory() {}
+
+  private static Optional<EarlierRepository> find(
+      List<EarlierRepository> all, StoredBackup backup) {
+    return all.stream().filter(one -> backup.getIndex() <= one.getLastIndex()).findFirst();
+  }
+
+  /** Returns the URL of a backup's repository; empty for the present one. */
+  static String earlierRepository(Snapshot state, StoredBackup backup) {
+    return find(BackupCatalog.plan(state).getEarlierRepositoriesList(), backup)
+        .map(one -> one.getRepository().getUrl())
+        .orElse("");
+  }
+
+  /**
+   * Returns all backups, newest first. Each volume names its repository if that is an earlier one.
+   */
+  static List<StoredBackup> backups(Snapshot state) {
+    return BackupCatalog.stored(state).stream()
+        .map(backup -> locate(backup, earlierRepository(state, backup)))
+        .toList();
+  }
+
+  private static StoredBackup locate(StoredBackup backup, String url) {
+    if (url.isEmpty()) {
+      return backup;
+    }
+    StoredBackup.Builder located = backup.toBuilder();
+    located.getVolumesBuilderList().forEach(volume -> volume.setEarlierRepository(url));
+    return located.build();
+  }
+
+  /** Returns the snapshots of each volume name in all repositories, newest first. */
+  static Map<String, List<VolumeBackup>> snapshots(Snapshot state) {
+    return BackupCatalog.snapshots(backups(state));
+  }
+
+  /** Returns the earlier repository with a URL, or else the present one. */
+  static BackupRepository repositoryAt(Snapshot state, String url) {
+    BackupPlan plan = BackupCatalog.plan(state);
+    BackupRepository present = BackupTargets.repository(state, plan.getTarget());
+    return plan.getEarlierRepositoriesList().stream()
+        .filter(one -> one.getRepository().getUrl().equals(url))
+        .map(one -> complete(one, present))
+        .findFirst()
+        .orElse(present);
+  }
+
+  private static BackupRepository complete(EarlierRepository earlier, BackupRepository present) {
+    BackupRepository.Builder repository = present.toBuilder();
+    if (earlier.getRepository().hasCredentials()) {
+      repository.clearCredentials();
+    }
+    return repository.mergeFrom(earlier.getRepository()).setImage(present.getImage()).build();
+  }
+
+  /** Makes the plan's repository an earlier one, and removes the backups that are out of reach. */
+  static List<Change> leave(Snapshot state, BackupPlan.Builder plan, BackupTarget next) {
+    List<StoredBackup> stored = BackupCatalog.stored(state);
+    if (!plan.getEnabled()) {
+      return stored.stream().map(BackupCatalog::remove).toList();
+    }
+    BackupRepository left = BackupTargets.repository(state, plan.getTarget());
+    BackupRepository entered = BackupTargets.repository(state, next);
+    plan.addEarlierRepositoriesBuilder().setLastIndex(state.index() - 1);
+    for (EarlierRepository.Builder earlier : plan.getEarlierRepositoriesBuilderList()) {
+      if (!earlier.hasRepository()) {
+        earlier.setRepositoryId(plan.getTarget().getRepositoryId());
+      }
+      BackupRepository repository = complete(earlier.build(), left);
+      earlier.setRepository(repository);
+      if (isSame(earlier.build(), next)) {
+        earlier.clearRepository();
+      } else if (repository.getCredentials().equals(entered.getCredentials())) {
+        earlier.getRepositoryBuilder().clearCredentials();
+      }
+    }
+    List<EarlierRepository> newestFirst = List.copyOf(plan.getEarlierRepositoriesList()).reversed();
+    // A repository that was created again has none of its former snapshots.
+    return forget(
+        state,
+        plan,
+        one ->
+            one.getRepository().getUrl().equals(entered.getUrl())
+                || newestFirst.indexOf(one) >= REPOSITORIES_MAX);
+  }
+
+  private static boolean isSame(EarlierRepository earlier, BackupTarget target) {
+    BackupTarget.Builder described =
+        BackupTarget.newBuilder().setRepositoryId(earlier.getRepositoryId());
+    described.getSettingsBuilder().setRepository(earlier.getRepository().getUrl());
+    return RepositoryIdentity.isSame(described.build(), target)
+        && earlier.getRepository().getPassword().equals(target.getPassword());
+  }
+
+  /** Returns the earlier repository whose address an operation changes. */
+  static Optional<EarlierRepository> movedBy(BackupPlan plan, BackupWork work) {
+    return plan.getEarlierRepositoriesList().stream()
+        .filter(one -> work.getEarlierIndex() != 0 && one.getLastIndex() == work.getEarlierIndex())
+        .findFirst();
+  }
+
+  /** The earlier repositories stay in their store, so they must not get another store's keys. */
+  static void keepCredentials(BackupPlan.Builder plan, BackupSettings next) {
+    BackupSettings old = plan.getTarget().getSettings();
+    if (old.getRepository().equals(next.getRepository())
+        || old.getCredentials().equals(next.getCredentials())) {
+      return;
+    }
+    for (EarlierRepository.Builder earlier : plan.getEarlierRepositoriesBuilderList()) {
+      if (earlier.hasRepository() && !earlier.getRepository().hasCredentials()) {
+        earlier.getRepositoryBuilder().setCredentials(old.getCredentials());
+      }
+    }
+  }
+
+  /**
+   * Merges each earlier repository whose snapshots are all listed into the present one. Before
+   * feature level 11, a repository that was enabled at a new address counted as two.
+   */
+  static void reunite(Snapshot state, BackupPlan.Builder plan, Map<String, Boolean> listed) {
+    for (EarlierRepository.Builder earlier : plan.getEarlierRepositoriesBuilderList()) {
+      List<StoredBackup> backups = backupsAt(state, earlier.getRepository().getUrl());
+      if (new BackupRetention(state, listed).missing(backups) == 0) {
+        earlier.clearRepository();
+      }
+    }
+  }
+
+  /** Returns the backups in the earlier repository with a URL. */
+  static List<StoredBackup> backupsAt(Snapshot state, String url) {
+    return BackupCatalog.stored(state).stream()
+        .filter(backup -> earlierRepository(state, backup).equals(url))
+        .toList();
+  }
+
+  /** Gives an earlier repository the address and the credentials in {@code settings}. */
+  static void move(BackupPlan.Builder plan, String url, BackupSettings settings, String id) {
+    for (EarlierRepository.Builder earlier : plan.getEarlierRepositoriesBuilderList()) {
+      if (earlier.getRepository().getUrl().equals(url)) {
+        BackupRepository.Builder repository = earlier.setRepositoryId(id).getRepositoryBuilder();
+        repository.setUrl(settings.getRepository()).setCredentials(settings.getCredentials());
+        if (settings.getCredentials().equals(plan.getTarget().getSettings().getCredentials())) {
+          repository.clearCredentials();
+        }
+      }
+    }
+  }
+
+  /** Removes the earlier repositories, with their keys and backups. */
+  static List<Change> forgetAll(Snapshot state, BackupPlan.Builder plan) {
+    List<Change> changes = forget(state, plan, EarlierRepository::hasRepository);
+    plan.clearEarlierRepositories();
+    return changes;
+  }
+
+  private static List<Change> forget(
+      Snapshot state, BackupPlan.Builder plan, Predicate<EarlierRepository> unwanted) {
+    List<Change> changes = new ArrayList<>();
+    List<StoredBackup> kept = new ArrayList<>();
+    for (StoredBackup backup : BackupCatalog.stored(state)) {
+      if (find(plan.getEarlierRepositoriesList(), backup).filter(unwanted).isPresent()) {
+        changes.add(BackupCatalog.remove(backup));
+      } else {
+        kept.add(backup);
+      }
+    }
+    retainRepositoriesOf(kept, plan);
+    return changes;
+  }
+
+  static void retainRepositoriesOf(List<StoredBackup> newestFirst, BackupPlan.Builder plan) {
+    List<EarlierRepository> needed =
+        newestFirst.reversed().stream()
+            .flatMap(backup -> find(plan.getEarlierRepositoriesList(), backup).stream())
+            .distinct()
+            .toList();
+    plan.clearEarlierRepositories().addAllEarlierRepositories(needed);
+  }
+
+  /**
+   * Returns a saved state without the older backups that have expired since it was saved.
+   *
+   * @param listed has the IDs of the repository's snapshots as keys
+   */
+  public static Snapshot withoutExpired(Snapshot saved, Map<String, Boolean> listed) {
+    BackupRetention retention = new BackupRetention(saved, listed);
+    return BackupCatalog.after(
+        saved,
+        BackupCatalog.backups(saved).stream()
+            .skip(1)
+            .map(backup -> BackupCatalog.put(retention.withoutMissing(backup).toBuilder()))
+            .toList());
+  }
+}

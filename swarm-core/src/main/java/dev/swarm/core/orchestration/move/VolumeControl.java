@@ -1,0 +1,265 @@
+package dev.swarm.core.orchestration.move;
+
+import dev.swarm.core.control.Refuse;
+import dev.swarm.core.control.node.NodeQueries;
+import dev.swarm.core.control.volume.VolumeChanges;
+import dev.swarm.core.data.volume.CopyUse;
+import dev.swarm.core.data.volume.MoveObstacles;
+import dev.swarm.core.data.volume.UnfinishedInstalls;
+import dev.swarm.core.data.volume.UniqueWrites;
+import dev.swarm.core.data.volume.VolumeConflict;
+import dev.swarm.core.data.volume.Volumes;
+import dev.swarm.core.model.BackupObject;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.NodeVolume;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.model.VolumeOperation;
+import dev.swarm.core.model.VolumeOperation.Phase;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.NodeNames;
+import dev.swarm.core.store.OrchestrationPause;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.store.VolumeUsers;
+import dev.swarm.core.store.plan.Decision;
+import dev.swarm.core.store.plan.Rejection;
+import dev.swarm.core.store.plan.Rejection.RejectedException;
+import dev.swarm.core.store.plan.Verdict;
+import dev.swarm.v1.BackupOperation;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Handles users' requests about one copy of a volume. */
+public record VolumeControl(String name, NodeId node) {
+  /** Limits the leader's memory and traffic for moves. */
+  static final int TRANSFERS_MAX = 8;
+
+  /** Resolves a node, which may have been removed if it has a recorded copy. Empty gives none. */
+  public static NodeId resolveNode(Snapshot snapshot, String reference) throws RejectedException {
+    NodeId id = new NodeId(reference);
+    return id.isNone() || snapshot.volumeIndex().byNode().contains(id)
+        ? id
+        : NodeQueries.resolve(snapshot, reference);
+  }
+
+  /** Returns a rejection that names the operation and this copy. */
+  public Rejection refusal(Snapshot snapshot, String verb, String why) {
+    String what =
+        "cannot %s volume %s on node %s".formatted(verb, name, NodeNames.distinct(snapshot, node));
+    return Refuse.precondition(what + ": " + why);
+  }
+
+  /** Starts a move of this volume and of those that belong with it, or returns the same move. */
+  public Decision<VolumeOperation> move(NodeId destination) {
+    return (draft, context) -> {
+      Optional<VolumeOperation> same =
+          VolumeOperations.transferring(draft, name, node)
+              .filter(one -> one.source().equals(node) && one.destination().equals(destination));
+      if (same.isPresent()) {
+        return Verdict.accept(List.of(), snapshot -> same.get());
+      }
+      VolumeGroup group = new VolumeGroup(draft, List.of(name), node);
+      Optional<Rejection> refusal =
+          busy(draft, group.volumes(), node, destination)
+              .or(() -> group.obstacle(destination))
+              .map(why -> refusal(draft, "move", why));
+      if (refusal.isPresent()) {
+        return Verdict.reject(refusal.get());
+      }
+      VolumeOperation move =
+          VolumeOperation.of(
+              context.ids().next(), group.volumes(), node, destination, Phase.COPYING);
+      return Verdict.accept(
+          VolumeOperations.add(draft, move),
+          after -> VolumeOperations.find(after, move.id()).orElse(move));
+    };
+  }
+
+  /** Returns why a transfer of the volumes has to wait for others. */
+  public static Optional<String> busy(Snapshot snapshot, List<String> volumes, NodeId... nodes) {
+    if (VolumeOperations.all(snapshot).filter(VolumeOperation::isTransferring).count()
+        >= TRANSFERS_MAX) {
+      return Optional.of(TRANSFERS_MAX + " moves or exports are running; wait for one to end");
+    }
+    return volumes.stream()
+        .flatMap(name -> Stream.of(nodes).map(node -> new VolumeControl(name, node)))
+        .flatMap(copy -> copy.inTransfer(snapshot).stream())
+        .findFirst();
+  }
+
+  private Optional<String> inTransfer(Snapshot snapshot) {
+    return VolumeOperations.transferring(snapshot, name, node)
+        .map(one ->
+            isRestore(snapshot, one)
+                ? "volume %s is being restored; wait for that".formatted(name)
+                : "volume %s is being %s; wait for that, or cancel it"
+                    .formatted(name, one.isExport() ? "exported or backed up" : "moved"));
+  }
+
+  /** A restore stops tasks as an export does, under an ID that begins with its own. */
+  private static boolean isRestore(Snapshot snapshot, VolumeOperation operation) {
+    return snapshot
+        .table(StoredKinds.BACKUPS)
+        .find(BackupObject.operationId(operation.id().split("/", 2)[0]))
+        .filter(
+            object -> object.data().getOperation().getKind() == BackupOperation.Kind.RESTORE_VOLUME)
+        .isPresent();
+  }
+
+  /**
+   * Cancels a volume's move, or an export that has stopped its tasks.
+   *
+   * @param source {@link NodeId#NONE} if only one copy is being read
+   */
+  public static Decision<VolumeOperation> cancel(String name, NodeId source) {
+    return (draft, context) -> {
+      List<VolumeOperation> running =
+          VolumeOperations.transferring(draft, name)
+              .filter(one -> source.isNone() || one.source().equals(source))
+              .toList();
+      if (running.stream().anyMatch(one -> isRestore(draft, one))) {
+        return Verdict.reject(
+            Refuse.precondition(
+                "cannot cancel the restore of volume %s: its node may already be installing the backup; wait for the restore, which keeps the replaced data"
+                    .formatted(name)));
+      }
+      if (running.size() != 1) {
+        String why = running.isEmpty() ? "no data is being copied" : "specify the source node";
+        return Verdict.reject(
+            Refuse.precondition("cannot cancel the move of volume %s: %s".formatted(name, why)));
+      }
+      String why = "the move was cancelled";
+      return Verdict.accept(
+          List.of(VolumeOperations.end(running.getFirst(), Phase.CANCELLED, why)),
+          snapshot -> running.getFirst().in(Phase.CANCELLED, why));
+    };
+  }
+
+  /**
+   * Chooses the current copy, unless {@code keep} is {@link NodeId#NONE}, and ends the warnings.
+   */
+  public static Decision<String> resolve(String name, NodeId keep) {
+    return (draft, context) -> {
+      if (VolumeOperations.transferring(draft, name).findAny().isPresent()) {
+        return Verdict.reject(
+            Refuse.precondition(
+                "cannot resolve volume %s while it is being moved or exported".formatted(name)));
+      }
+      return keep.isNone() || draft.nodes().contains(keep)
+          ? VolumeChanges.resolve(draft, name, draft.nodes().find(keep))
+          : Verdict.reject(Refuse.notFound("node", keep.value()));
+    };
+  }
+
+  /** Stops this copy's tasks for the export {@code id}, until {@link MoveSteps#fail} ends it. */
+  public Decision<VolumeOperation> freezeForExport(String id) {
+    return (draft, context) -> {
+      Optional<String> obstacle =
+          MoveObstacles.ofNode(draft, node)
+              .or(() -> busy(draft, List.of(name), node))
+              .or(() -> OrchestrationPause.of(draft).map(pause -> pause.refusal("stop tasks")));
+      VolumeOperation export =
+          VolumeOperation.of(id, List.of(name), node, NodeId.NONE, Phase.FROZEN);
+      return obstacle.isPresent()
+          ? Verdict.reject(refusal(draft, "export", obstacle.get()))
+          : Verdict.accept(List.of(VolumeOperations.put(export)), snapshot -> export);
+    };
+  }
+
+  /** Returns why this copy's files may not leave it, in an archive or for another volume. */
+  public Optional<Rejection> refusalOfExport(Snapshot snapshot) {
+    return CopyUse.EXPORT
+        .obstacle(snapshot, name, node)
+        .map(why -> refusal(snapshot, "export", why));
+  }
+
+  /** Returns why no archive may be imported now. The node checks that the volume is empty. */
+  public Optional<Rejection> refusalOfImport(Snapshot snapshot) {
+    return inTransfer(snapshot)
+        .or(() -> inUse(snapshot))
+        .map(why -> refusal(snapshot, "import", why));
+  }
+
+  /** Returns why a client's edits may not be written to this copy. */
+  public Optional<Rejection> refusalOfSync(Snapshot snapshot) {
+    return inTransfer(snapshot)
+        .or(() -> CopyUse.EDIT.obstacle(snapshot, name, node))
+        .map(why -> refusal(snapshot, "send files to", why));
+  }
+
+  /** Returns why this copy must stay. */
+  public Optional<Rejection> refusalOfRemoval(Snapshot snapshot, boolean force) {
+    return inTransfer(snapshot)
+        .or(() -> inUse(snapshot))
+        .or(() ->
+            force
+                ? Optional.empty()
+                : neededByService(snapshot)
+                    .or(() -> mayBeNewest(snapshot))
+                    .or(() -> hasUniqueWrites(snapshot)))
+        .map(why -> refusal(snapshot, "remove", why));
+  }
+
+  private Optional<String> inUse(Snapshot snapshot) {
+    // A node that is Down cannot report that its tasks have ended.
+    return Volumes.tasksUsing(snapshot, name, node).stream()
+        .filter(task -> !snapshot.down().contains(node))
+        .findFirst()
+        .map(task -> "task %s uses it".formatted(describe(task)));
+  }
+
+  public static String describe(Task task) {
+    return task.template().service().getName() + "." + task.slot();
+  }
+
+  private Optional<String> neededByService(Snapshot snapshot) {
+    return Volumes.find(snapshot, name, node)
+        .filter(NodeVolume::isLatest)
+        .flatMap(copy -> Volumes.services(snapshot, copy).stream().findFirst())
+        .or(() ->
+            VolumeGroup.joining(snapshot, name, node).map(VolumeUsers.User::service).findFirst())
+        .map(Service::name)
+        .map("it has the current data of service %s; use --force to delete it"::formatted);
+  }
+
+  /** The operator has yet to choose between this copy and another. */
+  private Optional<String> mayBeNewest(Snapshot snapshot) {
+    return Stream.concat(
+            VolumeConflict.of(snapshot, name).stream()
+                .flatMap(VolumeConflict::copies)
+                .filter(copy -> copy.node().equals(node)),
+            Volumes.named(snapshot, name).stream().filter(copy -> copy.dataLeftOn().equals(node)))
+        .filter(copy -> Volumes.isMounted(snapshot, copy))
+        .findFirst()
+        .map(copy ->
+            "it may have writes that no other copy has; choose a copy with 'swarm volume resolve --keep NODE %s', or use --force to delete it"
+                .formatted(name));
+  }
+
+  private Optional<String> hasUniqueWrites(Snapshot snapshot) {
+    return Volumes.find(snapshot, name, node)
+        .filter(copy -> UniqueWrites.mayBeIn(snapshot, copy))
+        .map(copy ->
+            "no other copy is known to have all its writes; to delete it anyway, run 'swarm volume rm --force --node %s %s'"
+                .formatted(NodeNames.argument(snapshot, node), name));
+  }
+
+  /** Records that the node has installed an imported archive. */
+  public Decision<Snapshot> imported() {
+    return (draft, context) -> record(draft, VolumeChanges.imported(draft, name, node));
+  }
+
+  /** Records that the copy no longer exists. */
+  public Decision<Snapshot> removed() {
+    return (draft, context) -> record(draft, VolumeChanges.removed(draft, name, node));
+  }
+
+  private Verdict<Snapshot> record(Snapshot draft, List<Change> changes) {
+    return Verdict.accept(
+        Stream.concat(changes.stream(), UnfinishedInstalls.end(draft, name, node).stream())
+            .toList(),
+        after -> after);
+  }
+}

@@ -1,7 +1,0 @@
-/**
- * Reconciles tasks with their service's spec: creates, updates, restarts, evicts and removes them.
- */
-@NullMarked
-package dev.swarm.core.orchestrator;
-
-import org.jspecify.annotations.NullMarked;

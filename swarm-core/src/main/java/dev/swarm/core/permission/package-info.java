@@ -1,5 +1,0 @@
-/** What viewers and deployers may request, change and see. Administrators pass no rule here. */
-@NullMarked
-package dev.swarm.core.permission;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-package dev.swarm.core.rebalance;
-
-import dev.swarm.core.model.NodeId;
-import dev.swarm.core.model.Task;
-
-/** A task to replace, and the node for its replacement. */
-record PlannedMove(Task task, NodeId target) {}

@@ -1,5 +1,0 @@
-/** Plans the task moves that even out a service's replicas after nodes join or return. */
-@NullMarked
-package dev.swarm.core.rebalance;
-
-import org.jspecify.annotations.NullMarked;

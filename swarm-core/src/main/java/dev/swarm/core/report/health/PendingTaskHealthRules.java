@@ -1,0 +1,70 @@
+package dev.swarm.core.report.health;
+
+import dev.swarm.core.data.volume.VolumeRemedy;
+import dev.swarm.core.model.TaskPhrase;
+import dev.swarm.core.model.TaskReason;
+import java.time.Duration;
+import java.time.Instant;
+
+/** Reports tasks that the scheduler has not placed, with the reason and a remedy. */
+final class PendingTaskHealthRules {
+  /** The scheduler normally places a task, or gives a reason, within this time. */
+  private static final Duration PLACED_WITHIN = Duration.ofSeconds(10);
+
+  /** The proxy normally has new routes on every node within this time. */
+  private static final Duration ROUTED_WITHIN = Duration.ofMinutes(2);
+
+  private PendingTaskHealthRules() {}
+
+  static void check(PendingTasks tasks, Instant now, ProblemList problems) {
+    if (tasks.reason().isEmpty()
+        && Duration.between(tasks.since(), now).compareTo(PLACED_WITHIN) < 0) {
+      return;
+    }
+    String pending =
+        "service %s: %d task%s pending: %s"
+            .formatted(
+                tasks.service(),
+                tasks.count(),
+                tasks.count() == 1 ? " is" : "s are",
+                tasks.reason().isEmpty() ? TaskPhrase.NOT_SCHEDULED.text() : tasks.reason());
+    if (TaskReason.of(tasks.reason()) == TaskReason.Plain.AWAITS_PROXY) {
+      if (tasks.since().plus(ROUTED_WITHIN).isBefore(now)) {
+        problems.add(
+            ProblemKind.TASKS_PENDING,
+            tasks.service(),
+            pending,
+            "for the reason, run 'swarm service ps swarm-proxy'");
+      }
+      return;
+    }
+    if (TaskReason.of(tasks.reason()) == TaskReason.Plain.AWAITS_VOLUME) {
+      VolumeRemedy.Split parts =
+          VolumeRemedy.split(pending)
+              .orElse(
+                  new VolumeRemedy.Split(
+                      pending, "to see the volume's state, run 'swarm volume ls'"));
+      problems.add(ProblemKind.TASKS_PENDING, tasks.service(), parts.problem(), parts.remedy());
+      return;
+    }
+    if (TaskReason.of(tasks.reason()) == TaskReason.Plain.AWAITS_CLUSTER_VOLUME) {
+      problems.add(
+          ProblemKind.TASKS_PENDING,
+          tasks.service(),
+          pending,
+          "; ",
+          "to see the volumes' state, run 'swarm volume ls --cluster'");
+      return;
+    }
+    problems.add(
+        ProblemKind.TASKS_PENDING,
+        tasks.service(),
+        pending,
+        ". ",
+        "%s, or reduce the service's requirements with 'swarm service update'"
+            .formatted(
+                TaskReason.of(tasks.reason()) == TaskReason.Plain.NO_ADDRESS
+                    ? "Move the service to a network with a larger --subnet"
+                    : "Add a suitable node"));
+  }
+}

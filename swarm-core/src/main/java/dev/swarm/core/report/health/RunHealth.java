@@ -1,0 +1,71 @@
+package dev.swarm.core.report.health;
+
+import dev.swarm.core.model.Service;
+import dev.swarm.core.model.spec.Durations;
+import dev.swarm.core.model.spec.Schedule;
+import dev.swarm.core.placement.job.JobRuns;
+import dev.swarm.v1.JobRun;
+import dev.swarm.v1.JobRun.State;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Reports a scheduled job's failed and missed runs, until a later run succeeds. */
+final class RunHealth {
+  /** A run that lasts this many scheduled times probably hangs. */
+  private static final int SKIPS_MAX = 3;
+
+  private RunHealth() {}
+
+  static Optional<String> failed(Service service) {
+    return sinceSuccess(service)
+        .filter(run -> run.getState() == State.FAILED)
+        .findFirst()
+        .map(run -> "run %d failed (%s)".formatted(run.getNumber(), run.getMessage()))
+        .or(() -> replacedRepeatedly(service));
+  }
+
+  private static Optional<String> replacedRepeatedly(Service service) {
+    long count = sinceSuccess(service).filter(run -> run.getState() == State.REPLACED).count();
+    return count < SKIPS_MAX
+        ? Optional.empty()
+        : Optional.of("%d runs were replaced before they finished".formatted(count));
+  }
+
+  static Optional<String> missed(Service service) {
+    if (JobRuns.isScheduled(service) && Schedule.of(service.spec()).isEmpty()) {
+      return Optional.of("no run starts, because the leader does not know the time zone");
+    }
+    long active = JobRuns.active(service).map(JobRun::getNumber).orElse(Long.MAX_VALUE);
+    return sinceSuccess(service)
+        .filter(run ->
+            run.getState() == State.MISSED
+                || (run.getTimes() >= SKIPS_MAX && run.getNumber() > active))
+        .findFirst()
+        .map(run ->
+            "%s of %s did not start (%s)"
+                .formatted(
+                    run.getTimes() == 1 ? "the run" : run.getTimes() + " runs as",
+                    Durations.toJava(run.getScheduledAt()),
+                    run.getMessage()));
+  }
+
+  static Stream<JobRun> sinceSuccess(Service service) {
+    return JobRuns.of(service).stream()
+        .flatMap(status -> status.getRunsList().reversed().stream())
+        .takeWhile(run -> run.getState() != State.SUCCEEDED);
+  }
+
+  static void check(ServiceHealth service, ProblemList problems) {
+    service
+        .failedRun()
+        .or(service::missedRun)
+        .ifPresent(problem ->
+            problems.add(
+                service.failedRun().isPresent() ? ProblemKind.RUN_FAILED : ProblemKind.RUN_MISSED,
+                service.name(),
+                "job " + service.name() + ": " + problem,
+                ". ",
+                "See 'swarm service runs %1$s' and 'swarm service logs %1$s'; 'swarm service run %1$s' runs it now"
+                    .formatted(service.name())));
+  }
+}

@@ -1,0 +1,211 @@
+package dev.swarm.core.report.preview;
+
+import com.google.protobuf.Message;
+import dev.swarm.core.auth.Role;
+import dev.swarm.core.auth.permission.Permissions;
+import dev.swarm.core.control.Checks;
+import dev.swarm.core.control.Refuse;
+import dev.swarm.core.control.node.NodeControl;
+import dev.swarm.core.control.node.Voters;
+import dev.swarm.core.control.revision.StagedChanges;
+import dev.swarm.core.control.service.JobControl;
+import dev.swarm.core.control.volume.DataGate;
+import dev.swarm.core.loop.Backlog;
+import dev.swarm.core.loop.whatif.WhatIf;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.model.wire.ToWire;
+import dev.swarm.core.operation.backup.BackupControl;
+import dev.swarm.core.operation.backup.BackupDates;
+import dev.swarm.core.operation.deploy.DeployCancellation;
+import dev.swarm.core.operation.deploy.StackTakeovers;
+import dev.swarm.core.operation.proxy.ProxyControl;
+import dev.swarm.core.operation.proxy.ProxyServiceGuard;
+import dev.swarm.core.orchestration.canary.UpdateControl;
+import dev.swarm.core.orchestration.drain.DrainControl;
+import dev.swarm.core.orchestration.drain.DrainRisks;
+import dev.swarm.core.orchestration.rebalance.ServiceRestarter;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.plan.Decision;
+import dev.swarm.core.store.plan.Rejection.RejectedException;
+import dev.swarm.v1.CancelDeployRequest;
+import dev.swarm.v1.DrainNodeRequest;
+import dev.swarm.v1.MoveVolumeRequest;
+import dev.swarm.v1.Preview;
+import dev.swarm.v1.PreviewRequest;
+import dev.swarm.v1.PreviewedOperation;
+import dev.swarm.v1.PreviewedOperation.RequestCase;
+import dev.swarm.v1.PromoteStackRequest;
+import dev.swarm.v1.RemoveVolumeRequest;
+import dev.swarm.v1.ResolveVolumeRequest;
+import dev.swarm.v1.RestartServiceRequest;
+import dev.swarm.v1.RestoreVolumeRequest;
+import dev.swarm.v1.RollBackStackRequest;
+import dev.swarm.v1.RunBackupRequest;
+import dev.swarm.v1.RunJobRequest;
+import dev.swarm.v1.ServiceOutcome;
+import dev.swarm.v1.UpdateActionRequest;
+import dev.swarm.v1.UpdateDomainRequest;
+import dev.swarm.v1.VolumeReference;
+import docker.swarmkit.v1.RemoveServiceRequest;
+import docker.swarmkit.v1.UpdateNodeRequest;
+import docker.swarmkit.v1.UpdateServiceRequest;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+
+/**
+ * Runs the handlers of real requests, with the caller's permissions, and discards their changes. A
+ * drain is simulated, so a preview must not run on the control loop.
+ */
+public final class RequestPreview {
+  private static final int OPERATIONS_MAX = 1_000;
+
+  private final Snapshot before;
+  private final StagedChanges staged;
+  private final Permissions caller;
+  private final Voters voters;
+  private final Instant clock;
+  private final BooleanSupplier timedOut;
+  private final Preview.Builder preview = Preview.newBuilder();
+  private long ids;
+
+  /**
+   * Prepares one preview.
+   *
+   * @param timedOut polled during a simulation, which ends once it is true
+   */
+  public RequestPreview(
+      Snapshot state, Permissions caller, Voters voters, Instant clock, BooleanSupplier timedOut) {
+    this.caller = caller;
+    this.voters = voters;
+    this.clock = clock;
+    this.timedOut = timedOut;
+    before = state;
+    Instant now = clock.isBefore(state.at()) ? state.at() : clock;
+    staged =
+        new StagedChanges(
+            state,
+            new Decision.Context(now, state.index() + 1, () -> "planned%018d".formatted(++ids)));
+  }
+
+  /** Throws the rejection of the first operation that the leader would reject. */
+  public Preview of(PreviewRequest request) throws RejectedException {
+    Refuse.ifPresent(
+        Checks.range(
+            request.getOperationsCount(),
+            0,
+            OPERATIONS_MAX,
+            "the number of operations in a preview"));
+    for (PreviewedOperation operation : request.getOperationsList()) {
+      if (operation.getRequestCase() == RequestCase.REQUEST_NOT_SET) {
+        throw new RejectedException(
+            Refuse.invalid("cannot preview an unknown operation: upgrade all managers"));
+      }
+      Message inner = (Message) operation.getAllFields().values().iterator().next();
+      // A deployer is denied the requests that only administrators may send.
+      run(operation.getRequestCase(), caller.admit(Role.DEPLOYER, inner, staged.snapshot()));
+    }
+    return preview.addAllServices(changedServices()).build();
+  }
+
+  private void run(RequestCase kind, Message request) throws RejectedException {
+    BackupControl backups = new BackupControl("");
+    VolumePreview volumes = new VolumePreview(staged, preview);
+    switch (request) {
+      case UpdateServiceRequest it ->
+          preview.addAllWarnings(submit(ProxyServiceGuard.update(it)).getWarningsList());
+      case RemoveServiceRequest it ->
+          preview.addAllWarnings(submit(ProxyServiceGuard.remove(it)).getWarningsList());
+      case RestartServiceRequest it ->
+          submit(ServiceRestarter.restart(it))
+              .getMovesList()
+              .forEach(move -> preview.addRestarts(move.getName()));
+      case RollBackStackRequest it -> {
+        var done = submit(DataGate.guard(it.getKeepData(), StackTakeovers.rollBack(it)));
+        preview
+            .addAllWarnings(done.getWarningsList())
+            .addNotes("Restores revision %d.".formatted(done.getRestored()));
+      }
+      case UpdateNodeRequest it ->
+          preview.addAllWarnings(submit(NodeControl.update(it, voters)).getWarningsList());
+      case DrainNodeRequest it -> drain(DrainControl.completed(staged.snapshot(), it));
+      case RunBackupRequest it -> preview.addAllNotes(submit(backups.run(it)).getNotesList());
+      case RestoreVolumeRequest it ->
+          preview.addAllNotes(
+              submit(BackupDates.byClock(clock, backups.restoreVolume(it))).getNotesList());
+      case UpdateDomainRequest it -> {
+        var _ = submit(ProxyControl.update(it));
+      }
+      case UpdateActionRequest it -> {
+        var _ = submit(updateAction(kind, it));
+      }
+      case PromoteStackRequest it ->
+          preview.addNotes(
+              "Promotes %s."
+                  .formatted(
+                      String.join(", ", submit(UpdateControl.promote(it)).getServicesList())));
+      case CancelDeployRequest it ->
+          preview.addAllWarnings(
+              submit(DeployCancellation.cancel(it)).getDeployment().getWarningsList());
+      case RunJobRequest it ->
+          preview.addNotes("Starts run %d.".formatted(submit(JobControl.run(it)).getNumber()));
+      case ResolveVolumeRequest it -> volumes.resolve(it);
+      case MoveVolumeRequest it -> volumes.move(it);
+      case VolumeReference it -> volumes.cancelMove(it);
+      case RemoveVolumeRequest it -> volumes.remove(it);
+      default -> throw new IllegalStateException("no preview for " + request.getClass());
+    }
+  }
+
+  private static Decision<?> updateAction(RequestCase kind, UpdateActionRequest request) {
+    if (kind == RequestCase.PROMOTE_SERVICE) {
+      return UpdateControl.promote(request);
+    }
+    return kind == RequestCase.PAUSE_UPDATE
+        ? UpdateControl.pause(request)
+        : UpdateControl.resume(request);
+  }
+
+  private void drain(DrainNodeRequest request) throws RejectedException {
+    Snapshot state = staged.snapshot();
+    Refuse.ifPresent(DrainControl.check(state, request));
+    if (!DrainRisks.areAccepted(request)) {
+      Refuse.ifPresent(
+          DrainRisks.refusal(
+              state, request, WhatIf.drain(Backlog.unknown(state), request, clock, timedOut)));
+    }
+    preview.addAllWarnings(submit(DrainControl.start(request)).warnings());
+  }
+
+  private <R> R submit(Decision<R> decision) throws RejectedException {
+    return staged.submit(caller.guard(decision));
+  }
+
+  private List<ServiceOutcome> changedServices() {
+    Snapshot after = staged.snapshot();
+    Stream<ServiceOutcome> removed =
+        before.services().stream()
+            .filter(old -> !after.services().contains(old.id()))
+            .map(old -> outcome(ServiceOutcome.Action.REMOVED, old).build());
+    return Stream.concat(removed, after.services().stream().flatMap(this::createdOrUpdated))
+        .sorted(Comparator.comparing(one -> one.getService().getSpec().getAnnotations().getName()))
+        .toList();
+  }
+
+  private Stream<ServiceOutcome> createdOrUpdated(Service service) {
+    Service old = before.services().get(service.id());
+    if (old == null) {
+      return Stream.of(outcome(ServiceOutcome.Action.CREATED, service).build());
+    }
+    return old.spec().equals(service.spec())
+        ? Stream.empty()
+        : Stream.of(
+            outcome(ServiceOutcome.Action.UPDATED, service).setBefore(ToWire.service(old)).build());
+  }
+
+  private static ServiceOutcome.Builder outcome(ServiceOutcome.Action action, Service service) {
+    return ServiceOutcome.newBuilder().setAction(action).setService(ToWire.service(service));
+  }
+}

@@ -1,5 +1,0 @@
-/** Decides when scheduled jobs run, and keeps the history of their runs. */
-@NullMarked
-package dev.swarm.core.schedule;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Assigns pending tasks to nodes, and explains why a task fits on none. */
-@NullMarked
-package dev.swarm.core.scheduler;
-
-import org.jspecify.annotations.NullMarked;

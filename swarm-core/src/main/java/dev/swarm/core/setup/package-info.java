@@ -1,5 +1,0 @@
-/** Plans the installation of Swarm on hosts, and the swarm that they form. */
-@NullMarked
-package dev.swarm.core.setup;
-
-import org.jspecify.annotations.NullMarked;

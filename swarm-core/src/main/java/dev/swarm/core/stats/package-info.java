@@ -1,5 +1,0 @@
-/** Sums the CPU and memory usage that nodes report, by service and by node. */
-@NullMarked
-package dev.swarm.core.stats;
-
-import org.jspecify.annotations.NullMarked;

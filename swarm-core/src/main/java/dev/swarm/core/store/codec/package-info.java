@@ -1,0 +1,5 @@
+/** Serializes Raft entries and Raft snapshots. */
+@NullMarked
+package dev.swarm.core.store.codec;
+
+import org.jspecify.annotations.NullMarked;

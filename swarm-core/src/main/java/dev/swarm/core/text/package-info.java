@@ -1,5 +1,0 @@
-/** Utilities for decoding, escaping and spell-checking text from users and remote nodes. */
-@NullMarked
-package dev.swarm.core.text;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** A user's requests to promote, pause and resume the updates of services. */
-@NullMarked
-package dev.swarm.core.update;
-
-import org.jspecify.annotations.NullMarked;

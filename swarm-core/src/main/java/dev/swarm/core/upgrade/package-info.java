@@ -1,5 +1,0 @@
-/** Decides in which order a swarm's daemons are upgraded, and when an upgrade must wait or stop. */
-@NullMarked
-package dev.swarm.core.upgrade;
-
-import org.jspecify.annotations.NullMarked;

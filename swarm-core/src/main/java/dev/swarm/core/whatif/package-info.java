@@ -1,5 +1,0 @@
-/** Predicts the effect of a failure or a change by running the controllers on a snapshot. */
-@NullMarked
-package dev.swarm.core.whatif;
-
-import org.jspecify.annotations.NullMarked;

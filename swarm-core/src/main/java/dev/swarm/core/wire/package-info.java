@@ -1,7 +1,0 @@
-/**
- * Converts model objects to and from SwarmKit's protobuf messages, and limits received messages.
- */
-@NullMarked
-package dev.swarm.core.wire;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.swarm.core.adopt;
-
-import org.jspecify.annotations.NullMarked;

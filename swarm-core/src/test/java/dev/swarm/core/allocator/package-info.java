@@ -1,5 +1,0 @@
-/** Property and scenario tests of address, subnet and key allocation. */
-@NullMarked
-package dev.swarm.core.allocator;
-
-import org.jspecify.annotations.NullMarked;

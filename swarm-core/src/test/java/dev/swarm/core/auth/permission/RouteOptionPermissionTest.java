@@ -1,0 +1,104 @@
+package dev.swarm.core.auth.permission;
+
+import static dev.swarm.core.auth.permission.DeployerFixture.service;
+import static dev.swarm.core.auth.permission.DeployerFixture.web;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import com.google.protobuf.ByteString;
+import dev.swarm.core.auth.Grant;
+import dev.swarm.core.auth.Principal;
+import dev.swarm.core.auth.Role;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.model.spec.DomainRoute;
+import dev.swarm.core.model.spec.RouteOption;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.plan.Rejection.RejectedException;
+import docker.swarmkit.v1.LogMessage;
+import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.SubscribeLogsMessage;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class RouteOptionPermissionTest {
+  private final DeployerFixture shop = new DeployerFixture();
+
+  @Test
+  void deployerSetsOptionsButCannotNameAnotherStacksSecret() {
+    shop.secret("bank_users", "bank");
+    ServiceSpec foreign =
+        web(spec ->
+            spec.getAnnotationsBuilder().putLabels(RouteOption.BASIC_AUTH.label(), "bank_users"));
+    assertTrue(
+        shop.api
+            .reject(DeployerFixture.DEPLOYER.guard(DeployerFixture.create(foreign)))
+            .message()
+            .contains("a secret that the service has"));
+    shop.allowed(
+        DeployerFixture.create(
+            web(spec ->
+                spec.getAnnotationsBuilder().putLabels(RouteOption.HEADER.label() + ".X", "1"))));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"*.a.test, www.a.test", "www.a.test, *.a.test"})
+  void grantForAllDomainsCapturesNoNameOfAnotherStack(String foreign, String own) {
+    shop.api.create(service("bank", "bank_web", spec -> {}));
+    Service bank = shop.api.service("bank_web");
+    ServiceSpec.Builder routed = bank.spec().toBuilder();
+    routed.getAnnotationsBuilder().putLabels(DomainRoute.LABEL, foreign);
+    Snapshot state =
+        shop.api
+            .snapshot
+            .apply(
+                shop.api.snapshot.index() + 1,
+                shop.api.snapshot.at(),
+                List.of(
+                    new Change.PutService(
+                        bank.withSpec(routed.build(), bank.endpoint(), 1, Optional.empty()))))
+            .snapshot();
+    ServiceSpec spec = web(web -> web.getAnnotationsBuilder().putLabels(DomainRoute.LABEL, own));
+
+    RejectedException denial =
+        assertThrows(
+            RejectedException.class,
+            () -> rules("domains", state).requirePut(Optional.empty(), spec));
+    assertTrue(denial.rejection().message().contains("shares names with another stack"));
+    assertDoesNotThrow(() -> rules("domains=" + own, state).requirePut(Optional.empty(), spec));
+  }
+
+  private static ServiceRules rules(String grant, Snapshot state) {
+    return new ServiceRules(
+        new Scope(
+            new Principal(
+                "ci",
+                Role.DEPLOYER,
+                Map.of(Grant.STACK, List.of("shop"), Grant.SETTING, List.of(grant))),
+            state));
+  }
+
+  @Test
+  void deployerReceivesOnlyTheAccessLogOfItsOwnServices() {
+    LogMessage own = requestTo("shop");
+    SubscribeLogsMessage all =
+        SubscribeLogsMessage.newBuilder().addMessages(own).addMessages(requestTo("bank")).build();
+    assertEquals(
+        SubscribeLogsMessage.newBuilder().addMessages(own).build(),
+        new ResponseFilter(DeployerFixture.CI, shop.api.snapshot).apply(Role.DEPLOYER, all));
+  }
+
+  private LogMessage requestTo(String stack) {
+    shop.api.create(service(stack, stack + "_web", spec -> {}));
+    String line =
+        "{\"ts\":\"2027\",\"logger\":\"http.log.access.service.%s\"}"
+            .formatted(shop.api.service(stack + "_web").id().value());
+    return LogMessage.newBuilder().setData(ByteString.copyFromUtf8(line)).build();
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.swarm.core.base.docker;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.swarm.core.base.io;
+
+import org.jspecify.annotations.NullMarked;

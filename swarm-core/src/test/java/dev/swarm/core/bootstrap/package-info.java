@@ -1,4 +1,0 @@
-@NullMarked
-package dev.swarm.core.bootstrap;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.swarm.core.codec;
-
-import org.jspecify.annotations.NullMarked;

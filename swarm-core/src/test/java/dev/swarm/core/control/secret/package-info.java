@@ -1,0 +1,4 @@
+@NullMarked
+package dev.swarm.core.control.secret;
+
+import org.jspecify.annotations.NullMarked;

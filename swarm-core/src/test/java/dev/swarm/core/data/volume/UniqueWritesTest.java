@@ -1,0 +1,96 @@
+package dev.swarm.core.data.volume;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.NodeVolume;
+import dev.swarm.core.orchestration.move.VolumeControl;
+import dev.swarm.core.orchestration.move.VolumeReport;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.StoredKinds;
+import dev.swarm.v1.VolumeCopy;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class UniqueWritesTest extends MarkedVolumeScenario {
+  private VolumeCopy listed(NodeId node) {
+    return VolumeReport.copies(cluster.snapshot(), "data", node, Map.of()).getFirst();
+  }
+
+  private boolean isRemovable(NodeId node, boolean force) {
+    return new VolumeControl("data", node).refusalOfRemoval(cluster.snapshot(), force).isEmpty();
+  }
+
+  private void assertGuarded(NodeId node) {
+    assertTrue(listed(node).getUniqueWrites());
+    assertFalse(isRemovable(node, false));
+    assertTrue(isRemovable(node, true));
+  }
+
+  private void assertHarmless(NodeId node) {
+    assertFalse(listed(node).getUniqueWrites());
+    assertTrue(isRemovable(node, false));
+  }
+
+  @Test
+  void conflictingCopyIsListedAsSuchAndCannotMove() {
+    report(b, WRITTEN);
+
+    assertEquals(VolumeCopy.State.CONFLICTING, listed(b).getState());
+    assertGuarded(b);
+    assertContains(
+        "swarm volume resolve --keep NODE data",
+        MoveObstacles.ofVolume(cluster.snapshot(), "data", b).orElseThrow());
+  }
+
+  @Test
+  void conflictOutlastsAMoveOfTheCurrentCopy() {
+    report(b, WRITTEN);
+    move(a, c);
+    report(a, SENT);
+    report(c, RECEIVED);
+
+    assertContains("volume data has conflicting copies", health());
+    assertGuarded(b);
+    assertHarmless(a);
+  }
+
+  @Test
+  void copyThatWasNotChosenStaysGuardedAlsoWithoutItsService() {
+    report(b, WRITTEN);
+    accept(VolumeControl.resolve("data", b));
+    report(b, WRITTEN.toBuilder().setGeneration(60).build());
+    assertGuarded(a);
+
+    cluster.apply(new Change.RemoveService(service("db").id()));
+    assertGuarded(a);
+  }
+
+  @Test
+  void sourceOfAMoveIsHarmlessUntilTheDestinationLosesTheData() {
+    move(a, b);
+    assertHarmless(a);
+    report(a, SENT);
+    assertHarmless(a);
+    report(b, RECEIVED);
+    assertHarmless(a);
+
+    report(b, Map.of());
+    assertGuarded(a);
+  }
+
+  @Test
+  void otherDataUnderTheSameNameIsGuarded() {
+    report(b, WRITTEN.toBuilder().setDataId(8).build());
+    assertGuarded(b);
+  }
+
+  @Test
+  void secondCurrentCopyFromAnEarlierReleaseIsGuarded() {
+    cluster.apply(
+        new Change.Put<>(StoredKinds.VOLUMES, NodeVolume.of("data", c).withMark(RECEIVED)));
+    assertGuarded(c);
+  }
+}

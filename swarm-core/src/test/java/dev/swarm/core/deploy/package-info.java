@@ -1,5 +1,0 @@
-/** Tests of stack deploys. */
-@NullMarked
-package dev.swarm.core.deploy;
-
-import org.jspecify.annotations.NullMarked;

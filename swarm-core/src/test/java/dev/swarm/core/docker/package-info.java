@@ -1,4 +1,0 @@
-@NullMarked
-package dev.swarm.core.docker;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.swarm.core.doctor;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.swarm.core.drain;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.swarm.core.gossip;
-
-import org.jspecify.annotations.NullMarked;

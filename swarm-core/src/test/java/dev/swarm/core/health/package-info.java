@@ -1,5 +1,0 @@
-/** Tests of the cluster health report. */
-@NullMarked
-package dev.swarm.core.health;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.swarm.core.install.doctor;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.swarm.core.kernel;
-
-import org.jspecify.annotations.NullMarked;

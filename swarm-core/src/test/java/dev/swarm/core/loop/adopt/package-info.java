@@ -1,0 +1,4 @@
+@NullMarked
+package dev.swarm.core.loop.adopt;
+
+import org.jspecify.annotations.NullMarked;

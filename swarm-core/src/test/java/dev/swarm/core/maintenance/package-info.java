@@ -1,5 +1,0 @@
-/** Tests of rolling host maintenance. */
-@NullMarked
-package dev.swarm.core.maintenance;
-
-import org.jspecify.annotations.NullMarked;

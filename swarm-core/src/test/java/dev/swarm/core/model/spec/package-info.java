@@ -1,0 +1,5 @@
+/** Tests of parsed service specs. */
+@NullMarked
+package dev.swarm.core.model.spec;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.swarm.core.model.wire;
+
+import org.jspecify.annotations.NullMarked;

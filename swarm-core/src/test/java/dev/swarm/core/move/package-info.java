@@ -1,4 +1,0 @@
-@NullMarked
-package dev.swarm.core.move;
-
-import org.jspecify.annotations.NullMarked;

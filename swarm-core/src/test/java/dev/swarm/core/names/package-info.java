@@ -1,4 +1,0 @@
-@NullMarked
-package dev.swarm.core.names;
-
-import org.jspecify.annotations.NullMarked;

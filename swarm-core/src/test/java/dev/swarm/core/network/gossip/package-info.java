@@ -1,0 +1,4 @@
+@NullMarked
+package dev.swarm.core.network.gossip;
+
+import org.jspecify.annotations.NullMarked;

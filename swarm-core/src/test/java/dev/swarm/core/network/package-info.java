@@ -1,4 +1,0 @@
-@NullMarked
-package dev.swarm.core.network;
-
-import org.jspecify.annotations.NullMarked;

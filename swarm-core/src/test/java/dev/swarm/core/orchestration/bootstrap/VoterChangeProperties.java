@@ -1,0 +1,185 @@
+package dev.swarm.core.orchestration.bootstrap;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import docker.swarmkit.v1.NodeRole;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.Stream;
+import net.jqwik.api.Example;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+
+/** Changes of the peer list, with restarts in any order, lost disks and slow role changes. */
+class VoterChangeProperties {
+  private static final List<String> NAMES = names("abcdefg");
+
+  @Property(tries = 600)
+  void rollingDeployThatFollowsReadinessKeepsTheQuorumAndEndsWithTheList(@ForAll long seed) {
+    Random random = new Random(seed);
+    List<String> list = randomList(random);
+    ModelCopies copies = settled(list);
+    Set<String> operators = new HashSet<>();
+    if (random.nextBoolean()) {
+      copies.start("z", list);
+      copies.setRole("z", NodeRole.MANAGER);
+      copies.settle();
+      operators.add("z");
+    }
+
+    for (int deploy = 0; deploy < 2; deploy++) {
+      list = randomList(random);
+      int least = Math.min(3, Math.min(list.size(), copies.voters().size()));
+      for (String name :
+          shuffled(Stream.concat(copies.running().stream(), list.stream()), random)) {
+        assertTrue(copies.running().containsAll(copies.voters()), "a stopped copy votes");
+        assertTrue(copies.voters().size() >= least, "too few voters are left");
+        boolean losesDisk =
+            copies.voters().size() >= 3 && !name.equals("z") && random.nextBoolean();
+        copies.stop(name);
+        if (losesDisk) {
+          copies.wipe(name);
+        }
+        for (int down = random.nextInt(6); down > 0; down--) {
+          step(copies, random);
+        }
+        copies.start(name, list);
+        for (int steps = 0; !copies.isReady(name); steps++) {
+          assertTrue(
+              steps < 100, name + " never becomes ready with " + list + ": " + copies.voters());
+          step(copies, random);
+        }
+      }
+      Set<String> expected = new HashSet<>(list);
+      expected.addAll(operators);
+      assertTrue(expected.containsAll(copies.voters()), "the last copy is ready too early");
+      copies.settle();
+      assertEquals(expected, copies.voters());
+    }
+  }
+
+  @Property(tries = 150)
+  void noVoterChangesWhileAPeerReportsAnotherListOrNone(@ForAll long seed) {
+    Random random = new Random(seed);
+    List<String> old = randomList(random);
+    List<String> next = randomList(random);
+    ModelCopies copies = settled(old);
+    NAMES.forEach(name -> copies.start(name, next));
+    boolean shrinks = old.containsAll(next);
+    copies.start("a", shrinks && random.nextBoolean() ? List.of() : old);
+
+    copies.settle();
+
+    assertEquals(Set.copyOf(old), copies.voters());
+  }
+
+  @Example
+  void formerPeersThatStayAwayLoseTheirVotes() {
+    ModelCopies copies = settled(names("abcde"));
+    names("de").forEach(copies::stop);
+    names("abc").forEach(name -> copies.start(name, names("abc")));
+    copies.settle();
+    assertEquals(Set.of("a", "b", "c"), copies.voters());
+  }
+
+  @Example
+  void formerPeersKeepVotingWhileAListedPeerIsAway() {
+    ModelCopies copies = settled(names("abcde"));
+    names("abde").forEach(name -> copies.start(name, names("abc")));
+    copies.stop("c");
+    copies.settle();
+    assertEquals(Set.copyOf(names("abcde")), copies.voters());
+  }
+
+  @Example
+  void copyWaitsUntilItsLostNodeHasLeftTheQuorumAlthoughAListedPeerIsMissing() {
+    ModelCopies copies = settled(names("abce"));
+    names("abe").forEach(name -> copies.start(name, names("abd")));
+    copies.stop("c");
+    copies.wipe("c");
+    for (int i = 0; i < 3; i++) {
+      copies.step();
+    }
+    copies.start("c", names("abd"));
+
+    assertFalse(copies.isReady("c"));
+    copies.finishRoleChanges();
+    assertTrue(copies.isReady("c"));
+  }
+
+  @Example
+  void thirdVoterKeepsItsVoteThroughASlowRestartWhileAListedPeerIsMissing() {
+    ModelCopies copies = settled(names("abc"));
+    names("ab").forEach(name -> copies.start(name, names("abd")));
+    copies.stop("c");
+    copies.settle();
+    assertEquals(Set.of("a", "b", "c"), copies.voters());
+
+    copies.start("d", names("abd"));
+    copies.settle();
+    assertEquals(Set.of("a", "b", "d"), copies.voters());
+  }
+
+  @Example
+  void formerPeerThatIsListedAgainVotesBeforeAnotherPeerIsDemoted() {
+    ModelCopies copies = settled(names("abcd"));
+    names("abcd").forEach(name -> copies.start(name, names("abc")));
+    copies.settle();
+    names("abcd").forEach(name -> copies.start(name, names("abd")));
+
+    copies.step();
+    copies.finishRoleChanges();
+
+    assertEquals(Set.copyOf(names("abcd")), copies.voters());
+  }
+
+  @Example
+  void operatorsDemotionOfAPeerAndPromotionOfAFormerPeerStay() {
+    ModelCopies copies = settled(names("abcde"));
+    copies.setRole("b", NodeRole.WORKER);
+    copies.setRole("e", NodeRole.WORKER);
+    names("abcde").forEach(name -> copies.start(name, names("abc")));
+    copies.settle();
+    assertEquals(Set.of("a", "c"), copies.voters());
+
+    copies.setRole("d", NodeRole.MANAGER);
+    copies.setRole("e", NodeRole.MANAGER);
+    copies.settle();
+    assertEquals(Set.of("a", "c", "d", "e"), copies.voters());
+  }
+
+  private static ModelCopies settled(List<String> list) {
+    ModelCopies copies = new ModelCopies(list);
+    copies.settle();
+    return copies;
+  }
+
+  private static void step(ModelCopies copies, Random random) {
+    copies.step();
+    if (random.nextBoolean()) {
+      copies.finishRoleChanges();
+    }
+  }
+
+  /** Every list has the name a, so that a new copy can find the swarm. */
+  private static List<String> randomList(Random random) {
+    Stream<String> others = shuffled(NAMES.stream().skip(1), random).stream();
+    return Stream.concat(Stream.of("a"), others.limit(2L * random.nextInt(3))).toList();
+  }
+
+  private static List<String> shuffled(Stream<String> names, Random random) {
+    List<String> all = new ArrayList<>(names.distinct().sorted().toList());
+    Collections.shuffle(all, random);
+    return all;
+  }
+
+  private static List<String> names(String letters) {
+    return List.of(letters.split(""));
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.swarm.core.orchestration.drain;
+
+import org.jspecify.annotations.NullMarked;

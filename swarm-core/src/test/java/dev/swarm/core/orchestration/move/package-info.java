@@ -1,0 +1,4 @@
+@NullMarked
+package dev.swarm.core.orchestration.move;
+
+import org.jspecify.annotations.NullMarked;

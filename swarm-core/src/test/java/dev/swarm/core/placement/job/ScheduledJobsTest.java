@@ -1,0 +1,440 @@
+package dev.swarm.core.placement.job;
+
+import static dev.swarm.core.stage.ServiceSpecFixtures.attempts;
+import static dev.swarm.core.stage.ServiceSpecFixtures.globalJob;
+import static dev.swarm.core.stage.ServiceSpecFixtures.image;
+import static dev.swarm.core.stage.ServiceSpecFixtures.job;
+import static dev.swarm.core.stage.ServiceSpecFixtures.label;
+import static dev.swarm.core.stage.ServiceSpecFixtures.replicated;
+import static dev.swarm.core.stage.ServiceSpecFixtures.restart;
+import static dev.swarm.v1.JobRun.State.FAILED;
+import static dev.swarm.v1.JobRun.State.MISSED;
+import static dev.swarm.v1.JobRun.State.PENDING;
+import static dev.swarm.v1.JobRun.State.REPLACED;
+import static dev.swarm.v1.JobRun.State.RUNNING;
+import static dev.swarm.v1.JobRun.State.SKIPPED;
+import static dev.swarm.v1.JobRun.State.SUCCEEDED;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.swarm.core.control.node.Restoration;
+import dev.swarm.core.control.service.JobControl;
+import dev.swarm.core.control.service.ServiceControl;
+import dev.swarm.core.loop.Controllers;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.Service;
+import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskState;
+import dev.swarm.core.model.spec.Durations;
+import dev.swarm.core.model.spec.RescheduleDelay;
+import dev.swarm.core.model.spec.Schedule;
+import dev.swarm.core.orchestration.ScheduleController;
+import dev.swarm.core.orchestration.ScheduleController.ScheduleKey;
+import dev.swarm.core.progress.ServiceConvergence;
+import dev.swarm.core.report.health.ServiceHealth;
+import dev.swarm.core.stage.ClusterFixture;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.codec.TimeRewind;
+import dev.swarm.core.store.plan.Decision;
+import dev.swarm.core.store.plan.Plan;
+import dev.swarm.core.store.plan.Verdict;
+import dev.swarm.v1.JobRun;
+import dev.swarm.v1.JobRun.State;
+import dev.swarm.v1.Progress;
+import dev.swarm.v1.RunJobRequest;
+import dev.swarm.v1.ServiceProgressRequest;
+import docker.swarmkit.v1.CreateServiceRequest;
+import docker.swarmkit.v1.NodeSpec.Availability;
+import docker.swarmkit.v1.RestartPolicy.RestartCondition;
+import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.UpdateServiceRequest;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ScheduledJobsTest {
+  private static final Duration HOUR = Duration.ofHours(1);
+  private static final ServiceSpec PLAIN =
+      restart(job("job", 1, 1), RestartCondition.NONE, Duration.ZERO);
+  private static final ServiceSpec HOURLY = label(PLAIN, Schedule.LABEL, "@hourly");
+
+  private TimeZones leadersZones = TimeZones.BUNDLED;
+  private final ClusterFixture cluster =
+      new ClusterFixture(
+          Controllers.ALL.with(
+              new ScheduleController((zone, now) -> leadersZones.offsets(zone, now))));
+  private final NodeId node = cluster.node("n1");
+  private ServiceId id = ServiceId.NONE;
+
+  ScheduledJobsTest() {
+    cluster.historyLimit(5);
+  }
+
+  private static Decision<docker.swarmkit.v1.CreateServiceResponse> creation(ServiceSpec spec) {
+    return ServiceControl.create(CreateServiceRequest.newBuilder().setSpec(spec).build());
+  }
+
+  private void create(ServiceSpec spec) {
+    id = new ServiceId(cluster.accept(creation(spec)).getService().getId());
+    cluster.run();
+  }
+
+  private void update(ServiceSpec spec) {
+    submit(UpdateServiceRequest.newBuilder().setSpec(spec));
+  }
+
+  private void submit(UpdateServiceRequest.Builder request) {
+    request
+        .setServiceId(id.value())
+        .getServiceVersionBuilder()
+        .setIndex(service().meta().version());
+    cluster.accept(ServiceControl.update(request.build()));
+    cluster.run();
+  }
+
+  private Decision<JobRun> run(String request) {
+    return JobControl.run(
+        RunJobRequest.newBuilder().setServiceId(id.value()).setRequestId(request).build());
+  }
+
+  private String rejection(Decision<?> decision) {
+    var context = new Decision.Context(cluster.now(), cluster.snapshot().index() + 1, () -> "id");
+    return ((Verdict.Rejected<?>) decision.decide(cluster.snapshot(), context))
+        .rejection()
+        .message();
+  }
+
+  private void pass(Duration time) {
+    cluster.advanceTime(time);
+    cluster.run();
+  }
+
+  private void end(TaskState state) {
+    cluster.liveTasks(id).forEach(task -> cluster.report(task.id(), state));
+    cluster.run();
+  }
+
+  private Service service() {
+    return cluster.service(id);
+  }
+
+  private List<JobRun> runs() {
+    return JobRuns.of(service()).orElseThrow().getRunsList();
+  }
+
+  private void assertRuns(State... states) {
+    assertEquals(List.of(states), runs().stream().map(JobRun::getState).toList());
+  }
+
+  private ServiceHealth health() {
+    return ServiceHealth.of(cluster.snapshot(), cluster.now()).getFirst();
+  }
+
+  @Test
+  void idleJobHasOneTimerAndNoChangeRunsIt() {
+    create(HOURLY);
+    update(image(HOURLY, "other"));
+    submit(UpdateServiceRequest.newBuilder().setRollback(UpdateServiceRequest.Rollback.PREVIOUS));
+    assertEquals(
+        new Plan(List.of(), cluster.now().plus(HOUR), false),
+        cluster.reconcileKey(new ScheduleKey(id)));
+    var request = ServiceProgressRequest.newBuilder().setServiceId(id.value()).build();
+    assertEquals(
+        Progress.State.DONE,
+        ServiceConvergence.of(cluster.snapshot(), request, cluster.now())
+            .orElseThrow()
+            .getProgress()
+            .getState());
+
+    update(PLAIN);
+    pass(HOUR);
+    assertEquals(List.of(), cluster.tasks());
+    update(PLAIN);
+    assertEquals(1, cluster.liveTasks(id).size(), "it is an ordinary job again");
+  }
+
+  @Test
+  void runContinuesThroughAnUpdateAndALeaderChange() {
+    create(HOURLY);
+    pass(HOUR);
+    Task task = cluster.only(cluster.liveTasks(id));
+    update(image(HOURLY, "other"));
+    cluster.failOver();
+    cluster.run();
+    assertEquals(task.id(), cluster.only(cluster.liveTasks(id)).id());
+    end(TaskState.COMPLETE);
+    assertRuns(SUCCEEDED);
+    pass(HOUR);
+    assertEquals(
+        "other", cluster.only(cluster.liveTasks(id)).template().spec().getContainer().getImage());
+  }
+
+  @Test
+  void runningJobThatGetsAScheduleFinishes() {
+    create(PLAIN);
+    update(HOURLY);
+    end(TaskState.COMPLETE);
+    assertRuns(SUCCEEDED);
+    assertEquals(1, cluster.tasks().size());
+  }
+
+  @Test
+  void eachRunHasItsOwnAttemptsAndAFailureShowsUntilASuccess() {
+    create(attempts(restart(HOURLY, RestartCondition.ON_FAILURE, Duration.ZERO), 1, Duration.ZERO));
+    for (TaskState retry : List.of(TaskState.FAILED, TaskState.COMPLETE)) {
+      pass(HOUR);
+      end(TaskState.FAILED);
+      pass(Duration.ofMinutes(1));
+      end(retry);
+      assertEquals(retry == TaskState.FAILED, health().failedRun().isPresent());
+    }
+    assertRuns(FAILED, SUCCEEDED);
+  }
+
+  @Test
+  void unfinishedRunSkipsLaterTimesAndRejectsRequests() {
+    create(HOURLY);
+    IntStream.range(0, 4).forEach(_ -> pass(HOUR));
+    assertRuns(RUNNING, SKIPPED);
+    assertEquals(3, runs().getLast().getTimes());
+    assertTrue(health().missedRun().isPresent());
+    assertTrue(rejection(run("")).contains("run 1 has not ended"));
+  }
+
+  @Test
+  void replacementWaitsUntilTheOldTaskHasStoppedOrItsNodeStaysDown() {
+    create(label(HOURLY, Schedule.OVERLAP_LABEL, "replace"));
+    pass(HOUR);
+    cluster.advanceTime(HOUR);
+    assertRuns(REPLACED, PENDING);
+    assertEquals(List.of(), cluster.liveTasks(id));
+    cluster.run();
+    cluster.advanceTime(HOUR);
+    cluster.state(node, Node.State.DOWN);
+    cluster.settle();
+    assertRuns(REPLACED, REPLACED, PENDING);
+    cluster.advanceTime(RescheduleDelay.BRIEF_OUTAGE);
+    assertRuns(REPLACED, REPLACED, RUNNING);
+  }
+
+  @Test
+  void runRecordsTheAttemptOnADownNode() {
+    create(HOURLY);
+    pass(HOUR);
+    cluster.node("n2");
+    cluster.state(node, Node.State.DOWN);
+    pass(RescheduleDelay.BRIEF_OUTAGE);
+    cluster.report(cluster.tasks(id).getLast().id(), TaskState.COMPLETE);
+    cluster.settle();
+    assertRuns(SUCCEEDED);
+    assertEquals(2, runs().getFirst().getAttempts());
+    assertTrue(runs().getFirst().getRetried(0).contains("on node n1: node down"));
+  }
+
+  @Test
+  void globalRunCountsALateResultWhileOtherTasksRun() {
+    cluster.node("n2");
+    create(label(globalJob("job"), Schedule.LABEL, "@hourly"));
+    pass(HOUR);
+    cluster.state(node, Node.State.DOWN);
+    pass(Duration.ofMinutes(5));
+    cluster.state(node, Node.State.READY);
+    cluster.settle();
+    end(TaskState.COMPLETE);
+    assertRuns(SUCCEEDED);
+    assertEquals(2, runs().getFirst().getAttempts());
+  }
+
+  @Test
+  void timeLimitStopsTheTaskAndKeepsItForItsLogs() {
+    create(label(HOURLY, Schedule.TIME_LIMIT_LABEL, "10m"));
+    pass(HOUR);
+    pass(Duration.ofMinutes(10));
+    assertRuns(FAILED);
+    assertEquals(TaskState.SHUTDOWN, cluster.only(cluster.tasks()).state());
+  }
+
+  @Test
+  void outageCatchesUpOnceAndOnlyWithinTheDeadline() {
+    create(label(HOURLY, Schedule.DEADLINE_LABEL, "10m"));
+    pass(Duration.ofMinutes(305));
+    end(TaskState.COMPLETE);
+    assertRuns(MISSED, SUCCEEDED);
+    assertEquals(4, runs().getFirst().getTimes());
+    pass(Duration.ofDays(4000).plusMinutes(6));
+    assertRuns(MISSED, SUCCEEDED, MISSED);
+    assertTrue(health().missedRun().isPresent());
+  }
+
+  @Test
+  void suspendedJobRunsOnlyOnRequestAndDoesNotCatchUp() {
+    create(label(HOURLY, Schedule.SUSPENDED_LABEL, "true"));
+    pass(Duration.ofMinutes(130));
+    assertEquals(cluster.accept(run("a")), cluster.accept(run("a")));
+    cluster.run();
+    end(TaskState.COMPLETE);
+    update(HOURLY);
+    assertRuns(SUCCEEDED);
+  }
+
+  @Test
+  void globalJobRunsOnEachNodeButNotOnOneThatJoinsLater() {
+    cluster.node("n2");
+    create(
+        label(
+            restart(globalJob("job"), RestartCondition.NONE, Duration.ZERO),
+            Schedule.LABEL,
+            "@hourly"));
+    pass(HOUR);
+    end(TaskState.COMPLETE);
+    cluster.node("n3");
+    cluster.run();
+    assertEquals(2, cluster.tasks().size());
+    pass(HOUR);
+    cluster.report(cluster.liveTasks(id).getFirst().id(), TaskState.FAILED);
+    end(TaskState.COMPLETE);
+    assertRuns(SUCCEEDED, FAILED);
+  }
+
+  @Test
+  void rewindRepeatsNoTimeAndDoesNotStopTheSchedule() {
+    create(HOURLY);
+    pass(HOUR);
+    end(TaskState.COMPLETE);
+    Instant real = cluster.now().plusSeconds(600);
+    pass(Duration.ofDays(365));
+    end(TaskState.COMPLETE);
+    pass(Duration.ofMinutes(50));
+    cluster.node("n2");
+
+    cluster.startFrom(TimeRewind.apply(cluster.snapshot(), real));
+    cluster.run();
+
+    assertRuns(SUCCEEDED, MISSED, SUCCEEDED);
+    pass(Duration.ofMinutes(50));
+    assertRuns(SUCCEEDED, MISSED, SUCCEEDED, RUNNING);
+    assertEquals(cluster.now(), Durations.toJava(runs().getLast().getScheduledAt()));
+  }
+
+  @Test
+  void restoreCancelsARunWhoseTaskHadNoNode() {
+    cluster.availability(node, Availability.PAUSE);
+    create(HOURLY);
+    pass(HOUR);
+    cluster.restore(cluster.snapshot(), new NodeId("m"));
+    cluster.state(node, Node.State.READY);
+    cluster.availability(node, Availability.ACTIVE);
+    cluster.accept(Restoration.finish(List.of()));
+    cluster.run();
+    assertEquals(List.of(), cluster.liveTasks(id));
+    assertRuns(FAILED);
+  }
+
+  @Test
+  void restoreRunsNeitherALaterTimeNorTheRunInTheBackup() {
+    create(HOURLY);
+    pass(HOUR);
+    Snapshot backup = cluster.snapshot();
+    pass(HOUR);
+    cluster.restore(backup, new NodeId("m"));
+    cluster.state(node, Node.State.READY);
+    cluster.report(cluster.only(cluster.tasks()).id(), TaskState.ORPHANED);
+    assertTrue(rejection(run("")).contains("restore"));
+    cluster.accept(Restoration.finish(List.of()));
+    cluster.run();
+    assertRuns(FAILED, MISSED);
+    assertEquals(List.of(), cluster.liveTasks(id));
+    pass(HOUR);
+    assertEquals(1, cluster.liveTasks(id).size());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'', 0 0 30 2 *, a date that exists",
+    ".time-zone, Mars/Base, a time zone",
+    ".overlap, allow, replace or skip",
+    ".deadline, 1s, at least 10s",
+    ".time-limit, 5, with its unit",
+    ".suspended, yes, true or false",
+    ".timezone, UTC, is unknown"
+  })
+  void invalidLabelIsRejected(String suffix, String value, String expected) {
+    String message = rejection(creation(label(HOURLY, Schedule.LABEL + suffix, value)));
+    assertTrue(message.contains(expected) && message.contains(Schedule.LABEL + suffix), message);
+  }
+
+  @Test
+  void scheduleNeedsAJob() {
+    assertTrue(
+        rejection(creation(label(replicated("web", 1), Schedule.LABEL, "@daily")))
+            .contains("only a job"));
+    assertTrue(
+        rejection(creation(label(PLAIN, Schedule.OVERLAP_LABEL, "skip"))).contains("no schedule"));
+    create(PLAIN);
+    assertTrue(rejection(run("")).contains("not a scheduled job"));
+  }
+
+  @Test
+  void globalRunDoesNotWaitForeverForADownNode() {
+    cluster.node("n2");
+    cluster.node("n3");
+    create(label(globalJob("job"), Schedule.LABEL, "@hourly"));
+    pass(HOUR);
+    cluster.liveTasks(id).stream()
+        .filter(task -> !task.node().equals(node))
+        .forEach(task -> cluster.report(task.id(), TaskState.COMPLETE));
+    cluster.state(node, Node.State.DOWN);
+    cluster.advanceTime(Duration.ofMinutes(30));
+    assertRuns(FAILED);
+  }
+
+  private void createAtThreeInBerlin() {
+    create(
+        label(
+            label(PLAIN, Schedule.LABEL, "0 3 * * *"), Schedule.TIME_ZONE_LABEL, "Europe/Berlin"));
+  }
+
+  private void updateLeadersZones(int offsetHours) {
+    leadersZones =
+        (zone, now) ->
+            ZoneTables.of(
+                zone, "2999a", new TreeMap<>(Map.of(Long.MIN_VALUE, offsetHours * 3600)), now);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 2026-01-02T03:00:00Z", "2, 2026-01-02T01:00:00Z"})
+  void newerZoneRulesRepeatNoRunAndOutlastALeaderWithOlderRules(int offsetHours, Instant next) {
+    createAtThreeInBerlin();
+    pass(HOUR.multipliedBy(2));
+    end(TaskState.COMPLETE);
+    updateLeadersZones(offsetHours);
+    pass(HOUR);
+    leadersZones = TimeZones.BUNDLED;
+    pass(HOUR);
+    assertEquals(1, runs().size());
+    assertEquals(next, JobRuns.next(service()).orElseThrow());
+  }
+
+  @Test
+  void jobWithoutZoneOffsetsGetsThem() {
+    createAtThreeInBerlin();
+    var job = service().job().orElseThrow().toBuilder();
+    job.getScheduleBuilder().clearZoneOffsets();
+    cluster.apply(new Change.PutService(service().withJob(job.build())));
+    assertFalse(JobRuns.of(service()).orElseThrow().hasZoneOffsets());
+    cluster.run();
+    assertTrue(JobRuns.of(service()).orElseThrow().hasZoneOffsets());
+    pass(Duration.ofDays(181));
+    assertEquals(Instant.parse("2026-07-01T01:00:00Z"), JobRuns.next(service()).orElseThrow());
+  }
+}

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.swarm.core.port;
-
-import org.jspecify.annotations.NullMarked;

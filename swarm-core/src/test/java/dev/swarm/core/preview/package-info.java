@@ -1,4 +1,0 @@
-@NullMarked
-package dev.swarm.core.preview;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.swarm.core.report.preview;
+
+import org.jspecify.annotations.NullMarked;

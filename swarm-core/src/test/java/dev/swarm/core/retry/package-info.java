@@ -1,4 +1,0 @@
-@NullMarked
-package dev.swarm.core.retry;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Property and scenario tests of the scheduler. */
-@NullMarked
-package dev.swarm.core.scheduler;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.swarm.core.setup;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Tests of parsed service specs. */
-@NullMarked
-package dev.swarm.core.spec;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.swarm.core.store.codec;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.swarm.core.summary;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Property and scenario tests of what-if predictions. */
-@NullMarked
-package dev.swarm.core.whatif;
-
-import org.jspecify.annotations.NullMarked;

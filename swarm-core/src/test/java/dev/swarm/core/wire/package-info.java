@@ -1,4 +1,0 @@
-@NullMarked
-package dev.swarm.core.wire;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Authorizes users' gRPC calls by their roles, and audits calls. */
-@NullMarked
-package dev.swarm.manager.access;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Reads Docker Engine's {@code swarm} directory without changing or locking it. */
-@NullMarked
-package dev.swarm.manager.adopt.docker;
-
-import org.jspecify.annotations.NullMarked;

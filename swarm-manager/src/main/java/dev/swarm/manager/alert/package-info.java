@@ -1,5 +1,0 @@
-/** Checks the health of a swarm that has alert receivers, and calls their webhooks. */
-@NullMarked
-package dev.swarm.manager.alert;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The gRPC services for operators, which adapt requests to the core's commands and queries. */
-@NullMarked
-package dev.swarm.manager.api;
-
-import org.jspecify.annotations.NullMarked;

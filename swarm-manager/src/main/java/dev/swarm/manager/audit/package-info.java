@@ -1,5 +1,0 @@
-/** The audit log: one JSON line for each change, exec and denied call. */
-@NullMarked
-package dev.swarm.manager.audit;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The dispatcher's source of secret values. Not part of the API. */
-@NullMarked
-package dev.swarm.manager.dispatcher.internal;
-
-import org.jspecify.annotations.NullMarked;

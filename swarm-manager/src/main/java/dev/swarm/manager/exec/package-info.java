@@ -1,5 +1,0 @@
-/** Connects the clients of {@code swarm exec} to the agents that run their commands. */
-@NullMarked
-package dev.swarm.manager.exec;
-
-import org.jspecify.annotations.NullMarked;

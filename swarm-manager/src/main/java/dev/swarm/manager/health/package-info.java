@@ -1,5 +1,0 @@
-/** Collects health data from all managers, which {@code dev.swarm.core.health} evaluates. */
-@NullMarked
-package dev.swarm.manager.health;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Raft membership, node role changes, and forwarding of calls to the leader. */
-@NullMarked
-package dev.swarm.manager.members;
-
-import org.jspecify.annotations.NullMarked;

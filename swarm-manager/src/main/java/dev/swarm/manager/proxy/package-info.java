@@ -1,5 +1,0 @@
-/** Orders the HTTPS proxy's certificates, and keeps its service current. */
-@NullMarked
-package dev.swarm.manager.proxy;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/** Connects the two-way streams of clients and agents to the leader's event loops. */
+@NullMarked
+package dev.swarm.manager.rpc.stream;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Connects the two-way streams of clients and agents to the leader's event loops. */
-@NullMarked
-package dev.swarm.manager.stream;
-
-import org.jspecify.annotations.NullMarked;

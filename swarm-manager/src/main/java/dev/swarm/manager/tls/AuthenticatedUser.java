@@ -1,7 +1,0 @@
-package dev.swarm.manager.tls;
-
-import dev.swarm.core.access.Principal;
-import dev.swarm.core.pki.UserCertificate;
-
-/** A stored user: the certificate that was presented, and the permissions that it had then. */
-public record AuthenticatedUser(UserCertificate certificate, Principal principal) {}

@@ -1,5 +1,0 @@
-/** TLS, caller authentication and authorization on the manager's gRPC port. */
-@NullMarked
-package dev.swarm.manager.tls;
-
-import org.jspecify.annotations.NullMarked;

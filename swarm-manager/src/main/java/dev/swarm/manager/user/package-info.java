@@ -1,5 +1,0 @@
-/** The gRPC service that manages users. */
-@NullMarked
-package dev.swarm.manager.user;
-
-import org.jspecify.annotations.NullMarked;

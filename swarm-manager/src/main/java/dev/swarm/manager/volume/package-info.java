@@ -1,5 +1,0 @@
-/** Serves the Volumes API, and relays volume data between nodes and clients. */
-@NullMarked
-package dev.swarm.manager.volume;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Tests of alert delivery. */
-@NullMarked
-package dev.swarm.manager.alert;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Tests of the gRPC services for operators. */
-@NullMarked
-package dev.swarm.manager.api;
-
-import org.jspecify.annotations.NullMarked;

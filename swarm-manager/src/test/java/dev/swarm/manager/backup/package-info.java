@@ -1,4 +1,0 @@
-@NullMarked
-package dev.swarm.manager.backup;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Tests of the limits on connections, handshakes, frames and log lines at the manager's port. */
-@NullMarked
-package dev.swarm.manager.edge;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Tests of Raft membership, role changes and forwarding to the leader. */
-@NullMarked
-package dev.swarm.manager.members;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.swarm.manager.operation.backup;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Tests of usage collection. */
-@NullMarked
-package dev.swarm.manager.stats;
-
-import org.jspecify.annotations.NullMarked;

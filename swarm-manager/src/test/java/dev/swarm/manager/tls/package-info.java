@@ -1,5 +1,0 @@
-/** Tests of gRPC authentication and authorization. */
-@NullMarked
-package dev.swarm.manager.tls;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,124 @@
+package dev.swarm.worker.agent.logs;
+
+import dev.swarm.core.api.EventLoop;
+import dev.swarm.core.base.io.AgentLink;
+import dev.swarm.worker.engine.Engine;
+import docker.swarmkit.v1.LogSelector;
+import docker.swarmkit.v1.SubscriptionMessage;
+import docker.swarmkit.v1.Task;
+import docker.swarmkit.v1.TaskState;
+import docker.swarmkit.v1.TaskStatus;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends this node's task logs to the manager for {@code service logs} subscriptions. A {@code
+ * --follow} subscription also covers tasks that start later. Confined to the event loop.
+ */
+public final class LogPublisher {
+  static final int SUBSCRIPTIONS_MAX = 64;
+  private static final Logger LOG = LoggerFactory.getLogger(LogPublisher.class);
+
+  private final Engine engine;
+  private final EventLoop loop;
+  private final Supplier<String> nodeId;
+  private final Supplier<Collection<Task>> tasks;
+  private final Function<String, TaskState> state;
+  private final TreeMap<String, LogSubscriptionStream> subscriptions = new TreeMap<>();
+  private @Nullable AgentLink link;
+
+  public LogPublisher(
+      Engine engine,
+      EventLoop loop,
+      Supplier<String> nodeId,
+      Supplier<Collection<Task>> tasks,
+      Function<String, TaskState> state) {
+    this.engine = engine;
+    this.loop = loop;
+    this.nodeId = nodeId;
+    this.tasks = tasks;
+    this.state = state;
+  }
+
+  public void open(AgentLink session) {
+    link = session;
+  }
+
+  /** Cancels all subscriptions when the session ends. */
+  public void close() {
+    link = null;
+    List<LogSubscriptionStream> all = new ArrayList<>(subscriptions.values());
+    subscriptions.clear();
+    all.forEach(LogSubscriptionStream::cancel);
+  }
+
+  public void accept(SubscriptionMessage message) {
+    if (message.getClose()) {
+      LogSubscriptionStream ended = subscriptions.get(message.getId());
+      if (ended != null) {
+        ended.finish();
+      }
+      return;
+    }
+    AgentLink current = link;
+    if (current == null || subscriptions.containsKey(message.getId())) {
+      return;
+    }
+    LogSubscriptionStream subscription =
+        new LogSubscriptionStream(
+            message,
+            current.publishLogs(),
+            engine,
+            loop,
+            () -> subscriptions.remove(message.getId()));
+    if (subscriptions.size() >= SUBSCRIPTIONS_MAX) {
+      String why =
+          "the node has reached its limit of " + SUBSCRIPTIONS_MAX + " concurrent log streams";
+      LOG.warn("rejected a request for service logs: {}", why);
+      tasks.get().stream()
+          .filter(task -> selects(message.getSelector(), task))
+          .findFirst()
+          .ifPresent(task -> subscription.explain(task, why));
+      subscription.finish();
+      return;
+    }
+    subscriptions.put(message.getId(), subscription);
+    for (Task task : tasks.get()) {
+      offer(subscription, task, state.apply(task.getId()));
+    }
+    subscription.offered();
+  }
+
+  /** Adds the task to matching {@code logs --follow} subscriptions once it has a log. */
+  public void changed(Task task, TaskStatus status) {
+    for (LogSubscriptionStream subscription : List.copyOf(subscriptions.values())) {
+      if (subscription.follows()) {
+        offer(subscription, task, status.getState());
+      }
+    }
+  }
+
+  private void offer(LogSubscriptionStream subscription, Task task, TaskState observed) {
+    if (!selects(subscription.selector(), task)) {
+      return;
+    }
+    if (observed == TaskState.STARTING) {
+      subscription.addStarting(task);
+    } else if (observed.getNumber() >= TaskState.RUNNING_VALUE && observed != TaskState.REJECTED) {
+      subscription.add(task);
+    }
+  }
+
+  private boolean selects(LogSelector selector, Task task) {
+    return selector.getServiceIdsList().contains(task.getServiceId())
+        || selector.getTaskIdsList().contains(task.getId())
+        || selector.getNodeIdsList().contains(nodeId.get());
+  }
+}

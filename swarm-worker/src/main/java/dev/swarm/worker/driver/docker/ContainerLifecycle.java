@@ -1,0 +1,270 @@
+package dev.swarm.worker.driver.docker;
+
+import dev.swarm.core.model.TaskPhrase;
+import dev.swarm.core.model.spec.ExecLabels;
+import dev.swarm.core.model.spec.ProjectLabels;
+import dev.swarm.core.model.spec.ProxyDrain;
+import dev.swarm.core.model.spec.StopGrace;
+import dev.swarm.core.network.route.DirectNetworks;
+import dev.swarm.worker.engine.EngineException;
+import dev.swarm.worker.engine.Exit;
+import dev.swarm.worker.engine.Unit;
+import docker.swarmkit.v1.Task;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/** Starts, awaits, stops and removes the tasks' containers. Thread-safe. */
+final class ContainerLifecycle {
+  private static final long CLIENT_SECONDS_MAX = 120;
+
+  /** How long a stop waits for the creation of a container, which may be filling a volume. */
+  private static final Duration CREATION_WAIT = Duration.ofMinutes(2);
+
+  /** The same if a mount may hang. The container never starts, so its replacement need not wait. */
+  private static final Duration REMOTE_CREATION_WAIT = Duration.ofSeconds(3);
+
+  private final EngineApi api;
+  private final ExecutorService executor;
+  private final TaskHandles handles;
+  private final TaskContainerClient containers;
+  private final EngineNetworkManager networks;
+  private final DirectNetworkAttacher directNetworks;
+  private final EngineDescriber describer;
+  private final AllowedPrivileges privileges;
+  private final SecretMountPreparer files;
+  private final RemoteMounts remoteMounts;
+  private final EngineCallRunner calls;
+  private final ContainerStateWatcher watch;
+
+  ContainerLifecycle(
+      EngineApi api,
+      ExecutorService executor,
+      TaskHandles handles,
+      TaskContainerClient containers,
+      EngineNetworkManager networks,
+      DirectNetworkAttacher directNetworks,
+      EngineDescriber describer,
+      AllowedPrivileges privileges,
+      SecretMountPreparer files,
+      RemoteMounts remoteMounts,
+      EngineAvailability availability) {
+    this.api = api;
+    this.executor = executor;
+    this.handles = handles;
+    this.containers = containers;
+    this.networks = networks;
+    this.directNetworks = directNetworks;
+    this.describer = describer;
+    this.privileges = privileges;
+    this.files = files;
+    this.remoteMounts = remoteMounts;
+    calls = new EngineCallRunner(executor);
+    watch = new ContainerStateWatcher(api, containers, availability, executor, this::stopOnceEnded);
+  }
+
+  /** Returns the watcher of the containers' states, which the caller starts and closes. */
+  ContainerStateWatcher watcher() {
+    return watch;
+  }
+
+  CompletionStage<Unit> start(Task task) {
+    TaskHandle taskHandle = handles.of(task.getId());
+    CompletableFuture<InspectedContainer> settled =
+        calls
+            .run(() -> startNow(task, taskHandle))
+            .thenCompose(id -> watch.until(task, id, c -> !c.isRunning() || c.isSettled()));
+    return calls.then(
+        settled, inspectedContainer -> started(task, inspectedContainer, taskHandle.warnings));
+  }
+
+  private String startNow(Task task, TaskHandle taskHandle) {
+    if (ExecLabels.awaitsClient(task.getServiceAnnotations())
+        && !ExecLabels.attachesLate(task.getServiceAnnotations())
+        && containers.inspect(handles.requireContainer(task)).isNew()
+        && !taskHandle.happens(taskHandle.attached, CLIENT_SECONDS_MAX)) {
+      throw new EngineException("the container was not started, because no client attached to it");
+    }
+    return remoteMounts.during(task, Duration.ZERO, () -> startContainer(task, taskHandle));
+  }
+
+  private String startContainer(Task task, TaskHandle taskHandle) {
+    if (task.getClusterVolumesCount() > 0 && !taskHandle.cancelled.isDone()) {
+      // Outside the lock, because a volume's file server may hang.
+      new ClusterVolumeOwner(api).apply(task, handles.requireContainer(task));
+    }
+    taskHandle.starting.lock();
+    try {
+      if (taskHandle.cancelled.isDone()) {
+        throw new EngineException("the task was stopped before its container finished starting");
+      }
+      String id = handles.requireContainer(task);
+      // Never start a container twice, even if the first start request got no response.
+      boolean fresh = taskHandle.fresh;
+      taskHandle.fresh = false;
+      if (fresh || containers.inspect(id).isNew()) {
+        privileges.check(task); // an earlier run of the daemon may have created the container
+        try {
+          containers.start(id);
+        } catch (ApiException e) {
+          if (e.isUnanswered()) {
+            throw e;
+          }
+          InspectedContainer failed = containers.inspect(id);
+          throw new EngineException(failed.redact(task, e.text()), failed.unit(task).container());
+        }
+      }
+      taskHandle.started.complete(null);
+      directNetworks.attach(task, id);
+      return id;
+    } finally {
+      taskHandle.starting.unlock();
+    }
+  }
+
+  private Unit started(Task task, InspectedContainer inspectedContainer, List<String> warnings) {
+    if (inspectedContainer.isUnhealthy()
+        && inspectedContainer.isRunning()
+        && keepsUnhealthy(task)) {
+      throw EngineException.notYet(inspectedContainer.healthError(task));
+    }
+    if (inspectedContainer.isUnhealthy()) {
+      Exit exit =
+          Exit.of(containers.end(task, inspectedContainer), inspectedContainer.healthError(task));
+      throw new EngineException(exit.failure(), exit.unit().container());
+    }
+    Unit unit = inspectedContainer.unit(task);
+    if (!inspectedContainer.isRunning() && inspectedContainer.hasHealth()) {
+      Exit exit = inspectedContainer.exit(task);
+      if (!exit.failure().isEmpty()) {
+        throw new EngineException(exit.failure(), unit.container());
+      }
+    }
+    return new Unit(unit.container(), unit.ports(), warnings);
+  }
+
+  CompletionStage<Exit> await(Task task) {
+    networks.noteRunning(DirectNetworks.forEngine(task));
+    CompletableFuture<InspectedContainer> over =
+        calls
+            .run(() -> needStarted(task))
+            .thenCompose(id ->
+                watch.until(
+                    task,
+                    id,
+                    c -> !c.isRunning() || (c.isUnhealthy() && !keepsUnhealthy(task)),
+                    () -> directNetworks.restore(task)))
+            .whenComplete((container, failure) -> networks.noteEnd(task.getId()));
+    return calls.then(over, inspectedContainer -> ended(task, inspectedContainer));
+  }
+
+  /** A prune while the daemon is stopped removes the container of a job that has finished. */
+  private String needStarted(Task task) {
+    if (!task.hasJobIteration()) {
+      return handles.requireContainer(task);
+    }
+    return handles
+        .findContainer(task.getId())
+        .orElseThrow(() -> new EngineException(TaskPhrase.JOB_CONTAINER_REMOVED.text()));
+  }
+
+  private static boolean keepsUnhealthy(Task task) {
+    return task.getServiceAnnotations().containsLabels(ProjectLabels.KEEP_UNHEALTHY);
+  }
+
+  private Exit ended(Task task, InspectedContainer inspectedContainer) {
+    Exit exit =
+        inspectedContainer.isRunning()
+            ? Exit.of(
+                containers.end(task, inspectedContainer), inspectedContainer.healthError(task))
+            : inspectedContainer.exit(task);
+    noteEnded(task);
+    // Clean up in the background: clients are routed to the task until its exit is reported. If the
+    // cleanup fails, the task's removal repeats it.
+    var _ = CompletableFuture.runAsync(networks::removeUnused, executor);
+    return exit;
+  }
+
+  CompletionStage<Unit> stop(Task task) {
+    handles.of(task.getId()).cancelled.complete(null);
+    return calls.run(() -> {
+      Unit unit =
+          remoteMounts.during(
+              task,
+              StopGrace.of(task.getSpec()),
+              () -> findAfterPendingCalls(task).map(id -> end(task, id)).orElse(Unit.NONE));
+      noteEnded(task);
+      networks.noteEnd(task.getId());
+      networks.removeUnused(task);
+      return unit;
+    });
+  }
+
+  private void noteEnded(Task task) {
+    handles.of(task.getId()).ended.complete(task);
+  }
+
+  /**
+   * {@code docker restart} starts a container whose exit may already have been reported. The
+   * container would then run beside the task's replacement, on the same volumes.
+   */
+  private void stopOnceEnded(String taskId, String containerId) {
+    handles
+        .existing(taskId)
+        .ifPresent(handle -> {
+          var _ = handle.ended.thenAcceptAsync(task -> containers.end(task, containerId), executor);
+        });
+  }
+
+  private Unit end(Task task, String containerId) {
+    return ProxyDrain.appliesTo(task)
+        ? new DrainingContainer(containers, networks, containerId).end(task, executor)
+        : containers.end(task, containerId);
+  }
+
+  /** A start is awaited without a limit, because the container runs once its mounts answer. */
+  private Optional<String> findAfterPendingCalls(Task task) {
+    TaskHandle taskHandle = handles.of(task.getId());
+    Duration limit = remoteMounts.of(task).isPresent() ? REMOTE_CREATION_WAIT : CREATION_WAIT;
+    try {
+      if (taskHandle.creating.tryLock(limit.toMillis(), TimeUnit.MILLISECONDS)) {
+        taskHandle.creating.unlock();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt(); // ends the engine calls that follow
+    }
+    taskHandle.starting.lock();
+    try {
+      return handles.findContainer(task.getId());
+    } finally {
+      taskHandle.starting.unlock();
+    }
+  }
+
+  CompletionStage<Void> remove(String taskId) {
+    handles.of(taskId).cancelled.complete(null);
+    return calls.run(() -> {
+      TaskHandle taskHandle = handles.of(taskId);
+      taskHandle.creating.lock();
+      taskHandle.starting.lock();
+      try {
+        // In a conflict, the engine's own agent may run a task with this ID.
+        if (describer.swarmModeConflict().isEmpty()) {
+          containers.delete(taskId);
+        }
+        files.remove(taskId);
+        networks.noteEnd(taskId);
+        networks.removeUnused();
+      } finally {
+        taskHandle.starting.unlock();
+        taskHandle.creating.unlock();
+      }
+      handles.remove(taskId, taskHandle);
+      return null;
+    });
+  }
+}

@@ -1,5 +1,0 @@
-/** Runs container tasks through the Docker Engine API, on Docker Engine or Podman. */
-@NullMarked
-package dev.swarm.worker.engine.docker;
-
-import org.jspecify.annotations.NullMarked;

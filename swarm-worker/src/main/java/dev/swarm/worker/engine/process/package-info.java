@@ -1,5 +1,0 @@
-/** Runs tasks as plain operating system processes, for hosts without a container engine. */
-@NullMarked
-package dev.swarm.worker.engine.process;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Runs the commands of {@code swarm exec} in this node's tasks. */
-@NullMarked
-package dev.swarm.worker.exec;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Checks the libraries that a program has packaged with its node. */
-@NullMarked
-package dev.swarm.worker.library;
-
-import org.jspecify.annotations.NullMarked;

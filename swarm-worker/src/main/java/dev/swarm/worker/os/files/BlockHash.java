@@ -1,0 +1,76 @@
+package dev.swarm.worker.os.files;
+
+import dev.swarm.core.pki.NativeCrypto;
+import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.util.List;
+import java.util.zip.CRC32;
+import java.util.zip.CRC32C;
+import java.util.zip.Checksum;
+import javax.crypto.Cipher;
+import javax.crypto.spec.GCMParameterSpec;
+import javax.crypto.spec.SecretKeySpec;
+
+/** The hash by which a {@link Manifest} detects a changed block. Not thread-safe. */
+interface BlockHash {
+  int KEY_BYTES = 16;
+
+  /** Consumes {@code data}, and appends at most {@link Manifest#HASH_BYTES} to {@code record}. */
+  void append(ByteBuffer data, ByteBuffer record);
+
+  /** For a move whose receiver has not described its directory, which supplies a key. */
+  static BlockHash sha256() {
+    MessageDigest digest = NativeCrypto.sha256();
+    return (data, record) -> {
+      digest.update(data);
+      record.put(digest.digest());
+    };
+  }
+
+  /**
+   * For a copy within a node, which pauses the writers. A forged collision only spoils the forger's
+   * own copy.
+   */
+  static BlockHash crcs() {
+    List<Checksum> checksums = List.of(new CRC32C(), new CRC32());
+    return (data, record) -> {
+      int start = data.position();
+      for (Checksum checksum : checksums) {
+        checksum.reset();
+        checksum.update(data.position(start));
+        record.putLong(checksum.getValue());
+      }
+    };
+  }
+
+  /**
+   * AES-GMAC as a universal hash, which is several times faster than SHA-256. Whatever a volume's
+   * writer chooses, two blocks collide with a probability below 2^-117. That needs a random key for
+   * each move, and the writer must see neither the key nor the hashes, which share one nonce.
+   */
+  static BlockHash keyed(byte[] key) {
+    SecretKeySpec secret = new SecretKeySpec(key, "AES");
+    GCMParameterSpec nonce = new GCMParameterSpec(128, new byte[12]);
+    GCMParameterSpec other = new GCMParameterSpec(128, ByteBuffer.allocate(12).putInt(1).array());
+    byte[] block = new byte[Manifest.BLOCK_BYTES];
+    Cipher cipher;
+    try {
+      cipher = NativeCrypto.aesGcm();
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("the JVM lacks AES-GCM", e);
+    }
+    return (data, record) -> {
+      int length = data.remaining();
+      data.get(block, 0, length); // the cipher would allocate a copy of a direct buffer
+      try {
+        cipher.init(Cipher.ENCRYPT_MODE, secret, other); // it rejects a nonce twice in a row
+        cipher.init(Cipher.ENCRYPT_MODE, secret, nonce);
+        cipher.updateAAD(block, 0, length);
+        record.put(cipher.doFinal());
+      } catch (GeneralSecurityException e) {
+        throw new IllegalStateException("cannot hash a block", e);
+      }
+    };
+  }
+}

@@ -1,5 +1,0 @@
-/** Writes a task's secrets and configs to files for mounting into its container. */
-@NullMarked
-package dev.swarm.worker.secret;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Carries out the leader's requests to list, remove, copy, export and import volumes. */
-@NullMarked
-package dev.swarm.worker.volume;
-
-import org.jspecify.annotations.NullMarked;

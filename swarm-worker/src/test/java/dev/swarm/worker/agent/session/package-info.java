@@ -1,0 +1,4 @@
+@NullMarked
+package dev.swarm.worker.agent.session;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.swarm.worker.assignment;
-
-import org.jspecify.annotations.NullMarked;

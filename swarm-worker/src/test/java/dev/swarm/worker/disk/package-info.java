@@ -1,4 +1,0 @@
-@NullMarked
-package dev.swarm.worker.disk;
-
-import org.jspecify.annotations.NullMarked;

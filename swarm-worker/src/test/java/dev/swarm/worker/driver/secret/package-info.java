@@ -1,0 +1,4 @@
+@NullMarked
+package dev.swarm.worker.driver.secret;
+
+import org.jspecify.annotations.NullMarked;

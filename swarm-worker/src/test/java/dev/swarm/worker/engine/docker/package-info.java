@@ -1,4 +1,0 @@
-@NullMarked
-package dev.swarm.worker.engine.docker;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.swarm.worker.logs;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.swarm.worker.network.names;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.swarm.worker.os;
+
+import org.jspecify.annotations.NullMarked;

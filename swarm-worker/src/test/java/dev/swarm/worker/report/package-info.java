@@ -1,4 +1,0 @@
-@NullMarked
-package dev.swarm.worker.report;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.swarm.worker.secret;
-
-import org.jspecify.annotations.NullMarked;

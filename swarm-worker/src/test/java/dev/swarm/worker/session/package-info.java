@@ -1,4 +1,0 @@
-@NullMarked
-package dev.swarm.worker.session;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.swarm.worker.task;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package dev.swarm.worker.template;
-
-import org.jspecify.annotations.NullMarked;
