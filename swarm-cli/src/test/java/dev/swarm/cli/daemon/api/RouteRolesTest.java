@@ -132,7 +132,10 @@ class RouteRolesTest {
   private void startServer() throws IOException {
     FakeLeader leader = new FakeLeader(directory.toString());
     open.add(leader);
-    leader.services.put("x", Service.newBuilder().setId("x").build());
+    Service.Builder service = Service.newBuilder().setId("x");
+    // The leader refuses an update of any other version, and a route would retry that for a minute.
+    service.getMetaBuilder().getVersionBuilder().setIndex(7);
+    leader.services.put("x", service.build());
     engine = new FakeEngine(directory.resolve("engine.sock"));
     open.add(engine);
     engine.honoursConnectionClose = true;
