@@ -25,7 +25,7 @@ open module swarm.worker {
   requires org.bouncycastle.pkix;
   requires org.bouncycastle.provider;
   requires org.pcollections;
-  requires org.snakeyaml.engine.v2;
+  requires org.snakeyaml.engine;
 
   // For gRPC, Guava and Protobuf
   requires com.google.common;

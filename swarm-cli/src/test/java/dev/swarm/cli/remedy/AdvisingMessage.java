@@ -97,7 +97,7 @@ record AdvisingMessage(String owner, String template) {
 
   private static Stream<AdvisingMessage> in(Path file) {
     String owner = ownerOf(file);
-    if (file.endsWith("core/health/" + owner + ".java") || owner.equals("DaemonOption")) {
+    if (file.endsWith("core/report/health/" + owner + ".java") || owner.equals("DaemonOption")) {
       return Stream.empty();
     }
     return SourceString.withCommands(file).stream()
