@@ -42,6 +42,10 @@ public final class ApiClient implements Closeable {
 
   private static final int UNAVAILABLE = 503;
   private static final Duration FOREVER = Duration.ZERO;
+  private static final String UNKNOWN_ROUTE_HINT =
+      ": this command needs the Swarm daemon in the client's version, not Docker Engine or an older"
+          + " daemon";
+
   private static final int ERROR_BYTES_MAX = 1024 * 1024;
 
   private final Endpoint endpoint;
@@ -358,7 +362,11 @@ public final class ApiClient implements Closeable {
     String text =
         new String(reply.body().readNBytes(ERROR_BYTES_MAX), StandardCharsets.UTF_8).strip();
     String message = message(reply, text);
-    throw new DaemonErrorException(reply.status(), DockerCommandHintRewriter.of(message), message);
+    DaemonErrorException error =
+        new DaemonErrorException(reply.status(), DockerCommandHintRewriter.of(message), message);
+    throw error.isUnknownRoute()
+        ? new DaemonErrorException(reply.status(), message + UNKNOWN_ROUTE_HINT, message)
+        : error;
   }
 
   private static String message(HttpReply reply, String text) {
