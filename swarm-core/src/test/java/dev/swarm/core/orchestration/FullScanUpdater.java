@@ -182,7 +182,14 @@ final class FullScanUpdater {
                 .find(old.node())
                 .filter(node -> !node.isActive() && !node.isDrained())
                 .isPresent();
+    // The old task's node may have room for the new task, if it came back after the error.
+    boolean outdated =
+        snapshot
+            .nodes()
+            .find(old.node())
+            .filter(node -> node.isReady() && made.status().at().isBefore(node.status().since()))
+            .isPresent();
     return made.state() == TaskState.RUNNING
-        || (stopsFirst && (made.state() == TaskState.READY || (stuck && !onPausedNode)));
+        || (stopsFirst && (made.state() == TaskState.READY || (stuck && !onPausedNode && !outdated)));
   }
 }

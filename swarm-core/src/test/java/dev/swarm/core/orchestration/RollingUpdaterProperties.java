@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
@@ -147,5 +148,10 @@ class RollingUpdaterProperties {
         .setFailureActionValue(dice.nextInt(3))
         .setOrderValue(dice.nextInt(2))
         .build();
+  }
+
+  @Example
+  void errorFromBeforeANodesReturnStopsNoOldTask() {
+    indexedUpdaterPlansTheSameAsFullScan(-211);
   }
 }
