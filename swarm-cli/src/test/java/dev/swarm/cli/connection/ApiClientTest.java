@@ -111,6 +111,18 @@ class ApiClientTest {
   }
 
   @Test
+  void missingRouteNamesTheDaemonThatTheCommandNeeds() throws IOException {
+    with(
+        request -> FakeDaemon.reply("404 Not Found", "page not found\n"),
+        (api, daemon) -> {
+          DaemonErrorException e =
+              assertThrows(DaemonErrorException.class, () -> api.get(RequestTarget.of("x")));
+          assertTrue(e.isUnknownRoute());
+          assertTrue(e.getMessage().contains("needs the Swarm daemon"), e.getMessage());
+        });
+  }
+
+  @Test
   void interim100ContinueResponseIsSkipped() throws IOException {
     with(
         request -> "HTTP/1.1 100 Continue\r\n\r\n" + FakeDaemon.ok("{'a':1}"),

@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
+import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
@@ -251,5 +252,10 @@ class ReconcileProperties {
         clusterFixture.liveTasks(id).stream()
             .collect(Collectors.groupingBy(Task::node, Collectors.counting()));
     perNode.values().forEach(n -> assertTrue(n <= (to + 2) / 3, perNode.toString()));
+  }
+
+  @Example
+  void hostPathIsRecordedOnceItsNodeMeetsTheConstraintsAgain() {
+    controllersConvergeAndThenPlanNoCommands(-223);
   }
 }

@@ -17,6 +17,7 @@ import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.Table;
+import dev.swarm.core.store.TableIndex;
 import dev.swarm.core.store.VolumeNodes;
 import dev.swarm.core.store.VolumeUsers;
 import dev.swarm.core.store.plan.Command;
@@ -41,6 +42,9 @@ public final class PathHomeController implements Controller<PathHomeController.H
 
   private static final int FORMER_NODES_MAX = 32;
 
+  private static final TableIndex<Service, Boolean> PATH_WRITERS =
+      TableIndex.where(service -> writesPaths(service.template()));
+
   /** The work queue key for one service name. */
   public record HomeKey(String service) implements Key {
     @Override
@@ -56,8 +60,7 @@ public final class PathHomeController implements Controller<PathHomeController.H
 
   @Override
   public Stream<HomeKey> all(Snapshot snapshot) {
-    return snapshot.services().stream()
-        .filter(service -> writesPaths(service.template()))
+    return snapshot.services().in(PATH_WRITERS, true)
         .map(Service::name)
         .sorted()
         .map(HomeKey::new);
@@ -86,7 +89,9 @@ public final class PathHomeController implements Controller<PathHomeController.H
     }
     for (Delta.Changed<Task> changed : delta.tasks()) {
       Task task = changed.latest();
-      if (!task.state().isBefore(TaskState.STARTING) && writesPaths(task.template())) {
+      // Any task of a writer can decide which slot is its replica's.
+      Service service = now.services().get(task.serviceId());
+      if (writesPaths(task.template()) || (service != null && writesPaths(service.template()))) {
         wake.accept(new HomeKey(task.template().service().getName()));
       }
     }
@@ -94,6 +99,8 @@ public final class PathHomeController implements Controller<PathHomeController.H
       if (Delta.concernsTasks(changed)) {
         PathHomes.on(now, changed.latest().id())
             .forEach(home -> wake.accept(new HomeKey(home.id())));
+        // A writer has no record yet if its constraints have excluded its node.
+        all(now).filter(key -> !now.table(StoredKinds.PATH_HOMES).contains(key.service())).forEach(wake);
       }
     }
   }
