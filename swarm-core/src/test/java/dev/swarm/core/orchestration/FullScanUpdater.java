@@ -190,6 +190,7 @@ final class FullScanUpdater {
             .filter(node -> node.isReady() && made.status().at().isBefore(node.status().since()))
             .isPresent();
     return made.state() == TaskState.RUNNING
-        || (stopsFirst && (made.state() == TaskState.READY || (stuck && !onPausedNode && !outdated)));
+        || (stopsFirst
+            && (made.state() == TaskState.READY || (stuck && !onPausedNode && !outdated)));
   }
 }

@@ -60,10 +60,7 @@ public final class PathHomeController implements Controller<PathHomeController.H
 
   @Override
   public Stream<HomeKey> all(Snapshot snapshot) {
-    return snapshot.services().in(PATH_WRITERS, true)
-        .map(Service::name)
-        .sorted()
-        .map(HomeKey::new);
+    return snapshot.services().in(PATH_WRITERS, true).map(Service::name).sorted().map(HomeKey::new);
   }
 
   private static boolean writesPaths(TaskTemplate template) {
@@ -100,7 +97,9 @@ public final class PathHomeController implements Controller<PathHomeController.H
         PathHomes.on(now, changed.latest().id())
             .forEach(home -> wake.accept(new HomeKey(home.id())));
         // A writer has no record yet if its constraints have excluded its node.
-        all(now).filter(key -> !now.table(StoredKinds.PATH_HOMES).contains(key.service())).forEach(wake);
+        all(now)
+            .filter(key -> !now.table(StoredKinds.PATH_HOMES).contains(key.service()))
+            .forEach(wake);
       }
     }
   }
