@@ -24,6 +24,7 @@ import com.tngtech.archunit.lang.SimpleConditionEvent;
 import dev.swarm.compose.ComposeError;
 import dev.swarm.core.model.Service;
 import dev.swarm.host.DurableFiles;
+import dev.swarm.host.HeldNameRelease;
 import dev.swarm.host.TextFileReader;
 import dev.swarm.host.exec.Programs;
 import java.io.IOException;
@@ -430,6 +431,7 @@ class ArchitectureTest {
                         "dev.swarm.host.registry",
                         "dev.swarm.host.tar",
                         "dev.swarm.host.yaml"))
+                .or(belongToAnyOf(HeldNameRelease.class))
                 .or(type(DurableFiles.class))
                 .or(type(DurableFiles.Readers.class))
                 .or(type(dev.swarm.core.Sha256.class))

@@ -165,7 +165,7 @@ public final class LevelKeeper implements CommitListener {
         .filter(voter -> FeatureLevels.isBelowMinimum(state) && asked.level(voter) != NO_ANSWER)
         .filter(
             voter -> FeatureLevels.mayYieldTo(state, new NodeId(voter.id()), asked.level(voter)))
-        .max(Comparator.comparing(asked::level));
+        .max(Comparator.comparingInt(asked::level));
   }
 
   private void raise(Snapshot before, Round asked) {
