@@ -20,9 +20,23 @@ public final class MoveObstacles {
     if (obstacle.isPresent() || snapshot.nodes().find(id).orElseThrow().runsSupportedDaemon()) {
       return obstacle;
     }
-    return Optional.of(
-        "the daemon of node %s is too old to transfer volumes; upgrade it"
-            .formatted(snapshot.nodeName(id)));
+    return Optional.of(olderDaemon(snapshot.nodeName(id)));
+  }
+
+  /** Whether a move failed only for want of a daemon that the node has by now. */
+  public static boolean isLifted(Snapshot snapshot, NodeId id, String failure) {
+    String name = snapshot.nodeName(id);
+    return ofNode(snapshot, id).isEmpty()
+        && (failure.equals(olderDaemon(name)) || failure.equals(noDaemon(name)));
+  }
+
+  private static String olderDaemon(String node) {
+    return "the daemon of node %s is too old to transfer volumes; upgrade it".formatted(node);
+  }
+
+  private static String noDaemon(String node) {
+    return "node %s runs Docker Engine without the Swarm daemon, so it cannot transfer volumes"
+        .formatted(node);
   }
 
   /**
@@ -37,9 +51,7 @@ public final class MoveObstacles {
       return Optional.of("node %s %s".formatted(name, node == null ? "was removed" : "is Down"));
     }
     if (!node.runsDaemon()) {
-      return Optional.of(
-          "node %s runs Docker Engine without the Swarm daemon, so it cannot transfer volumes"
-              .formatted(name));
+      return Optional.of(noDaemon(name));
     }
     return Optional.empty();
   }

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
 /**
  * Moves the volumes that a drain, an update or a deploy with {@code --move-volumes} takes off a
  * node, one group at a time. A move that fails is not repeated until the request is, unless the
- * node's engine has stopped.
+ * node's engine has stopped, or its daemon has been upgraded.
  */
 public record VolumeDrain(Snapshot snapshot, NodeId node) {
   /** Returns why no drain of the node can move volumes. */
@@ -96,6 +96,14 @@ public record VolumeDrain(Snapshot snapshot, NodeId node) {
     if (awaitsEngine()) {
       return forgetFailures(earlier);
     }
+    Plan retry =
+        forgetFailures(
+            earlier.stream()
+                .filter(move -> MoveObstacles.isLifted(snapshot, node, move.message()))
+                .toList());
+    if (!retry.commands().isEmpty()) {
+      return retry;
+    }
     if (snapshot.has(ClusterFeature.DATA_SAFETY)
         && snapshot.down().contains(node)
         && drain().filter(found -> !found.paced()).isPresent()) {
@@ -151,7 +159,7 @@ public record VolumeDrain(Snapshot snapshot, NodeId node) {
         && drain().filter(Drain::paced).isEmpty();
   }
 
-  /** A move can fail before the outage is known. It is repeated when the engine returns. */
+  /** Lets failed moves be repeated. A move can fail before an engine's outage is known. */
   private static Plan forgetFailures(List<VolumeOperation> moves) {
     Plan.Builder plan = Plan.builder();
     moves.stream()

@@ -12,6 +12,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.base.level.FeatureLevel;
+import dev.swarm.core.control.node.NodeControl;
+import dev.swarm.core.control.node.Voters;
 import dev.swarm.core.data.volume.Volumes;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -30,8 +32,10 @@ import dev.swarm.core.store.plan.Decision;
 import dev.swarm.core.store.plan.Verdict;
 import dev.swarm.v1.DrainNodeRequest;
 import dev.swarm.v1.DrainStatus;
+import docker.swarmkit.v1.NodeSpec;
 import docker.swarmkit.v1.NodeSpec.Availability;
 import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.UpdateNodeRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -278,6 +282,31 @@ class VolumeMoveTest {
     Daemons.setFeatureLevel(cluster, target, FeatureLevel.MINIMUM - 1);
 
     assertRefused(data.move(target), "too old to transfer volumes");
+  }
+
+  @Test
+  void drainOfAnOlderDaemonMovesItsVolumeAfterTheUpgrade() {
+    cluster.cluster(FeatureLevel.known(), 5);
+    Daemons.setFeatureLevel(cluster, source, FeatureLevel.MINIMUM - 1);
+    cluster.accept(drainByAvailability(source));
+    cluster.run();
+    assertEquals(VolumeOperation.Phase.FAILED, onlyMove().phase());
+
+    Daemons.setFeatureLevel(cluster, source, FeatureLevel.known());
+    cluster.run();
+    perform(stepsOf(onlyMove()));
+
+    assertEquals(List.of(target), runsOn(db));
+  }
+
+  private Decision<?> drainByAvailability(NodeId id) {
+    Node node = cluster.node(id);
+    UpdateNodeRequest.Builder request =
+        UpdateNodeRequest.newBuilder()
+            .setNodeId(id.value())
+            .setSpec(node.spec().toBuilder().setAvailability(NodeSpec.Availability.DRAIN));
+    request.getNodeVersionBuilder().setIndex(node.meta().version());
+    return NodeControl.update(request.build(), Voters.ALONE);
   }
 
   @Test
