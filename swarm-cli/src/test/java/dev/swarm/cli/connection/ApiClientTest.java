@@ -118,7 +118,7 @@ class ApiClientTest {
           DaemonErrorException e =
               assertThrows(DaemonErrorException.class, () -> api.get(RequestTarget.of("x")));
           assertTrue(e.isUnknownRoute());
-          assertTrue(e.getMessage().contains("needs the Swarm daemon"), e.getMessage());
+          assertTrue(e.toString().contains("needs the Swarm daemon"), e::toString);
         });
   }
 
