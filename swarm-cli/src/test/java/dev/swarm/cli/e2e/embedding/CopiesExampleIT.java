@@ -12,6 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the tests of {@code examples/embedding/copies}, which limit each recovery to 30 s. */
+@FullSuiteOnly
 @Tag("alone")
 final class CopiesExampleIT {
   @TempDir Path directory;
@@ -22,14 +23,12 @@ final class CopiesExampleIT {
   }
 
   @Test
-  @FullSuiteOnly
   void frozenCopyOfAFormerSwarmWritesNothingWhenItResumes() throws IOException {
     run("frozenCopyOfAFormerSwarmWritesNothingWhenItResumes");
   }
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
-  @FullSuiteOnly
   void shardsWorkAfterStepsInRandomOrder(long seed) throws IOException {
     run("shardsWorkAfterStepsInRandomOrder", "-Dseeds.first=" + seed);
   }
