@@ -10,6 +10,7 @@ import dev.swarm.cli.terminal.Sleeper;
 import dev.swarm.cli.terminal.Terminal;
 import dev.swarm.core.base.io.Reason;
 import dev.swarm.core.base.text.Printable;
+import dev.swarm.core.base.text.ProcessText;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -49,7 +50,7 @@ public final class Main {
 
   static int run(String[] arguments) throws Exception {
     try {
-      ProcessInput.checkArguments(arguments);
+      ProcessText.checkArguments(arguments);
     } catch (IOException e) {
       System.err.println("swarm: " + e.getMessage());
       return ExitCode.FLAGS;

@@ -1,8 +1,7 @@
 package dev.swarm.cli.config;
 
-import java.io.IOException;
+import dev.swarm.core.base.text.ProcessText;
 import java.io.UncheckedIOException;
-import java.nio.charset.CharacterCodingException;
 import java.util.AbstractMap;
 import java.util.Collections;
 import java.util.HashMap;
@@ -10,10 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Checks the process's arguments and environment variables. Java decodes them with the locale's
- * character set, which the launcher sets to UTF-8, and replaces malformed bytes with U+FFFD.
- */
+/** The process's environment, without the launcher's changes. */
 public final class ProcessInput {
   /**
    * The name prefix under which the launcher script saves the environment variables that it
@@ -21,20 +17,7 @@ public final class ProcessInput {
    */
   private static final String SAVED = "SWARM_CALLER_";
 
-  private static final String MALFORMED =
-      " is not valid UTF-8, or the locale is not UTF-8; convert it with iconv, or install and"
-          + " select the locale C.UTF-8";
-
   private ProcessInput() {}
-
-  /** Rejects an argument that Java could not decode. */
-  public static void checkArguments(String[] arguments) throws IOException {
-    for (int i = 0; i < arguments.length; i++) {
-      if (isMalformed(arguments[i])) {
-        throw new IOException("argument " + (i + 1) + MALFORMED);
-      }
-    }
-  }
 
   /**
    * Returns the environment as it was before the launcher script changed it. Looking up a value
@@ -57,10 +40,6 @@ public final class ProcessInput {
     return new CheckedVariables(Collections.unmodifiableMap(variables));
   }
 
-  private static boolean isMalformed(String text) {
-    return text.indexOf('\uFFFD') >= 0;
-  }
-
   private static final class CheckedVariables extends AbstractMap<String, String> {
     private final Map<String, String> variables;
 
@@ -70,12 +49,7 @@ public final class ProcessInput {
 
     @Override
     public @Nullable String get(Object name) {
-      String value = variables.get(name);
-      if (value != null && isMalformed(value)) {
-        throw new UncheckedIOException(
-            "the environment variable " + name + MALFORMED, new CharacterCodingException());
-      }
-      return value;
+      return name instanceof String text ? ProcessText.variable(variables, text) : null;
     }
 
     @Override

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.core.base.text.ProcessText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;
@@ -16,8 +17,7 @@ class ProcessInputTest {
   void aMalformedArgumentIsRejected() {
     IOException error =
         assertThrows(
-            IOException.class,
-            () -> ProcessInput.checkArguments(new String[] {"-e", "PW=" + LOST}));
+            IOException.class, () -> ProcessText.checkArguments(new String[] {"-e", "PW=" + LOST}));
 
     assertTrue(String.valueOf(error.getMessage()).startsWith("argument 2 is not valid UTF-8"));
   }

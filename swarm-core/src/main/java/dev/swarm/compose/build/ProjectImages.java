@@ -14,6 +14,7 @@ import dev.swarm.compose.yaml.YamlValue.Mapping;
 import dev.swarm.core.base.docker.ImageReference;
 import dev.swarm.core.base.docker.PushedReference;
 import dev.swarm.core.base.io.Reason;
+import dev.swarm.core.base.text.ProcessText;
 import dev.swarm.core.base.text.TextSplitter;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.operation.deploy.StackNamespace;
@@ -643,7 +644,7 @@ public final class ProjectImages {
   /** A build argument without a value takes it from the project's variables, including .env. */
   private String withValue(String flag) {
     TextSplitter.Pair pair = TextSplitter.pair(flag);
-    String value = project.variables().get(pair.value());
+    String value = ProcessText.variable(project.variables(), pair.value());
     return pair.key().equals("--build-arg") && value != null ? flag + "=" + value : flag;
   }
 
@@ -687,7 +688,8 @@ public final class ProjectImages {
         variable,
         secret
             .scalar("environment")
-            .map(name -> project.loader().variablesAt(name.position()).get(name.text()))
+            .map(name ->
+                ProcessText.variable(project.loader().variablesAt(name.position()), name.text()))
             .orElseThrow(() ->
                 reference
                     .position()

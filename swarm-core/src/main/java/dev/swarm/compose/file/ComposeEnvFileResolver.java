@@ -10,6 +10,7 @@ import dev.swarm.compose.yaml.YamlValue.Mapping;
 import dev.swarm.compose.yaml.YamlValue.Scalar;
 import dev.swarm.compose.yaml.YamlValue.ScalarType;
 import dev.swarm.core.base.io.Reason;
+import dev.swarm.core.base.text.ProcessText;
 import dev.swarm.core.base.text.TextSplitter;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -139,9 +140,7 @@ final class ComposeEnvFileResolver {
    * that is set.
    */
   private Scalar own(String name, Scalar value) {
-    String own = variables.get(name);
-    return value.text().isEmpty() && own != null
-        ? new Scalar(value.position(), ScalarType.TEXT, own, true)
-        : value;
+    String own = value.text().isEmpty() ? ProcessText.variable(variables, name) : null;
+    return own != null ? new Scalar(value.position(), ScalarType.TEXT, own, true) : value;
   }
 }

@@ -11,6 +11,7 @@ import dev.swarm.compose.yaml.YamlValue.Mapping;
 import dev.swarm.compose.yaml.YamlValue.Scalar;
 import dev.swarm.compose.yaml.YamlValue.Sequence;
 import dev.swarm.core.base.io.Reason;
+import dev.swarm.core.base.text.ProcessText;
 import dev.swarm.core.base.text.TextDecoder;
 import java.io.IOException;
 import java.io.InputStream;
@@ -222,8 +223,8 @@ public record ComposeLoader(
   private Mapping inherit(Mapping parent, String key) {
     Mapping values = parent.child(key);
     for (String name : values.names()) {
-      String value = variables.get(name);
-      if (!values.has(name) && value != null) {
+      String value = values.has(name) ? null : ProcessText.variable(variables, name);
+      if (value != null) {
         values = values.with(name, value);
       }
     }

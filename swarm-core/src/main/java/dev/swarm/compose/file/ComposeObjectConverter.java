@@ -6,6 +6,7 @@ import dev.swarm.compose.yaml.YamlValue;
 import dev.swarm.compose.yaml.YamlValue.Mapping;
 import dev.swarm.compose.yaml.YamlValue.Scalar;
 import dev.swarm.core.base.io.Reason;
+import dev.swarm.core.base.text.ProcessText;
 import dev.swarm.core.operation.deploy.StackNamespace;
 import dev.swarm.v1.StackSpec;
 import docker.swarmkit.v1.Annotations;
@@ -144,7 +145,7 @@ public record ComposeObjectConverter(ComposeProject project, StackNamespace stac
   }
 
   private String variable(Scalar name) {
-    String value = project.loader().variablesAt(name.position()).get(name.text());
+    String value = ProcessText.variable(project.loader().variablesAt(name.position()), name.text());
     if (value == null) {
       throw name.position().error("the environment has no variable \"%s\"".formatted(name.text()));
     }

@@ -4,6 +4,7 @@ import dev.swarm.compose.yaml.YamlValue;
 import dev.swarm.compose.yaml.YamlValue.Mapping;
 import dev.swarm.compose.yaml.YamlValue.Scalar;
 import dev.swarm.compose.yaml.YamlValue.Sequence;
+import dev.swarm.core.base.text.ProcessText;
 import dev.swarm.host.TextFileReader;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -98,7 +99,7 @@ public record ComposePathResolver(Path folder, Map<String, String> variables) {
   String path(Scalar scalar) {
     String source = scalar.text();
     if (source.startsWith("~")) {
-      String home = variables.get("HOME");
+      String home = ProcessText.variable(variables, "HOME");
       if (home == null) {
         throw scalar.position().error("cannot expand '~', because the environment lacks HOME");
       }

@@ -1,5 +1,6 @@
 package dev.swarm.compose.file;
 
+import dev.swarm.core.base.text.ProcessText;
 import dev.swarm.core.base.text.TextSplitter;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -48,7 +49,7 @@ public final class EnvVariableReader {
     if (word.isEmpty() || word.startsWith("=")) {
       throw new IllegalArgumentException("an environment variable needs a name, as in NAME=value");
     }
-    String value = word.indexOf('=') < 0 ? clientEnvironment.get(word) : null;
+    String value = word.indexOf('=') < 0 ? ProcessText.variable(clientEnvironment, word) : null;
     return value == null ? word : word + "=" + value;
   }
 

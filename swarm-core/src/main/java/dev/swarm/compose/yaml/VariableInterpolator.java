@@ -5,8 +5,10 @@ import dev.swarm.compose.yaml.YamlValue.Mapping;
 import dev.swarm.compose.yaml.YamlValue.Scalar;
 import dev.swarm.compose.yaml.YamlValue.ScalarType;
 import dev.swarm.compose.yaml.YamlValue.Sequence;
+import dev.swarm.core.base.text.ProcessText;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Matcher;
@@ -76,7 +78,7 @@ public final class VariableInterpolator {
       listener.unset(name, position, false);
       listener.replaced(name, position, String::isEmpty);
     }
-    return counted(variables.getOrDefault(name, ""), position);
+    return counted(Objects.requireNonNullElse(ProcessText.variable(variables, name), ""), position);
   }
 
   private String counted(String value, SourcePosition position) {
@@ -204,7 +206,7 @@ public final class VariableInterpolator {
     if (!name.lookingAt()) {
       throw invalid(sourcePosition);
     }
-    String value = variables.get(name.group());
+    String value = ProcessText.variable(variables, name.group());
     if (name.end() == inner.length()) {
       return valueOf(name.group(), sourcePosition);
     }

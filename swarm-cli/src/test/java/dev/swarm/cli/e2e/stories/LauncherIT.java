@@ -69,7 +69,7 @@ final class LauncherIT {
 
   /** Without the launcher, the JVM is in the same state as on a host that lacks C.UTF-8. */
   @Test
-  void argumentsAndVariablesSurviveInAnAsciiJvm() throws IOException {
+  void argumentsAndVariablesThatAnAsciiJvmCannotDecodeAreRejected() throws IOException {
     CommandResult commandResult =
         shell(
             COMPOSE_FILE.formatted("${T}", "c.yml")
@@ -77,14 +77,15 @@ final class LauncherIT {
                 home=${SWARM%/*}/..
                 main() { "$home/runtime/bin/java" -cp "$home/lib/daemon/*" dev.swarm.cli.Main "$@"; }
                 export T=pässwörd
-                main stack config -c c.yml
+                main stack config -c c.yml || true
                 main stack config -c é.yml || main daemon --config-file é.yml --show-config
                 """);
 
-    assertTrue(commandResult.out().contains("<pässwörd>"), commandResult::toString);
-    assertTrue(
-        commandResult.err().startsWith("cannot use the path é.yml: "), commandResult::toString);
-    assertEquals(2, commandResult.err().lines().count(), commandResult::toString);
+    List<String> errors = commandResult.err().lines().toList();
+    assertEquals("", commandResult.out());
+    assertEquals(3, errors.size(), commandResult::toString);
+    assertTrue(errors.getFirst().contains("variable T is not valid"), commandResult::toString);
+    assertTrue(errors.stream().allMatch(line -> line.endsWith("C.UTF-8")), commandResult::toString);
     assertEquals(125, commandResult.code(), commandResult::toString);
   }
 
