@@ -353,9 +353,45 @@ final class FirewallKernelIT {
 
     answer(neighbour, "tcp", SECOND_ADDRESS, 7000);
     new ReachabilityProbes().blocked("lan", neighbour, "tcp", "127.0.0.1", 7000).assertAllBlocked();
-    String dropped = shell(beta.host(), "nft list chain ip swarm loopback_ports");
-    assertFalse(dropped.contains("packets 0 "), dropped);
+    String dropped = shell(beta.host(), "nft list chain ip swarm engine_ports");
+    assertFalse(dropped.contains("127.0.0.0/8 counter packets 0 "), dropped);
     shell(beta.host(), "nft delete table ip engine");
+  }
+
+  @Test
+  void theLanCannotRouteToAContainerOnAnOldEnginesGatewayBridge() {
+    shell(
+        alpha.host(),
+        """
+        ip netns add bridged
+        ip link add docker_gwbridge type veth peer name eth0 netns bridged
+        ip addr add 172.18.0.1/16 dev docker_gwbridge
+        ip link set docker_gwbridge up
+        ip -n bridged addr add 172.18.0.2/16 dev eth0
+        ip -n bridged link set eth0 up
+        ip -n bridged route add default via 172.18.0.1
+        iptables -A FORWARD -i docker_gwbridge -j ACCEPT
+        iptables -A FORWARD -o docker_gwbridge -j ACCEPT
+        iptables -t nat -A PREROUTING -p tcp --dport 7000 -j DNAT --to 172.18.0.2:80
+        """);
+    alpha.serve("bridged");
+    Host router = client.lab().host("router");
+    shell(router, "ip route add 172.18.0.0/16 via " + alpha.host().address());
+    EchoClient neighbour = EchoClient.from(router);
+    try {
+      answer(neighbour, "tcp", alpha.host().address(), 7000);
+      answer(EchoClient.from(alpha.host()), "tcp", "172.18.0.2", 80);
+      new ReachabilityProbes().blocked("lan", neighbour, "tcp", "172.18.0.2", 80).assertAllBlocked();
+    } finally {
+      shell(
+          alpha.host(),
+          """
+          iptables -t nat -D PREROUTING -p tcp --dport 7000 -j DNAT --to 172.18.0.2:80
+          iptables -D FORWARD -i docker_gwbridge -j ACCEPT
+          iptables -D FORWARD -o docker_gwbridge -j ACCEPT
+          ip link delete docker_gwbridge
+          """);
+    }
   }
 
   @Test

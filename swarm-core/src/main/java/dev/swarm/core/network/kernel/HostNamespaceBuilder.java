@@ -16,7 +16,7 @@ import java.util.TreeMap;
 
 /**
  * Builds the desired state of the host's network namespace: NAT from published ports into the
- * ingress network, and firewall rules against forged VXLAN and loopback packets.
+ * ingress network, and firewall rules against forged VXLAN packets and for the engine's ports.
  */
 final class HostNamespaceBuilder {
   /**
@@ -48,11 +48,7 @@ final class HostNamespaceBuilder {
     Namespace.Builder into = new Namespace.Builder();
     NftTableBuilder table = new NftTableBuilder();
     VxlanFilter.add(view, facts, /* ipv4= */ true, table);
-    // Before Engine 28, the engine's NAT also forwards a neighbour's packets for 127.0.0.1.
-    table.chain(
-        "loopback_ports",
-        NftTableBuilder.FORWARD,
-        List.of("ct status dnat ct original ip daddr 127.0.0.0/8 counter drop"));
+    enginePorts(table);
     DesiredKernel.ingress(view)
         .ifPresent(ingress -> {
           uplink(ingress, facts, into);
@@ -66,6 +62,20 @@ final class HostNamespaceBuilder {
       into.tables.put(KernelNames.IPV6_TABLE, ipv6.build());
     }
     return Optional.of(into.build());
+  }
+
+  /**
+   * Before Engine 28, a neighbour can reach a port that the engine binds to one address: through
+   * 127.0.0.1, or by routing to the container's address on the bridge of all overlay containers.
+   */
+  private static void enginePorts(NftTableBuilder table) {
+    table.chain(
+        "engine_ports",
+        NftTableBuilder.FORWARD,
+        List.of(
+            "ct status dnat ct original ip daddr 127.0.0.0/8 counter drop",
+            "ct status dnat accept",
+            "oifname \"docker_gwbridge\" iifname != \"docker_gwbridge\" ct state new counter drop"));
   }
 
   private static void uplink(NetworkState ingress, NodeFacts facts, Namespace.Builder into) {
