@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.compose.project.ProjectStops;
 import dev.swarm.core.model.spec.ProjectLabels;
+import dev.swarm.core.model.spec.SlowStart;
 import dev.swarm.testing.ComposeFixture;
 import dev.swarm.v1.StackSpec;
 import docker.swarmkit.v1.ContainerSpec;
@@ -167,6 +168,27 @@ class ProjectInputsTest {
               .getAnnotations()
               .containsLabels(ProjectLabels.KEEP_UNHEALTHY),
           keys);
+    }
+  }
+
+  @Test
+  void startingTaskIsStoppedOnlyIfDeployAsksForIt() throws IOException {
+    String rollback = "deploy: {update_config: {failure_action: rollback}}";
+    String data = "volumes: ['/srv:/srv'], ";
+    Map<String, Boolean> keeps =
+        Map.of(
+            "restart: 'no'", true,
+            "restart: unless-stopped", true,
+            rollback, false,
+            data + rollback, true,
+            data + "deploy: {restart_policy: {}}", false);
+    for (var keys : keeps.entrySet()) {
+      ServiceSpec service =
+          spec("services: {a: {image: a, " + keys.getKey() + "}}").getServices(0).getSpec();
+      assertEquals(
+          keys.getValue(),
+          SlowStart.isAllowed(service.getAnnotations(), service.getTask()),
+          keys.getKey());
     }
   }
 

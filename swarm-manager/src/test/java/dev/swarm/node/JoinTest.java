@@ -145,4 +145,24 @@ class JoinTest {
     assertTrue(late.getMessage().contains("Call status() to see its progress."), late::getMessage);
     assertTrue(late.commandLineMessage().contains("Use the \"docker info\" command"));
   }
+
+  @Test
+  void correctedJoinReplacesThePendingOneButAnInvalidJoinDoesNot() throws Exception {
+    SwarmClient swarm = nodes.initialized("first").client();
+    String token = swarm.joinTokens().worker();
+    SwarmNode node = nodes.start("node");
+    String wrong = nodes.address("absent");
+    CompletableFuture<Void> pending =
+        CompletableFuture.runAsync(() -> node.join(token, wrong), Thread::startVirtualThread);
+    await("the node is joining", () -> node.phase() == NodePhase.JOINING);
+
+    assertThrows(SwarmException.class, () -> node.join("typo", nodes.address("first")));
+    assertEquals(NodePhase.JOINING, node.phase());
+    node.join(token, nodes.address("first"));
+
+    String error = String.valueOf(assertThrows(RuntimeException.class, pending::join).getMessage());
+    assertTrue(error.contains("another join"), error);
+    assertEquals(NodePhase.MEMBER, node.phase());
+    assertEquals(2, swarm.nodes().list().size());
+  }
 }

@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Duration;
+import dev.swarm.core.model.HealthCheckError;
 import dev.swarm.core.model.TaskReason;
 import dev.swarm.core.model.spec.OnDisconnect;
+import dev.swarm.core.model.spec.SlowStart;
 import dev.swarm.core.model.spec.Storage;
 import dev.swarm.core.sim.VirtualTime;
 import dev.swarm.worker.scripted.FaultyDisk;
@@ -398,5 +400,29 @@ final class DisconnectedWorkerTest {
             .setStatus(TaskStatus.newBuilder().setState(TaskState.ASSIGNED));
     task.getSpecBuilder().setRestart(policy);
     return task.build();
+  }
+
+  @Test
+  void slowLocalRestartIsNotTreatedAsHealthyEvenAfterTheDaemonRestarts() {
+    Task.Builder slow = task("t1", TaskState.RUNNING, ALWAYS).toBuilder();
+    slow.getServiceAnnotationsBuilder().putLabels(SlowStart.LABEL, SlowStart.ALWAYS);
+    manager.assign(slow.build());
+    loop.passMillis(1000);
+    loseManager();
+    engine.startWaits = HealthCheckError.PLAIN;
+    engine.exit("t1", 1);
+    loop.passMillis(60_000);
+    worker.close();
+    loop.passMillis(100);
+    worker = open();
+    worker.start();
+    findManager();
+    assertFalse(last("t1").getMessage().contains("restarted"));
+
+    engine.startWaits = "";
+    loop.passMillis(5000);
+
+    assertTrue(last("t1").getMessage().contains("restarted"), "its start has completed");
+    assertEquals(2, engine.starts);
   }
 }

@@ -17,6 +17,7 @@ public final class FlagScanner {
 
   private final Map<String, Flag> byName = new HashMap<>();
   private final Map<Character, Flag> byLetter = new HashMap<>();
+  private final List<Flag> flags;
   private final boolean flagsFirst;
   private final List<String> words;
   private final BiConsumer<Flag, String> receiver;
@@ -27,6 +28,7 @@ public final class FlagScanner {
   private FlagScanner(
       List<Flag> flags, boolean flagsFirst, List<String> words, BiConsumer<Flag, String> receiver) {
     this.receiver = receiver;
+    this.flags = flags;
     this.flagsFirst = flagsFirst;
     this.words = words;
     for (Flag flag : flags) {
@@ -82,7 +84,7 @@ public final class FlagScanner {
         help = true;
         return;
       }
-      throw new InvalidFlagException("unknown flag: --" + name);
+      throw new InvalidFlagException("unknown flag: --" + name + FlagSuggester.hint(name, flags));
     }
     if (equals >= 0) {
       receiver.accept(flag, word.substring(equals + 1));
@@ -102,8 +104,9 @@ public final class FlagScanner {
           help = true;
           return;
         }
+        String name = word.substring(1).replaceFirst("=.*", ""); // perhaps it lacks a dash
         throw new InvalidFlagException(
-            "unknown flag: -" + letter + (word.length() > 2 ? " in " + word : ""));
+            "unknown flag: -" + letter + (word.length() > 2 ? " in " + word : "") + FlagSuggester.hint(name, flags));
       }
       String rest = word.substring(i + 1);
       if (rest.startsWith("=")) {

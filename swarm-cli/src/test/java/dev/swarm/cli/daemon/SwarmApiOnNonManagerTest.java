@@ -77,7 +77,7 @@ class SwarmApiOnNonManagerTest {
         Map<String, String> table = table(JOINING);
         table.put(INIT, "503 " + MEMBER);
         table.put(FORCE, "503 " + JOINING);
-        table.put(JOIN, "503 " + MEMBER);
+        table.remove(JOIN); // it would replace the pending join
         table.put(UNLOCK, "503 " + JOINING);
         InProcessNodes.await(
             "it says why", () -> testNode.node().status().error().contains("cannot be reached"));

@@ -146,10 +146,14 @@ class NodeConditionRemedyTest extends SimRemedyScenario {
   @Test
   @Repairs(ProblemKind.NODE_ADDRESS_GONE)
   void newAdvertiseAddressEndsTheProblem() {
+    changeAddressAfter(Kind.ADDRESS_GONE);
+  }
+
+  private void changeAddressAfter(Kind condition) {
     simulate(
         "",
         () -> {
-          report(host(0), Kind.ADDRESS_GONE, "192.0.2.7");
+          report(host(0), condition, "192.0.2.7");
           emulate(
               "update",
               command -> {
@@ -158,6 +162,12 @@ class NodeConditionRemedyTest extends SimRemedyScenario {
               });
           repair(remedy -> remedy.with("ADDRESS", host(0).address()).run());
         });
+  }
+
+  @Test
+  @Repairs(ProblemKind.ADDRESS_NOT_LOCAL)
+  void localAdvertiseAddressEndsTheAdvice() {
+    changeAddressAfter(Kind.ADDRESS_NOT_LOCAL);
   }
 
   @Test

@@ -47,7 +47,9 @@ public record NodeCondition(Kind kind, String detail) {
     /** The last call of a versioned application's role listener threw. */
     ROLE_LISTENER_FAILING,
     /** A container that is no task can write a task's data. The detail names both, and the data. */
-    OTHER_WRITER;
+    OTHER_WRITER,
+    /** The node uses an address that its machine never had, as behind NAT. That is the detail. */
+    ADDRESS_NOT_LOCAL;
 
     private final String pluginType =
         "Condition/" + name().toLowerCase(Locale.ROOT).replace('_', '-');

@@ -15,6 +15,8 @@ public enum WireMarker {
   NON_ZERO_EXIT("non-zero exit", Position.ANYWHERE),
   /** In a warning or a failed check: the engine is part of a Docker swarm. */
   ADOPTION_HINT("swarm adopt --check", Position.ANYWHERE),
+  /** In a warning: the node's machine does not have its advertise or data path address. */
+  FOREIGN_ADDRESS("advertises the address", Position.ANYWHERE),
   NETWORK_USED_BY_TASK("in use by task", Position.ANYWHERE),
   /** In the refusal to remove a secret. */
   SECRET_USED_BY_VOLUME("is in use by cluster volume", Position.ANYWHERE),

@@ -1,6 +1,8 @@
 package dev.swarm.core.progress;
 
+import dev.swarm.core.model.RegistryError;
 import dev.swarm.core.model.Service;
+import dev.swarm.core.model.Task;
 import dev.swarm.core.model.spec.ProjectLabels;
 import dev.swarm.core.model.spec.StackLabel;
 import java.util.regex.Pattern;
@@ -38,6 +40,12 @@ final class FailureAdvice {
     return isOfProject(service)
         ? diagnosis(service) + " Fix it and run 'swarm compose up' again."
         : "";
+  }
+
+  static String withoutImage(Task rejected) {
+    RegistryError error =
+        RegistryError.ofTask(rejected.status().err()).orElse(RegistryError.DENIED);
+    return "The service keeps trying, but %s: %s.".formatted(error.cause(), error.remedy());
   }
 
   private static String diagnosis(Service service) {

@@ -1,7 +1,6 @@
 package dev.swarm.core.progress;
 
 import dev.swarm.core.model.Cause;
-import dev.swarm.core.model.HealthCheckError;
 import dev.swarm.core.model.RestartDelay;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
@@ -134,12 +133,6 @@ record ReplicaHistory(
     return ended && !isCompleted();
   }
 
-  /** Whether the task has never passed its health check, and keeps running nevertheless. */
-  boolean isUnhealthy() {
-    return task.state() == TaskState.STARTING
-        && task.isRunnable()
-        && HealthCheckError.isIn(task.status().err());
-  }
 
   boolean hasStarted() {
     return running || isCompleted() || (task.state() == TaskState.STARTING && task.isRunnable());

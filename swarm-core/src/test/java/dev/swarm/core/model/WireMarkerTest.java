@@ -17,6 +17,7 @@ class WireMarkerTest {
           case VOLUME_LEFT_BEHIND -> "rebalanced; volume canary stayed behind on node a";
           case NON_ZERO_EXIT -> "task: non-zero exit (1)";
           case ADOPTION_HINT -> "run 'swarm adopt --check' to take over that swarm";
+          case FOREIGN_ADDRESS -> "this node advertises the address 192.0.2.7, which its machine";
           case NETWORK_USED_BY_TASK -> "network 'back' is in use by task t1";
           case SECRET_USED_BY_VOLUME -> "secret 'token' is in use by cluster volume data";
           case VOLUME_USED_BY_SERVICE -> "cluster volume data is in use by service db";

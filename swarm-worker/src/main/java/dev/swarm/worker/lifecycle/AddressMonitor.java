@@ -106,10 +106,26 @@ final class AddressMonitor {
         .toList();
   }
 
-  List<NodeCondition> conditions(State state) {
-    return gone(state).stream()
-        .map(address -> new NodeCondition(NodeCondition.Kind.ADDRESS_GONE, address.toString()))
+  /** Returns the addresses that the node uses and its machine has never had. */
+  List<IpAddress> foreign(State state) {
+    return addresses(state)
+        .filter(address -> !state.origins().containsKey(address) && !host.isEmpty())
+        .filter(address -> !AddressOrigin.isLocal(address, host))
+        // No interface lists these, although the machine may have them.
+        .filter(address -> !address.toInetAddress().isLoopbackAddress())
+        .filter(address -> !address.toInetAddress().isLinkLocalAddress())
         .toList();
+  }
+
+  List<NodeCondition> conditions(State state) {
+    return Stream.concat(
+            conditions(NodeCondition.Kind.ADDRESS_GONE, gone(state)),
+            conditions(NodeCondition.Kind.ADDRESS_NOT_LOCAL, foreign(state)))
+        .toList();
+  }
+
+  private static Stream<NodeCondition> conditions(NodeCondition.Kind kind, List<IpAddress> all) {
+    return all.stream().map(address -> new NodeCondition(kind, address.toString()));
   }
 
   /**

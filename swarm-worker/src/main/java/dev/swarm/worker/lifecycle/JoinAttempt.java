@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 final class JoinAttempt {
   private static final Logger LOG = LoggerFactory.getLogger(JoinAttempt.class);
   private static final String CANCELLED =
-      "The join was cancelled because this node left the swarm.";
+      "The join was cancelled because this node left the swarm or began another join.";
   private static final Backoff PAUSES = new Backoff(Duration.ofMillis(500), Duration.ofSeconds(10));
 
   @FunctionalInterface

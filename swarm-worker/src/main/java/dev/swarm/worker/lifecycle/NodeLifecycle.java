@@ -5,6 +5,7 @@ import dev.swarm.core.base.io.Reason;
 import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.NodeIdentity;
 import dev.swarm.core.pki.UnlockKeyText;
+import dev.swarm.core.report.health.ForeignAddress;
 import dev.swarm.host.NodeThreads;
 import dev.swarm.host.SystemClock;
 import dev.swarm.host.tls.BorrowedThread;
@@ -29,6 +30,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
@@ -242,7 +244,13 @@ public final class NodeLifecycle implements AutoCloseable {
   }
 
   public List<String> networkWarnings() {
-    return runtime.networks().map(networks -> networks.warnings()).orElse(List.of());
+    List<String> warnings = new ArrayList<>();
+    runtime.networks().ifPresent(networks -> warnings.addAll(networks.warnings()));
+    membership()
+        .map(member -> AddressMonitor.now().foreign(member.state()))
+        .orElse(List.of())
+        .forEach(address -> warnings.add(ForeignAddress.warning(address.toString())));
+    return List.copyOf(warnings);
   }
 
   public AddressDefaults defaults() {

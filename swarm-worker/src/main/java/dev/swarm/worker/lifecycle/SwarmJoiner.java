@@ -58,10 +58,13 @@ final class SwarmJoiner {
     this.blocking = blocking;
   }
 
-  /** Saves the join request to disk, and waits for the join. A leave can cancel it meanwhile. */
+  /** Saves the join request to disk, and waits for the join. A leave or another join can cancel it meanwhile. */
   void join(JoinRequest request, Duration timeout) {
     long startNanos = clock.nanoTime();
-    JoinAttempt attempt = machine.call(() -> begin(request, timeout));
+    JoinAttempt attempt =
+        machine.current() instanceof NodeState.Joining(JoinAttempt earlier)
+            ? replace(earlier, request, timeout)
+            : machine.call(() -> begin(request, timeout));
     boolean joined;
     try {
       joined = attempt.await(timeout);
@@ -78,6 +81,21 @@ final class SwarmJoiner {
               "Timeout was reached before node joined. The attempt to join the swarm will continue"
                   + " in the background. Use the \"docker info\" command to see the current swarm"
                   + " status of your node."));
+    }
+  }
+
+  /** An invalid request leaves the earlier attempt running. */
+  private JoinAttempt replace(JoinAttempt earlier, JoinRequest request, Duration timeout) {
+    validate(request);
+    earlier.cancel();
+    // The earlier attempt's caller cleans up too, and must not make this join fail.
+    Lock operation = machine.operationLock();
+    operation.lock();
+    try {
+      discard(earlier);
+      return machine.call(() -> begin(request, timeout));
+    } finally {
+      operation.unlock();
     }
   }
 
@@ -239,11 +257,15 @@ final class SwarmJoiner {
     Lock operation = machine.operationLock();
     operation.lock();
     try {
-      if (machine.current().equals(new NodeState.Joining(attempt))) {
-        membershipController.discard();
-      }
+      discard(attempt);
     } finally {
       operation.unlock();
+    }
+  }
+
+  private void discard(JoinAttempt cancelled) {
+    if (machine.current().equals(new NodeState.Joining(cancelled))) {
+      membershipController.discard();
     }
   }
 

@@ -29,6 +29,7 @@ class AddressMonitorTest {
 
   private static List<String> lost(AddressMonitor machine, State state) {
     return machine.conditions(machine.followed(state, false)).stream()
+        .filter(condition -> condition.kind() == NodeCondition.Kind.ADDRESS_GONE)
         .map(NodeCondition::detail)
         .toList();
   }
@@ -97,5 +98,15 @@ class AddressMonitorTest {
           NEW + ":2400", machine(NEW).followed(machine(OLD).adopted(state), false).advertise());
     }
     assertEquals(List.of(OLD), lost(machine(NEW), machine(NEW, OLD).adopted(STATE)));
+  }
+
+  @Test
+  void addressThatTheMachineNeverHadIsReportedAsNotLocal() {
+    assertEquals(
+        List.of(new NodeCondition(NodeCondition.Kind.ADDRESS_NOT_LOCAL, OLD)),
+        machine(NEW).conditions(machine(NEW).chosen(STATE, OLD, "")));
+    assertEquals(List.of(), machine(NEW).foreign(machine(OLD).chosen(STATE, OLD, "")));
+    State loopback = new State("0.0.0.0:2377", "127.0.0.2:2377", "127.0.0.2", List.of());
+    assertEquals(List.of(), machine(NEW).foreign(loopback));
   }
 }

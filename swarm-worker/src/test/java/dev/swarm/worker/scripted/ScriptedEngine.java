@@ -48,6 +48,10 @@ public final class ScriptedEngine implements ExtendedEngine {
   public String prepareFails = "";
   public String prepareWaits = "";
   public String startFails = "";
+
+  /** The error of a started container that keeps running without being healthy. */
+  public String startWaits = "";
+
   public boolean stopFails;
   public boolean removeFails;
   public long stopMillis = 20;
@@ -190,6 +194,9 @@ public final class ScriptedEngine implements ExtendedEngine {
                 mostConcurrent =
                     Math.max(
                         mostConcurrent, boxes.values().stream().filter(one -> one.running).count());
+              }
+              if (!startWaits.isEmpty()) {
+                throw EngineException.notYet(startWaits);
               }
               return unit(task, fakeContainer);
             })

@@ -17,6 +17,7 @@ import dev.swarm.cli.connection.context.ContextRenewal;
 import dev.swarm.cli.connection.context.ContextStore;
 import dev.swarm.cli.connection.context.EndpointSelector;
 import dev.swarm.cli.terminal.Flag;
+import dev.swarm.cli.terminal.FlagSuggester;
 import dev.swarm.cli.terminal.HelpPageFormatter;
 import dev.swarm.compose.ComposeError;
 import dev.swarm.core.base.template.TemplateError;
@@ -112,7 +113,8 @@ public final class CommandDispatcher {
       return 0;
     }
     if (first.startsWith("-")) {
-      throw UsageError.flag("unknown flag: " + first);
+      String name = first.replaceAll("^-+|=.*", "");
+      throw UsageError.flag("unknown flag: " + first + FlagSuggester.hint(name, EndpointSelector.FLAGS));
     }
     if (first.equals(COMPLETE)) {
       return complete(words.subList(1, words.size()));
@@ -197,8 +199,11 @@ public final class CommandDispatcher {
       if (!command.path().equals("service create") && parsedArguments.flags().has("host")) {
         globalFlags.put("host", parsedArguments.flags().text("host"));
       }
-      checkCount(command, parsedArguments.operands().size());
+      MisplacedArguments.requireNoToken(command, parsedArguments.operands());
+      checkCount(command, parsedArguments.operands());
       checkEmpty(command, parsedArguments.operands());
+      MisplacedArguments.warning(command, parsedArguments)
+          .ifPresent(warning -> clientEnvironment.err().print(Printable.of(warning) + "\n"));
       return execute(command, parsedArguments);
     } catch (UsageError e) {
       report(command, e);
@@ -282,11 +287,13 @@ public final class CommandDispatcher {
     }
   }
 
-  private static void checkCount(Command command, int count) {
+  private static void checkCount(Command command, List<String> operands) {
+    int count = operands.size();
     if (count >= command.minOperands() && count <= command.maxOperands()) {
       return;
     }
-    throw UsageError.conflict("'swarm " + command.path() + "' " + countRule(command, count));
+    String hint = count > command.maxOperands() ? MisplacedArguments.hint(command, operands) : "";
+    throw UsageError.conflict("'swarm " + command.path() + "' " + countRule(command, count) + hint);
   }
 
   /**

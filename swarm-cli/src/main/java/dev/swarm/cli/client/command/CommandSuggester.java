@@ -1,5 +1,6 @@
 package dev.swarm.cli.client.command;
 
+import dev.swarm.cli.terminal.FlagSuggester;
 import dev.swarm.core.base.text.Nearest;
 import java.util.List;
 import java.util.stream.Stream;
@@ -7,7 +8,6 @@ import java.util.stream.Stream;
 /** Suggests similar commands when the user types an unknown command. */
 final class CommandSuggester {
   private static final int TYPOS_MAX = 2;
-  private static final int NAMED_MAX = 4;
 
   private CommandSuggester() {}
 
@@ -27,16 +27,7 @@ final class CommandSuggester {
                 misspelt(path).stream(),
                 CommandCatalog.PATHS.stream().filter(known -> known.endsWith(" " + path)))
             .toList();
-    if (near.isEmpty() || near.size() > NAMED_MAX) {
-      return "";
-    }
-    List<String> quoted = near.stream().map(known -> "'swarm " + known + "'").toList();
-    String last = quoted.getLast();
-    return ". Did you mean "
-        + (quoted.size() == 1
-            ? last
-            : String.join(", ", quoted.subList(0, quoted.size() - 1)) + " or " + last)
-        + "?";
+    return FlagSuggester.question(near.stream().map(known -> "'swarm " + known + "'").toList());
   }
 
   private static List<String> misspelt(String path) {

@@ -177,7 +177,7 @@ public final class TaskTableFormatter {
       return "";
     }
     return "\""
-        + (options.full() ? error : TextWidthCalculator.truncate(error, ERROR_WIDTH_MAX))
+        + (options.full() ? error : TaskErrorShortener.shorten(error, ERROR_WIDTH_MAX))
         + "\"";
   }
 }

@@ -79,7 +79,7 @@ class ServerArgumentsTest {
           DAEMON --no-exec --no-exec | --no-exec can be given only once
           DAEMON --no-exec=yes | --no-exec does not take "yes"
           DAEMON --tlsverify= | --tlsverify does not take ""
-          DAEMON --data a | unknown flag: --data
+          DAEMON --data a | unknown flag: --data. Did you mean --data-dir?
           DEMO --port 0x50 | --port does not take "0x50"
           DEMO --port 65536 | --port must be a number from 1 to 65535, not 65536
           """)

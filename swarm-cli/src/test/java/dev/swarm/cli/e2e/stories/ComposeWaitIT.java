@@ -53,7 +53,7 @@ final class ComposeWaitIT {
               .lines()
               .count());
       Files.writeString(project.resolve("page"), "broken");
-      CommandResult failed = client.swarm(up);
+      CommandResult failed = client.swarm(up + " --wait-timeout 5");
       assertTrue(failed.code() == 1 && failed.err().contains("unhealthy"), failed::toString);
     }
   }

@@ -55,6 +55,9 @@ record Scope(Principal user, Snapshot state) {
   void requireGranted(String action, Stream<Setting> settings, String object)
       throws RejectedException {
     Optional<Setting> denied = settings.filter(each -> !each.isGrantedTo(user)).findFirst();
+    if (denied.filter(Setting::isMistake).isPresent()) {
+      throw new RejectedException(Refuse.invalid(denied.get().correct(object)));
+    }
     if (denied.isPresent()) {
       throw denial(action + " " + denied.get().explain(object, user));
     }

@@ -2,6 +2,9 @@ package dev.swarm.core.auth.permission;
 
 import dev.swarm.core.auth.Grant;
 import dev.swarm.core.auth.Principal;
+import dev.swarm.core.base.text.Printable;
+import dev.swarm.core.model.spec.LabelScope;
+import dev.swarm.core.net.HostPort;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,8 +17,9 @@ import java.util.Optional;
  * @param value empty if it could be secret
  * @param grant the kind of grant that allows the setting, if any does
  * @param reason may be empty
+ * @param isMistake whether the setting has no effect, so that a grant would not help
  */
-record Setting(String key, String field, String value, Optional<Grant> grant, String reason) {
+record Setting(String key, String field, String value, Optional<Grant> grant, String reason, boolean isMistake) {
   /** The Compose keys of the fields that are denied with any value. */
   private static final Map<String, String> KEYS =
       Map.of(
@@ -27,6 +31,19 @@ record Setting(String key, String field, String value, Optional<Grant> grant, St
           "task.resources.reservations.generic", "generic_resources",
           "task.networks.driver_attachment_opts", "networks.driver_opts",
           "ipam.configs", "networks.ipam");
+
+  Setting(String key, String field, String value, Optional<Grant> grant, String reason) {
+    this(key, field, value, grant, reason, false);
+  }
+
+  /** Describes a reserved label on an object of the kind {@code scope}. */
+  static Setting ofLabel(LabelScope scope, String key, String field, String label) {
+    Setting setting = of(key, field, label);
+    return scope
+        .correction(label)
+        .map(remedy -> new Setting(key, field, label, setting.grant(), remedy, true))
+        .orElse(setting);
+  }
 
   static Setting of(String key, String field, String value) {
     return new Setting(
@@ -66,6 +83,13 @@ record Setting(String key, String field, String value, Optional<Grant> grant, St
 
   private String assignment() {
     return value.isEmpty() ? key : key + "=" + value;
+  }
+
+  /** Says why a label has no effect in {@code object}, and what to write instead. */
+  String correct(String object) {
+    return Printable.of(
+        "the label %s has no effect under \"%s\" of %s: %s"
+            .formatted(HostPort.excerpt(value), key, object, reason));
   }
 
   /** Names the setting in {@code object}, with the reason and the remedy. */

@@ -10,6 +10,7 @@ import dev.swarm.core.model.spec.CanaryPolicy;
 import dev.swarm.core.model.spec.ContainerOption;
 import dev.swarm.core.model.spec.DomainRoute;
 import dev.swarm.core.model.spec.HostAddresses;
+import dev.swarm.core.model.spec.LabelScope;
 import dev.swarm.core.model.spec.MultipleWriters;
 import dev.swarm.core.model.spec.OnDisconnect;
 import dev.swarm.core.model.spec.PlacementRules;
@@ -130,13 +131,13 @@ final class SpecRules {
     return all(
         container.getMountsList().stream().flatMap(mount -> of(mount, stack)),
         ALLOWED.others(spec).map(Setting::ofField),
-        other(
-            "deploy.labels",
+        labels(
+            LabelScope.SERVICE, "deploy.labels",
             "annotations.labels",
             reserved(labels, stack).filter(key -> !RouteOption.isLabel(key)),
             SERVICE_LABELS),
-        other(
-            "labels", "task.container.labels", reserved(container.getLabelsMap(), stack), Set.of()),
+        labels(
+ LabelScope.CONTAINER, "labels", "task.container.labels", reserved(container.getLabelsMap(), stack), Set.of()),
         Stream.of(ContainerOption.values())
             .flatMap(option -> option.in(labels).stream().flatMap(entry -> of(option, entry))),
         other(
@@ -192,8 +193,8 @@ final class SpecRules {
                 field + ".type",
                 Stream.of(mount.getType().name().toLowerCase(Locale.ROOT)),
                 Set.of("volume", "tmpfs", "cluster")),
-        other(
-            "volumes.labels",
+        labels(
+ LabelScope.VOLUME, "volumes.labels",
             field + ".volume_options.labels",
             reserved(mount.getVolumeOptions().getLabelsMap(), stack),
             Set.of(VolumeKind.LABEL, VolumeBackupLabel.KEY)),
@@ -221,13 +222,13 @@ final class SpecRules {
                 .flatMap(flags -> Stream.of(flags.split(",")))
                 .map(flag -> TextSplitter.pair(flag).key()),
             Set.of("", "ext4", "xfs", "noatime")),
-        of(spec, spec.getAnnotations()));
+        of(LabelScope.VOLUME, spec, spec.getAnnotations()));
   }
 
   /** A chosen VXLAN ID or subnet could be another network's. */
   static Stream<Setting> of(NetworkSpec spec) {
     return all(
-        of(spec, spec.getAnnotations()),
+        of(LabelScope.NETWORK, spec, spec.getAnnotations()),
         driver(
             "networks.ipam.driver",
             "networks.ipam.options",
@@ -249,7 +250,7 @@ final class SpecRules {
     return all(
         secretDriver(payload),
         of(
-            switch (payload) {
+ LabelScope.SECRET_OR_CONFIG, switch (payload) {
               case dev.swarm.core.model.Secret secret -> secret.object().getSpec();
               case dev.swarm.core.model.Config config -> config.object().getSpec();
             },
@@ -262,12 +263,11 @@ final class SpecRules {
         "secrets.driver", "driver.name", Stream.of(payload.driver().getName()), Set.of(""));
   }
 
-  private static Stream<Setting> of(Message spec, Annotations object) {
+  private static Stream<Setting> of(LabelScope scope, Message spec, Annotations object) {
     return all(
         ALLOWED.others(spec).map(Setting::ofField),
-        other(
-            "labels",
-            "annotations.labels",
+        labels(
+ scope, "labels", "annotations.labels",
             reserved(object.getLabelsMap(), StackLabel.of(object)),
             Set.of(StackLabel.FORMER_KEY)));
   }
@@ -308,6 +308,13 @@ final class SpecRules {
     return values
         .filter(value -> !allowed.contains(value))
         .map(value -> Setting.of(key, field, value));
+  }
+
+  private static Stream<Setting> labels(
+      LabelScope scope, String key, String field, Stream<String> labels, Set<String> allowed) {
+    return labels
+        .filter(label -> !allowed.contains(label))
+        .map(label -> Setting.ofLabel(scope, key, field, label));
   }
 
   @SafeVarargs

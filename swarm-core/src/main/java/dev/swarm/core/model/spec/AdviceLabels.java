@@ -12,7 +12,8 @@ public final class AdviceLabels {
           "LogsUnlimited",
           "ImagePruningOff",
           "TwoManagers",
-          "UpgradeUnfinished");
+          "UpgradeUnfinished",
+          "AddressNotLocal");
 
   static final String DISMISSED = "dev.swarm.dismissed-advice.";
 

@@ -122,7 +122,7 @@ public enum LabelScope {
   /** Warns of the unknown and misplaced labels of an object, such as "network front". */
   public List<String> warnings(String object, Map<String, String> labels) {
     return labels.keySet().stream()
-        .filter(key -> key.startsWith(PREFIX) && !accepts(key))
+        .filter(this::ignores)
         .sorted()
         .limit(WARNINGS_MAX)
         .map(key ->
@@ -132,14 +132,29 @@ public enum LabelScope {
         .toList();
   }
 
+  private boolean ignores(String key) {
+    return key.startsWith(PREFIX) && !accepts(key);
+  }
+
+  /** Says where a known label belongs, or how it is spelled; empty if neither is wrong. */
+  public Optional<String> correction(String key) {
+    boolean isMistake =
+        ignores(key) && (scopeOf(key).isPresent() || Nearest.isTypo(key, nearest(key)));
+    return isMistake ? Optional.of(remedy(key)) : Optional.empty();
+  }
+
   private String remedy(String key) {
     return scopeOf(key)
         .map(scope -> "set it on " + scope.description)
         .orElseGet(() -> suggestion(key));
   }
 
+  private static String nearest(String key) {
+    return Nearest.to(key, Stream.of(values()).flatMap(LabelScope::labels).toList());
+  }
+
   private String suggestion(String key) {
-    String nearest = Nearest.to(key, Stream.of(values()).flatMap(LabelScope::labels).toList());
+    String nearest = nearest(key);
     return accepts(nearest)
         ? "did you mean %s?".formatted(nearest)
         : "did you mean %s on %s?".formatted(nearest, scopeOf(nearest).orElseThrow().description);

@@ -117,6 +117,7 @@ public final class DeployReport {
                 .setSince(step.getSince())
                 .setRollout(isActive(deploy) ? step.getSpecVersion() : 0)
                 .setFailsOnCrashLoop(failsOnCrashLoop)
+                .setHasTimeout(!Durations.toJava(deploy.getTimeout()).isZero())
                 .build());
       }
     }

@@ -2,6 +2,7 @@ package dev.swarm.core.operation.deploy;
 
 import dev.swarm.core.model.spec.Durations;
 import dev.swarm.core.model.spec.ProjectLabels;
+import dev.swarm.core.model.spec.SlowStart;
 import dev.swarm.core.progress.Progresses;
 import dev.swarm.core.store.plan.Rejection.RejectedException;
 import dev.swarm.v1.DeployStatus;
@@ -164,8 +165,40 @@ public final class DeployRun {
     if (obstacle.isPresent()) {
       deploy.addWarnings(obstacle.get());
       end(false);
+      return false;
     }
-    return obstacle.isEmpty();
+    if (awaitsStartingWriter()) {
+      return false;
+    }
+    deploy.setTimedFrom(Durations.toWire(now));
+    return true;
+  }
+
+  /** Delays the rollback while a task may be migrating its data, and gives it up at the timeout. */
+  private boolean awaitsStartingWriter() {
+    awaited =
+        DeployReport.progress(DeployReport.submitted(deploy), cluster).stream()
+            .filter(ServiceProgress::getStartingWriter)
+            .toList();
+    if (awaited.isEmpty()) {
+      return false;
+    }
+    Duration timeout = Durations.toJava(deploy.getTimeout());
+    Duration limit = timeout.isZero() ? SlowStart.DEFAULT_WAIT : timeout;
+    String notice = "The rollback waits for the starting tasks that write data.";
+    if (isDue(Durations.toJava(deploy.getTimedFrom()).plus(limit))) {
+      deploy.addWarnings(sparedWriter(awaited.getFirst()));
+      end(false);
+    } else if (!deploy.getWarningsList().contains(notice)) {
+      deploy.addWarnings(notice);
+    }
+    return true;
+  }
+
+  private String sparedWriter(ServiceProgress service) {
+    return ("Stack %1$s was not rolled back, because service %2$s is still starting, and may be"
+            + " migrating its data. To stop it anyway, run 'swarm stack rollback %1$s %3$d'.")
+        .formatted(deploy.getStack(), service.getName(), deploy.getBaseline());
   }
 
   private boolean await(boolean forDependencies) {
@@ -209,6 +242,9 @@ public final class DeployRun {
       waiting.stream()
           .filter(ServiceProgress::hasStableIn)
           .forEach(service -> isDue(now.plus(Durations.toJava(service.getStableIn()))));
+      waiting.stream()
+          .filter(ServiceProgress::hasFailsIn)
+          .forEach(service -> isDue(now.plus(Durations.toJava(service.getFailsIn()))));
       return false;
     }
     if (!failed.isEmpty()) {
@@ -285,7 +321,7 @@ public final class DeployRun {
         .limit(FAILURES_MAX)
         .forEach(service ->
             deploy.addFailures(
-                service.toBuilder().clearReplicas().clearObstacles().clearWarnings()));
+                service.toBuilder().clearReplicas().clearObstacles().clearWarnings().clearFailsIn().clearStartingWriter()));
     if (mayRollBack() && others.hasNewerRevision()) {
       deploy.clearPending().setState(State.SUPERSEDED);
       return;
@@ -302,7 +338,9 @@ public final class DeployRun {
     boolean rollsBack = mayRollBack() && deploy.getDoneCount() > 0;
     end(false);
     if (rollsBack) {
-      obstacleToRollback().ifPresentOrElse(deploy::addWarnings, () -> beginRollback(failures));
+      obstacleToRollback()
+          .or(() -> failures.stream().filter(ServiceProgress::getStartingWriter).findFirst().map(this::sparedWriter))
+          .ifPresentOrElse(deploy::addWarnings, () -> beginRollback(failures));
     }
   }
 

@@ -2,6 +2,7 @@ package dev.swarm.core.operation.deploy;
 
 import dev.swarm.core.base.docker.ImageReference;
 import dev.swarm.core.base.docker.PushedReference;
+import dev.swarm.core.model.RegistryError;
 import dev.swarm.v1.ImageLookup;
 import dev.swarm.v1.StackService;
 import docker.swarmkit.v1.Platform;
@@ -36,10 +37,19 @@ public final class ImagePinning {
     }
     return lookup.getError().isEmpty()
         ? Optional.empty()
-        : Optional.of(
-            ("the digest of image %s is not recorded because the registry lookup failed (%s): each"
-                    + " node resolves the tag itself, so nodes may run different versions")
-                .formatted(image, lookup.getError()));
+        : Optional.of(lookupFailure(image, lookup.getError()));
+  }
+
+  /** The registry's own text for a refusal is long, and adds nothing to the cause. */
+  private static String lookupFailure(String image, String error) {
+    Optional<RegistryError> known = RegistryError.of(error);
+    if (known.filter(RegistryError::isRefusal).isPresent()) {
+      return "image %s: %s; %s. Each node uses its own copy or login, if it has one"
+          .formatted(image, known.get().cause(), known.get().remedy());
+    }
+    return "image %s: %s (%s). Each node resolves the tag itself, so nodes may run different versions"
+        .formatted(
+            image, known.map(RegistryError::cause).orElse("the registry lookup failed"), error);
   }
 
   /** Chooses the image of a stack's service. Returns a warning if the lookup failed. */

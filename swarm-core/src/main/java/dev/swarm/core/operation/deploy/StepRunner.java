@@ -203,7 +203,11 @@ record StepRunner(
     return !service.mode().isJob()
         && cluster
             .progress(
-                ServiceProgressRequest.newBuilder().setServiceId(service.id().value()).build())
+                ServiceProgressRequest.newBuilder()
+                    .setServiceId(service.id().value())
+                    .setHasTimeout(true) // a task that is only slow has not failed
+                    .build())
+            .filter(seen -> !seen.getStartingWriter())
             .filter(seen ->
                 seen.getExited()
                     || seen.getCrashLoop()

@@ -2,6 +2,9 @@ package dev.swarm.core.report.health;
 
 import dev.swarm.core.model.AlertReceiver;
 import dev.swarm.core.model.Cluster;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeCondition.Kind;
+import dev.swarm.core.model.NodeCondition;
 import dev.swarm.core.model.spec.AdviceLabels;
 import dev.swarm.core.model.spec.ImagePrunePolicy;
 import dev.swarm.core.model.spec.ImagePrunePolicy.Setting;
@@ -13,7 +16,9 @@ import docker.swarmkit.v1.ClusterSpec;
 import docker.swarmkit.v1.Driver;
 import docker.swarmkit.v1.NodeRole;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Finds the precautions that a swarm lacks. Advice is not a problem: it changes no status and
@@ -78,8 +83,23 @@ public final class Advice {
                         .formatted(pin.from(), pin.level()),
                     "when you no longer need to return to that version, run 'swarm upgrade"
                         + " --finish'")));
+    foreignAddress(state).ifPresent(advice::add);
     advice.removeIf(one -> AdviceLabels.isDismissed(one.getKind(), spec.getAnnotations()));
     return advice;
+  }
+
+  /** Names only one node, because a whole swarm may be behind NAT. */
+  private static Optional<Problem> foreignAddress(Snapshot state) {
+    return state.nodes().stream()
+        .filter(node -> !node.isDown())
+        .filter(node -> Kind.ADDRESS_NOT_LOCAL.isReportedBy(node.description().getEngine()))
+        .sorted(Comparator.comparing(Node::name))
+        .flatMap(node ->
+            NodeCondition.of(node.description().getEngine()).stream()
+                .filter(condition -> condition.kind() == Kind.ADDRESS_NOT_LOCAL)
+                .map(condition -> ForeignAddress.summary("node " + node.name(), condition.detail())))
+        .findFirst()
+        .map(summary -> advice(ProblemKind.ADDRESS_NOT_LOCAL, summary, ForeignAddress.remedy()));
   }
 
   private static String command(Setting setting) {

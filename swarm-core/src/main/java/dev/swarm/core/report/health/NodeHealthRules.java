@@ -185,6 +185,7 @@ final class NodeHealthRules {
               "on %s, %s, although it is not a task".formatted(who, condition.detail()),
               "stop it with 'docker stop' on the node, because two databases corrupt their common files; if it is meant to share them, give it the label %s=true"
                   .formatted(HostData.SHARED_WRITER_LABEL));
+      case ADDRESS_NOT_LOCAL -> {} // only advice
       case LOW_DISK -> DiskHealthRules.check(condition, who, nodeReference, problems);
     }
   }

@@ -70,6 +70,7 @@ public enum ProblemKind {
   NO_ALERT_RECEIVER("NoAlertReceiver", "swarm", Severity.INFO, 0),
   LOGS_UNLIMITED("LogsUnlimited", "swarm", Severity.INFO, 0),
   UPGRADE_UNFINISHED("UpgradeUnfinished", "swarm", Severity.INFO, 0),
+  ADDRESS_NOT_LOCAL("AddressNotLocal", "swarm", Severity.INFO, 0),
   DECLARATION_NOT_APPLIED("DeclarationNotApplied", "service", Severity.WARNING, 60),
   SOCKET_UNRESTRICTED("SocketUnrestricted", "service", Severity.WARNING, 300),
   OTHER_WRITER("OtherWriter", "node", Severity.WARNING, 60),

@@ -4,6 +4,7 @@ import dev.swarm.core.model.TaskPhrase;
 import dev.swarm.core.model.spec.ExecLabels;
 import dev.swarm.core.model.spec.ProjectLabels;
 import dev.swarm.core.model.spec.ProxyDrain;
+import dev.swarm.core.model.spec.SlowStart;
 import dev.swarm.core.model.spec.StopGrace;
 import dev.swarm.core.network.route.DirectNetworks;
 import dev.swarm.worker.engine.EngineException;
@@ -129,7 +130,7 @@ final class ContainerLifecycle {
   private Unit started(Task task, InspectedContainer inspectedContainer, List<String> warnings) {
     if (inspectedContainer.isUnhealthy()
         && inspectedContainer.isRunning()
-        && keepsUnhealthy(task)) {
+        && SlowStart.isAllowed(task.getServiceAnnotations(), task.getSpec())) {
       throw EngineException.notYet(inspectedContainer.healthError(task));
     }
     if (inspectedContainer.isUnhealthy()) {

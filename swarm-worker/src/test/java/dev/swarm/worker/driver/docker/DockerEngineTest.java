@@ -13,6 +13,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.core.base.text.Printable;
 import dev.swarm.core.model.Node;
+import dev.swarm.core.model.spec.SlowStart;
 import dev.swarm.core.sim.VirtualTime;
 import dev.swarm.worker.agent.task.AssignmentSet;
 import dev.swarm.worker.driver.docker.FakeDocker.Reply;
@@ -432,6 +433,18 @@ class DockerEngineTest {
         "task: non-zero exit (7): dockerexec: unhealthy container: the last health check exited"
             + " with code 1: wget: can't connect Connection refused",
         failure(engine.start(task())).getMessage());
+  }
+
+  @Test
+  void slowStarterIsStoppedOnlyAfterItHasBeenHealthy() {
+    Task.Builder slow = task().toBuilder();
+    slow.getServiceAnnotationsBuilder().putLabels(SlowStart.LABEL, SlowStart.ALWAYS);
+    done(engine.prepare(slow.build(), AssignmentSet.EMPTY));
+    health("unhealthy", 3, 1, "migrating");
+    assertTrue(failure(engine.start(slow.build())).isNotYet());
+    assertEquals(0, asked("POST", "/containers/c1/stop"));
+
+    assertTrue(done(engine.await(slow.build())).failure().contains("unhealthy"));
   }
 
   @Test

@@ -1,6 +1,7 @@
 package dev.swarm.cli.client.command.backup;
 
 import dev.swarm.cli.client.command.cluster.JoinInstructionsPrinter;
+import dev.swarm.cli.client.command.cluster.NodeWarnings;
 import dev.swarm.cli.client.command.cluster.SwarmSpecFlags;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.CommandContext;
@@ -28,6 +29,7 @@ final class RepositoryRestore {
         .forEach(pair -> nodes.putNodeMap(pair.key(), pair.value()));
     String id =
         S3Variables.withFallback(context, flags, file -> restoreState(context, flags, file));
+    NodeWarnings.printAddressWarning(context);
     OperationFollower follower = new OperationFollower(context);
     BackupOperation started =
         OperationFollower.parse(

@@ -1,6 +1,7 @@
 package dev.swarm.cli.client.command.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.cli.client.command.cluster.NodeWarnings;
 import dev.swarm.cli.client.command.cluster.SwarmSpecFlags;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
@@ -127,6 +128,7 @@ public final class RestoreCommand {
               .upload(requestTarget, requestBody, Map.of(BackupKeyStore.HEADER, key))
               .asText();
       explain(commandContext, id);
+      NodeWarnings.printAddressWarning(commandContext);
     }
     return 0;
   }

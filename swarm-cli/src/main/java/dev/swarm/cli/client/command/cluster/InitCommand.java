@@ -101,7 +101,7 @@ public final class InitCommand {
       commandContext.warn(commandContext.info()); // reports any lost data
       commandContext.warn(OTHER_MANAGERS);
     } else {
-      AdoptionHint.print(commandContext);
+      NodeWarnings.printAll(commandContext);
     }
     return 0;
   }
@@ -110,7 +110,7 @@ public final class InitCommand {
     try {
       return commandContext.post(RequestTarget.of("swarm", "init"), request).asText();
     } catch (DaemonErrorException e) {
-      AdoptionHint.print(commandContext);
+      NodeWarnings.printAdoptionHint(commandContext);
       if (e.needsAdvertiseAddressHint()) {
         throw new DaemonErrorException(
             e.status(), e.getMessage() + " - specify one with --advertise-addr");

@@ -69,12 +69,12 @@ public final class JoinCommand {
     try {
       commandContext.post(RequestTarget.of("swarm", "join"), request);
     } catch (DaemonErrorException e) {
-      AdoptionHint.print(commandContext);
+      NodeWarnings.printAdoptionHint(commandContext);
       throw PendingJoinErrorRewriter.explained(commandContext, e);
     }
     boolean manager = commandContext.localNode().controlAvailable();
     commandContext.line("This node joined a swarm as a " + (manager ? "manager." : "worker."));
-    AdoptionHint.print(commandContext);
+    NodeWarnings.printAll(commandContext);
     return 0;
   }
 

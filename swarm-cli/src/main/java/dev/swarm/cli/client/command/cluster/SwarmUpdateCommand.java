@@ -112,6 +112,7 @@ public final class SwarmUpdateCommand {
         new SwarmBodies.ChangeAddress(parsedFlags.text("advertise-addr"), listen));
     commandContext.line(
         "This node's address is now " + commandContext.localNode().nodeAddr() + ".");
+    NodeWarnings.printAddressWarning(commandContext);
     return 0;
   }
 

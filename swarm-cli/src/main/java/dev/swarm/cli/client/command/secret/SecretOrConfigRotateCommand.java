@@ -101,7 +101,7 @@ public final class SecretOrConfigRotateCommand {
                 .toList(),
             parsedFlags.on("quiet"));
     if (code == 0) {
-      DomainWaiter.await(commandContext, withRouteOptions(commandContext, updates));
+      DomainWaiter.awaitRoutes(commandContext, withRouteOptions(commandContext, updates), parsedFlags.on("quiet"));
     }
     return code;
   }

@@ -1,7 +1,7 @@
 package dev.swarm.cli.client.command.service;
 
 import dev.swarm.cli.client.command.framework.ProgressDisplay.Line;
-import dev.swarm.cli.client.render.TextWidthCalculator;
+import dev.swarm.cli.client.render.TaskErrorShortener;
 import dev.swarm.core.base.text.Printable;
 import dev.swarm.v1.ServiceProgress;
 import docker.swarmkit.v1.TaskState;
@@ -87,11 +87,6 @@ final class ServiceProgressLines {
   }
 
   static String truncate(String error) {
-    // The engine's prefix would leave no room for the path.
-    String text = Printable.of(error);
-    int missing = text.indexOf("bind source path does not exist");
-    return missing >= 0
-        ? text.substring(missing)
-        : TextWidthCalculator.truncate(text, ERROR_WIDTH_MAX);
+    return TaskErrorShortener.shortenLine(Printable.of(error), ERROR_WIDTH_MAX);
   }
 }

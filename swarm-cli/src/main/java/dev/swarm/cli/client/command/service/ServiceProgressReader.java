@@ -64,6 +64,9 @@ public final class ServiceProgressReader {
             .with("since", Long.toUnsignedString(request.getSince()))
             .with("rollback", Boolean.toString(request.getExpectsRollback()))
             .with("crashLoop", Boolean.toString(request.getFailsOnCrashLoop()));
+    if (request.getHasTimeout()) {
+      target = target.with("hasTimeout", "true");
+    }
     Awaited change = new Awaited(request.getServiceId(), request.getSince());
     long rollout = rollouts.getOrDefault(change, 0L);
     ServiceProgress progress =

@@ -122,10 +122,10 @@ public final class ServiceUpdateCommand {
     }
     boolean quiet = parsedFlags.on("quiet");
     int code = ServiceWaiter.await(commandContext, List.of(service), quiet);
-    if (code == 0 && !quiet && spec.isObject()) {
-      DomainWaiter.await(
+    if (code == 0 && spec.isObject()) {
+      DomainWaiter.awaitRoutes(
           commandContext,
-          List.of(ServiceJsonMappings.SERVICE_SPEC.readResponse(ServiceSpec.class, spec)));
+          List.of(ServiceJsonMappings.SERVICE_SPEC.readResponse(ServiceSpec.class, spec)), quiet);
     }
     return code;
   }

@@ -7,7 +7,7 @@ import dev.swarm.cli.client.command.framework.InterruptHook;
 import dev.swarm.cli.client.command.framework.ProgressDisplay;
 import dev.swarm.cli.client.command.service.DeployStepPrinter;
 import dev.swarm.cli.client.command.service.ServiceProgressPrinter;
-import dev.swarm.cli.client.render.TextWidthCalculator;
+import dev.swarm.cli.client.render.TaskErrorShortener;
 import dev.swarm.compose.file.ServiceDependencies;
 import dev.swarm.core.base.text.Printable;
 import dev.swarm.core.model.spec.Durations;
@@ -226,7 +226,7 @@ public final class DeployWatcher {
           ProgressDisplay.Line.plain(
               name,
               "waiting: "
-                  + (terminal ? TextWidthCalculator.truncate(reason, REASON_WIDTH_MAX) : reason)));
+                  + (terminal ? TaskErrorShortener.shorten(reason, REASON_WIDTH_MAX) : reason)));
     } else if (ready && shownWaits.contains(name)) {
       waits.show(ProgressDisplay.Line.plain(name, "ready"));
     }
@@ -250,8 +250,12 @@ public final class DeployWatcher {
     }
   }
 
-  /** Whether the command has waited for the end of the deploy, and may print more about it. */
-  boolean reportsOutcome() {
-    return !detach && !quiet && !awaitsUser;
+  /** Whether the command has waited for the end of the deploy. */
+  boolean hasWaited() {
+    return !detach && !awaitsUser;
+  }
+
+  boolean isQuiet() {
+    return quiet;
   }
 }

@@ -65,13 +65,7 @@ public final class StackDeployCommand {
       DeployResponse response =
           DeployJsonMappings.RESPONSE.readResponse(DeployResponse.class, reply.get());
       response.getWarningsList().forEach(warnings);
-      int code = watcher.follow(response.getStatus());
-      if (code == 0 && watcher.reportsOutcome()) {
-        DomainWaiter.await(
-            context,
-            request.getSpec().getServicesList().stream().map(StackService::getSpec).toList());
-      }
-      return code;
+      return awaitDomains(context, request, watcher, watcher.follow(response.getStatus()));
     }
     try {
       if (!DeployRequests.fits(request) && context.has(ClusterFeature.LARGE_PLANS)) {
@@ -82,10 +76,24 @@ public final class StackDeployCommand {
       var cluster =
           new ChangeTrackingStackCluster(context, stack, warned, preview.services(), prompt);
       DryRun steps = DryRun.of(request, preview);
-      return watcher.run(steps.start(Instant.EPOCH), cluster, steps::part);
+      int code = watcher.run(steps.start(Instant.EPOCH), cluster, steps::part);
+      return awaitDomains(context, request, watcher, code);
     } catch (RejectedException e) {
       throw new IOException(e.getMessage(), e);
     }
+  }
+
+  /** Waits for the sites of a successful deploy, and returns its exit code. */
+  private static int awaitDomains(
+      CommandContext context, DeployRequest request, DeployWatcher watcher, int code)
+      throws IOException {
+    if (code == 0 && watcher.hasWaited()) {
+      DomainWaiter.awaitRoutes(
+          context,
+          request.getSpec().getServicesList().stream().map(StackService::getSpec).toList(),
+          watcher.isQuiet());
+    }
+    return code;
   }
 
   /** The client's own dry run misses what only the managers know, such as a full network. */

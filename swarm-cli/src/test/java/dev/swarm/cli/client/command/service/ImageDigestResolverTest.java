@@ -72,12 +72,20 @@ class ImageDigestResolverTest {
     assertEquals(0, outcome.code());
     assertTrue(outcome.changes().contains("\"Image\":\"nginx:latest\""), outcome.changes());
     assertTrue(
-        outcome.err().startsWith("the digest of image nginx:latest is not recorded")
+        outcome.err().startsWith("image nginx:latest: the registry lookup failed")
             && outcome.err().contains("(no route to it)"),
         outcome.err());
 
     registry = FakeDaemon.error(503, "no engine here");
     assertEquals("", run("service", "create", "-d", "nginx").err());
+  }
+
+  @Test
+  void warningForAMisspelledImageLeadsWithTheCause() throws IOException {
+    registry = FakeDaemon.error(403, "errors: denied: requested access to the resource is denied");
+    String warning = run("service", "create", "-d", "ngnix").err();
+    assertTrue(warning.startsWith("image ngnix:latest: the image does not exist, or"), warning);
+    assertTrue(warning.length() < 200, warning);
   }
 
   @Test

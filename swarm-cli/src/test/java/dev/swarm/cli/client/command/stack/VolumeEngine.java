@@ -26,7 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Gives an engine volumes, which are directories, and commands in its tasks. A command prints its
- * task's image and its own words.
+ * task's image and its own words. A task with the image "migrating" never finishes starting.
  */
 final class VolumeEngine extends ForwardingEngine {
   private final Path root;
@@ -52,7 +52,8 @@ final class VolumeEngine extends ForwardingEngine {
     task.getSpec().getContainer().getMountsList().stream()
         .filter(mount -> mount.getType() == Mount.Type.VOLUME)
         .forEach(mount -> store.create(mount.getSource(), mount.getVolumeOptions().getLabelsMap()));
-    return super.start(task);
+    boolean hangs = task.getSpec().getContainer().getImage().startsWith("migrating");
+    return hangs ? new CompletableFuture<>() : super.start(task);
   }
 
   @Override

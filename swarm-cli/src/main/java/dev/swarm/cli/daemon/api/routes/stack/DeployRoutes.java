@@ -95,7 +95,8 @@ public final class DeployRoutes extends LeaderRoutes<DeploysBlockingStub> {
     ServiceProgressRequest.Builder request =
         ServiceProgressRequest.newBuilder()
             .setExpectsRollback(exchange.strictFlag("rollback"))
-            .setFailsOnCrashLoop(exchange.strictFlag("crashLoop"));
+            .setFailsOnCrashLoop(exchange.strictFlag("crashLoop"))
+            .setHasTimeout(exchange.strictFlag("hasTimeout"));
     try {
       exchange.parameter("since").map(Long::parseUnsignedLong).ifPresent(request::setSince);
       exchange.parameter("rollout").map(Long::parseUnsignedLong).ifPresent(request::setRollout);
