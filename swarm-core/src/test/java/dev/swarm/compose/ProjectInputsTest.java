@@ -177,11 +177,16 @@ class ProjectInputsTest {
     String data = "volumes: ['/srv:/srv'], ";
     Map<String, Boolean> keeps =
         Map.of(
-            "restart: 'no'", true,
-            "restart: unless-stopped", true,
-            rollback, false,
-            data + rollback, true,
-            data + "deploy: {restart_policy: {}}", false);
+            "restart: 'no'",
+            true,
+            "restart: unless-stopped",
+            true,
+            rollback,
+            false,
+            data + rollback,
+            true,
+            data + "deploy: {restart_policy: {}}",
+            false);
     for (var keys : keeps.entrySet()) {
       ServiceSpec service =
           spec("services: {a: {image: a, " + keys.getKey() + "}}").getServices(0).getSpec();

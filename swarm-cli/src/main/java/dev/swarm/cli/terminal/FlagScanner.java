@@ -106,7 +106,10 @@ public final class FlagScanner {
         }
         String name = word.substring(1).replaceFirst("=.*", ""); // perhaps it lacks a dash
         throw new InvalidFlagException(
-            "unknown flag: -" + letter + (word.length() > 2 ? " in " + word : "") + FlagSuggester.hint(name, flags));
+            "unknown flag: -"
+                + letter
+                + (word.length() > 2 ? " in " + word : "")
+                + FlagSuggester.hint(name, flags));
       }
       String rest = word.substring(i + 1);
       if (rest.startsWith("=")) {

@@ -34,6 +34,7 @@ import dev.swarm.core.model.spec.ProjectLabels;
 import dev.swarm.core.model.spec.ReadOnlySocket;
 import dev.swarm.core.model.spec.RescheduleDelay;
 import dev.swarm.core.model.spec.ServiceMode;
+import dev.swarm.core.model.spec.SlowStart;
 import dev.swarm.core.model.spec.Storage;
 import dev.swarm.core.model.spec.VolumeKind;
 import dev.swarm.core.operation.deploy.StackNamespace;
@@ -262,7 +263,7 @@ public final class ProjectTranslator {
 
   /**
    * Docker Compose never stops an unhealthy container. A swarm's setting for failures asks for the
-   * swarm's behavior, and an unlimited restart policy makes that safe.
+   * swarm's behavior. An unlimited restart policy makes that safe once the task has been healthy.
    */
   private void label(ServiceSpec.Builder service) {
     Mapping given = project.services().child(stack.descope(service.getAnnotations().getName()));
@@ -272,10 +273,15 @@ public final class ProjectTranslator {
         .text("container_name")
         .ifPresent(
             name -> service.getAnnotationsBuilder().putLabels(ExecLabels.CONTAINER_NAME, name));
-    if (given.text("restart").orElse("").matches("|no|on-failure:[1-9].*")
-        && !deploy.has("restart_policy")
-        && !deploy.child("update_config").has("failure_action")) {
+    if (deploy.has("restart_policy")) {
+      return;
+    }
+    if (deploy.child("update_config").has("failure_action")) {
+      service.getAnnotationsBuilder().putLabels(SlowStart.LABEL, SlowStart.WITH_DATA);
+    } else if (given.text("restart").orElse("").matches("|no|on-failure:[1-9].*")) {
       service.getAnnotationsBuilder().putLabels(ProjectLabels.KEEP_UNHEALTHY, "true");
+    } else {
+      service.getAnnotationsBuilder().putLabels(SlowStart.LABEL, SlowStart.ALWAYS);
     }
   }
 

@@ -7,6 +7,7 @@ import dev.swarm.compose.sync.SourceVolume;
 import dev.swarm.core.model.spec.ExecLabels;
 import dev.swarm.core.model.spec.ProjectLabels;
 import dev.swarm.core.model.spec.Schedule;
+import dev.swarm.core.model.spec.SlowStart;
 import dev.swarm.core.operation.deploy.StackNamespace;
 import dev.swarm.v1.DeployStep;
 import dev.swarm.v1.StackPlan;
@@ -90,6 +91,7 @@ public final class ServiceChanges {
         .getAnnotationsBuilder()
         .removeLabels(StackNamespace.IMAGE_LABEL)
         .removeLabels(ExecLabels.CONTAINER_NAME)
+        .removeLabels(SlowStart.LABEL)
         .removeLabels(ProjectLabels.TAG)
         .removeLabels(ProjectLabels.STOPPED)
         .removeLabels(ProjectLabels.RECREATED)

@@ -18,6 +18,7 @@ import dev.swarm.core.store.Change;
 import dev.swarm.core.store.ReplacementPolicy;
 import dev.swarm.core.store.ServiceTasks;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StartingWriters;
 import dev.swarm.core.store.UpdateProgress;
 import dev.swarm.core.store.UpdateRules;
 import dev.swarm.core.store.plan.Command;
@@ -195,6 +196,9 @@ final class RollingUpdater {
         || service.previous().isEmpty()) {
       pause.accept("");
       return;
+    }
+    if (StartingWriters.anyIn(snapshot, service)) {
+      return; // the task's next report runs this again
     }
     String reason = "update rolled back" + FailureMessages.dueTo(task, false);
     try {

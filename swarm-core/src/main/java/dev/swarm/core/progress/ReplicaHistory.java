@@ -133,7 +133,6 @@ record ReplicaHistory(
     return ended && !isCompleted();
   }
 
-
   boolean hasStarted() {
     return running || isCompleted() || (task.state() == TaskState.STARTING && task.isRunnable());
   }

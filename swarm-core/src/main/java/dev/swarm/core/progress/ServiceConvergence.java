@@ -19,6 +19,7 @@ import dev.swarm.core.network.route.RouteChanges;
 import dev.swarm.core.placement.job.JobRuns;
 import dev.swarm.core.store.OrchestrationPause;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StartingWriters;
 import dev.swarm.core.store.UpdateRules;
 import dev.swarm.v1.Progress;
 import dev.swarm.v1.ServiceProgress;
@@ -195,6 +196,8 @@ public final class ServiceConvergence {
   ServiceProgress progress() {
     out.setServiceId(service.id().value()).setName(service.name()).setGoal(request.getGoal());
     out.setJob(service.mode().isJob()).setGlobal(service.mode().isGlobal());
+    out.setStartingWriter(
+        seen.tasks().stream().anyMatch(task -> StartingWriters.includes(task, seen.nodes())));
     // The wait for an update that is being rolled back ends with the rollback.
     if (out.getReplaced()
         && (!isRollback(update)
@@ -220,7 +223,9 @@ public final class ServiceConvergence {
     newestSinceChange(this::failedWhileRunning)
         .ifPresent(task -> out.setFailedTaskId(task.id().value()));
     Optional<Progress> outcome = PausedUpdate.outcome(update, out).or(this::updateOutcome);
-    return out.setProgress(outcome.or(this::failure).orElseGet(this::towardsGoal)).build();
+    return out.setProgress(
+            outcome.or(this::failure).or(this::slowStart).orElseGet(this::towardsGoal))
+        .build();
   }
 
   private Progress replaced() {
@@ -406,11 +411,16 @@ public final class ServiceConvergence {
                       out.getTotal() == 1 ? "task" : "tasks",
                       seen.describe(failed.getFirst().task()))));
     }
-    Optional<ReplicaHistory> unhealthy = matching(ReplicaHistory::isUnhealthy).findFirst();
-    if (unhealthy.isPresent() && request.getGoal() != Goal.STARTED) {
-      out.setFailedTaskId(unhealthy.get().task().id().value());
-      out.setAdvice("The task keeps running. If it is only slow, give it a longer start_period.");
-      return Optional.of(Progresses.failed(seen.describe(unhealthy.get().task())));
+    Optional<Task> rejected =
+        out.getCrashLoop() && !request.getHasTimeout()
+            ? MissingImage.onAllNodes(seen, request.getSince())
+            : Optional.empty();
+    if (rejected.isPresent()) {
+      out.setAdvice(FailureAdvice.withoutImage(rejected.get()));
+      return Optional.of(
+          Progresses.failed(
+              "no node can get the image of service %s: %s"
+                  .formatted(service.name(), seen.describe(rejected.get()))));
     }
     // An update that tolerates failures completes even if none of its tasks can run.
     if ((request.getFailsOnCrashLoop()
@@ -423,6 +433,36 @@ public final class ServiceConvergence {
                   .formatted(service.name(), obstacle())));
     }
     return Optional.empty();
+  }
+
+  /** Returns a failure once the wait has no more time for a task that may only be slow. */
+  private Optional<Progress> slowStart() {
+    SlowTask slow =
+        SlowTask.first(seen, replicas.values().stream().map(ReplicaHistory::task)).orElse(null);
+    if (slow == null || request.getGoal() == Goal.STARTED) {
+      return Optional.empty();
+    }
+    if (slow.isReported()) {
+      out.setFailedTaskId(slow.task().id().value());
+      out.addWarnings(
+          "service %s has a task that is not healthy yet; it keeps running, in case it is only slow"
+              .formatted(service.name()));
+    }
+    if (request.getHasTimeout()) {
+      return Optional.empty();
+    }
+    if (now.isBefore(slow.deadline())) {
+      out.setFailsIn(Durations.toWire(Duration.between(now, slow.deadline())));
+      return Optional.empty();
+    }
+    out.setFailedTaskId(slow.task().id().value());
+    out.setAdvice(
+        "The task keeps running. If it is only slow, deploy with a --timeout to wait longer, and"
+            + " give it a longer start_period.");
+    return Optional.of(
+        Progresses.failed(
+            "service %s has not become healthy: %s"
+                .formatted(service.name(), seen.describe(slow.task()))));
   }
 
   /** A retry clears the status of a paused update, and starts none if no old task remains. */

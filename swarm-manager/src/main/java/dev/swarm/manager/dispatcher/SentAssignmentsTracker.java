@@ -13,6 +13,7 @@ import dev.swarm.core.model.spec.ImagePrunePolicy;
 import dev.swarm.core.model.spec.KeptMounts;
 import dev.swarm.core.model.spec.TaskFiles;
 import dev.swarm.core.model.wire.ContainerOptionFallback;
+import dev.swarm.core.model.wire.SlowStartFallback;
 import dev.swarm.core.model.wire.ToWire;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Drill;
@@ -224,6 +225,7 @@ final class SentAssignmentsTracker {
                   .build());
       keeping.compute(task.id(), (id, old) -> keeps.equals(SentKeeping.NONE) ? null : keeps);
       wire = ContainerOptionFallback.forNode(wire, snapshot.nodes().get(task.node()));
+      wire = SlowStartFallback.forNode(wire, snapshot.nodes().get(task.node()));
       if (desired != task.desired()) {
         wire = wire.toBuilder().setDesiredState(ToWire.state(desired)).build();
       }

@@ -58,7 +58,10 @@ final class SwarmJoiner {
     this.blocking = blocking;
   }
 
-  /** Saves the join request to disk, and waits for the join. A leave or another join can cancel it meanwhile. */
+  /**
+   * Saves the join request to disk, and waits for the join. A leave or another join can cancel it
+   * meanwhile.
+   */
   void join(JoinRequest request, Duration timeout) {
     long startNanos = clock.nanoTime();
     JoinAttempt attempt =

@@ -114,7 +114,8 @@ public final class CommandDispatcher {
     }
     if (first.startsWith("-")) {
       String name = first.replaceAll("^-+|=.*", "");
-      throw UsageError.flag("unknown flag: " + first + FlagSuggester.hint(name, EndpointSelector.FLAGS));
+      throw UsageError.flag(
+          "unknown flag: " + first + FlagSuggester.hint(name, EndpointSelector.FLAGS));
     }
     if (first.equals(COMPLETE)) {
       return complete(words.subList(1, words.size()));

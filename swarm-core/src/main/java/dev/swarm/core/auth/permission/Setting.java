@@ -19,7 +19,13 @@ import java.util.Optional;
  * @param reason may be empty
  * @param isMistake whether the setting has no effect, so that a grant would not help
  */
-record Setting(String key, String field, String value, Optional<Grant> grant, String reason, boolean isMistake) {
+record Setting(
+    String key,
+    String field,
+    String value,
+    Optional<Grant> grant,
+    String reason,
+    boolean isMistake) {
   /** The Compose keys of the fields that are denied with any value. */
   private static final Map<String, String> KEYS =
       Map.of(

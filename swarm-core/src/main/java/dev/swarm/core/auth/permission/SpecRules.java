@@ -132,12 +132,17 @@ final class SpecRules {
         container.getMountsList().stream().flatMap(mount -> of(mount, stack)),
         ALLOWED.others(spec).map(Setting::ofField),
         labels(
-            LabelScope.SERVICE, "deploy.labels",
+            LabelScope.SERVICE,
+            "deploy.labels",
             "annotations.labels",
             reserved(labels, stack).filter(key -> !RouteOption.isLabel(key)),
             SERVICE_LABELS),
         labels(
- LabelScope.CONTAINER, "labels", "task.container.labels", reserved(container.getLabelsMap(), stack), Set.of()),
+            LabelScope.CONTAINER,
+            "labels",
+            "task.container.labels",
+            reserved(container.getLabelsMap(), stack),
+            Set.of()),
         Stream.of(ContainerOption.values())
             .flatMap(option -> option.in(labels).stream().flatMap(entry -> of(option, entry))),
         other(
@@ -194,7 +199,8 @@ final class SpecRules {
                 Stream.of(mount.getType().name().toLowerCase(Locale.ROOT)),
                 Set.of("volume", "tmpfs", "cluster")),
         labels(
- LabelScope.VOLUME, "volumes.labels",
+            LabelScope.VOLUME,
+            "volumes.labels",
             field + ".volume_options.labels",
             reserved(mount.getVolumeOptions().getLabelsMap(), stack),
             Set.of(VolumeKind.LABEL, VolumeBackupLabel.KEY)),
@@ -250,7 +256,8 @@ final class SpecRules {
     return all(
         secretDriver(payload),
         of(
- LabelScope.SECRET_OR_CONFIG, switch (payload) {
+            LabelScope.SECRET_OR_CONFIG,
+            switch (payload) {
               case dev.swarm.core.model.Secret secret -> secret.object().getSpec();
               case dev.swarm.core.model.Config config -> config.object().getSpec();
             },
@@ -267,7 +274,9 @@ final class SpecRules {
     return all(
         ALLOWED.others(spec).map(Setting::ofField),
         labels(
- scope, "labels", "annotations.labels",
+            scope,
+            "labels",
+            "annotations.labels",
             reserved(object.getLabelsMap(), StackLabel.of(object)),
             Set.of(StackLabel.FORMER_KEY)));
   }

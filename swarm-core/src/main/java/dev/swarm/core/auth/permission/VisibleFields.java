@@ -123,7 +123,7 @@ final class VisibleFields {
           DeployStep: kind name goal successor action id version since spec_version;
           ServiceProgress: service_id name goal progress job done total active active_max replicas
             obstacles blocked stable_in exited crash_loop rollback rollback_cause warnings task_ids
-            advice global held awaits_user rollout replaced healthy;
+            advice global held awaits_user rollout replaced healthy fails_in starting_writer;
           ServiceRollout: id outcome;
           ServiceProgress.Replica: label state stopping error failures;
           ListMovesResponse: remaining active failures;

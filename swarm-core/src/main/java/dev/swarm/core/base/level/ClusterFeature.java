@@ -13,6 +13,8 @@ public enum ClusterFeature {
   DATA_SAFETY(12, "keep every task with its data"),
   /** Also daemons that change a network's encryption, or isolate it if they cannot encrypt. */
   DATA_PATH_ENCRYPTION(12, "set --data-path-encryption"),
+  /** Only nodes need this feature: see {@code SlowStartFallback}. */
+  SLOW_START(12, "keep a starting task that fails its health check"),
   LARGE_PLANS(12, "plan a stack of more than 2000 objects");
 
   private final int level;

@@ -321,7 +321,12 @@ public final class DeployRun {
         .limit(FAILURES_MAX)
         .forEach(service ->
             deploy.addFailures(
-                service.toBuilder().clearReplicas().clearObstacles().clearWarnings().clearFailsIn().clearStartingWriter()));
+                service.toBuilder()
+                    .clearReplicas()
+                    .clearObstacles()
+                    .clearWarnings()
+                    .clearFailsIn()
+                    .clearStartingWriter()));
     if (mayRollBack() && others.hasNewerRevision()) {
       deploy.clearPending().setState(State.SUPERSEDED);
       return;
@@ -339,7 +344,11 @@ public final class DeployRun {
     end(false);
     if (rollsBack) {
       obstacleToRollback()
-          .or(() -> failures.stream().filter(ServiceProgress::getStartingWriter).findFirst().map(this::sparedWriter))
+          .or(() ->
+              failures.stream()
+                  .filter(ServiceProgress::getStartingWriter)
+                  .findFirst()
+                  .map(this::sparedWriter))
           .ifPresentOrElse(deploy::addWarnings, () -> beginRollback(failures));
     }
   }

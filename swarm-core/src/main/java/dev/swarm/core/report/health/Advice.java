@@ -3,8 +3,8 @@ package dev.swarm.core.report.health;
 import dev.swarm.core.model.AlertReceiver;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.Node;
-import dev.swarm.core.model.NodeCondition.Kind;
 import dev.swarm.core.model.NodeCondition;
+import dev.swarm.core.model.NodeCondition.Kind;
 import dev.swarm.core.model.spec.AdviceLabels;
 import dev.swarm.core.model.spec.ImagePrunePolicy;
 import dev.swarm.core.model.spec.ImagePrunePolicy.Setting;
@@ -97,7 +97,8 @@ public final class Advice {
         .flatMap(node ->
             NodeCondition.of(node.description().getEngine()).stream()
                 .filter(condition -> condition.kind() == Kind.ADDRESS_NOT_LOCAL)
-                .map(condition -> ForeignAddress.summary("node " + node.name(), condition.detail())))
+                .map(
+                    condition -> ForeignAddress.summary("node " + node.name(), condition.detail())))
         .findFirst()
         .map(summary -> advice(ProblemKind.ADDRESS_NOT_LOCAL, summary, ForeignAddress.remedy()));
   }

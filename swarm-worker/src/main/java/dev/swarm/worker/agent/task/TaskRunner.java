@@ -8,6 +8,7 @@ import dev.swarm.core.model.TaskPhrase;
 import dev.swarm.core.model.TaskReason;
 import dev.swarm.core.model.spec.Durations;
 import dev.swarm.core.model.spec.ProxyDrain;
+import dev.swarm.core.model.spec.SlowStart;
 import dev.swarm.v1.TaskRecord;
 import dev.swarm.worker.engine.Dependencies;
 import dev.swarm.worker.engine.Engine;
@@ -100,6 +101,9 @@ final class TaskRunner {
   /** Stored, so that a restarted daemon continues the stop. */
   private String disconnectError;
 
+  /** Whether the container of a local restart has yet to pass its health check. */
+  private boolean restarting;
+
   private boolean stoppedForRemoval;
   private boolean replacesContainer;
 
@@ -134,6 +138,10 @@ final class TaskRunner {
     this.runnerListener = runnerListener;
     this.restarts =
         new ArrayList<>(record.getRestartsList().stream().map(LocalRestartPolicy::at).toList());
+    this.restarting =
+        SlowStart.isAllowed(task.getServiceAnnotations(), task.getSpec())
+            && !restarts.isEmpty()
+            && restarts.getLast().isAfter(LocalRestartPolicy.at(status.getTimestamp()));
   }
 
   Task task() {
@@ -386,7 +394,31 @@ final class TaskRunner {
         error -> fail(Step.START, error));
   }
 
+  /** The task is still RUNNING, so only the engine's start spares its unhealthy new container. */
+  private void awaitRestart() {
+    run(
+        Step.AWAIT,
+        () -> engine.start(task),
+        this::restarted,
+        error -> {
+          if (TaskStatusMapper.isNotYet(error)) {
+            later(Step.AWAIT, AWAY_RETRY_MAX, this::awaitRestart);
+          } else {
+            fail(Step.AWAIT, error);
+          }
+        });
+  }
+
+  private void restarted(Unit unit) {
+    restarting = false;
+    report(TaskStatusMapper.reached(status, TaskState.RUNNING, BEGUN_AGAIN, unit));
+  }
+
   private void await() {
+    if (restarting) {
+      awaitRestart();
+      return;
+    }
     run(Step.AWAIT, () -> engine.await(task), this::exited, error -> fail(Step.AWAIT, error));
     if (unconfirmed) {
       long thisTurn = turn;
@@ -528,9 +560,10 @@ final class TaskRunner {
                 .remove(id())
                 .thenCompose(gone -> engine.prepare(next, dependencies.get()))
                 .thenCompose(made -> engine.start(next)),
-        unit -> report(TaskStatusMapper.reached(status, TaskState.RUNNING, BEGUN_AGAIN, unit)),
+        this::restarted,
         error -> {
           if (TaskStatusMapper.isNotYet(error) && !TaskStatusMapper.awaitsFileSystem(error)) {
+            restarting = SlowStart.isAllowed(task.getServiceAnnotations(), task.getSpec());
             return; // it runs, and is awaited next
           }
           interrupted |= TaskStatusMapper.isAway(error);

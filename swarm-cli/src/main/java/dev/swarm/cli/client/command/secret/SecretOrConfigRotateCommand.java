@@ -101,7 +101,8 @@ public final class SecretOrConfigRotateCommand {
                 .toList(),
             parsedFlags.on("quiet"));
     if (code == 0) {
-      DomainWaiter.awaitRoutes(commandContext, withRouteOptions(commandContext, updates), parsedFlags.on("quiet"));
+      DomainWaiter.awaitRoutes(
+          commandContext, withRouteOptions(commandContext, updates), parsedFlags.on("quiet"));
     }
     return code;
   }

@@ -24,8 +24,12 @@ public final class DomainWaiter {
 
   private DomainWaiter() {}
 
-  /** Waits for the domains of deployed services. A failed domain does not fail the deploy. */
-  public static void await(CommandContext context, List<ServiceSpec> services) throws IOException {
+  /**
+   * Waits for the domains of deployed services. A failed domain does not fail the deploy. A {@code
+   * quiet} wait prints only warnings.
+   */
+  public static void awaitRoutes(CommandContext context, List<ServiceSpec> services, boolean quiet)
+      throws IOException {
     List<String> domains =
         services.stream()
             .flatMap(spec -> DomainRoute.of(spec).stream())
@@ -35,7 +39,7 @@ public final class DomainWaiter {
             .toList();
     try {
       if (!domains.isEmpty() && status(context).hasSettings()) {
-        var _ = await(context, domains, false);
+        var _ = await(context, domains, false, quiet);
       }
     } catch (DaemonErrorException e) {
       context.warn("cannot check the domains: " + e.getMessage());
@@ -47,10 +51,16 @@ public final class DomainWaiter {
    */
   public static boolean await(CommandContext context, List<String> domains, boolean renewal)
       throws IOException {
+    return await(context, domains, renewal, false);
+  }
+
+  private static boolean await(
+      CommandContext context, List<String> domains, boolean renewal, boolean quiet)
+      throws IOException {
     DaemonPoller poller = new DaemonPoller(context, "the domains");
     Instant end = poller.now().plus(LIMIT);
     List<String> open = new ArrayList<>(domains);
-    ProgressDisplay display = ProgressDisplay.of(context, false);
+    ProgressDisplay display = ProgressDisplay.of(context, quiet);
     boolean served = true;
     while (true) {
       ProxyStatus status = poller.retry(() -> status(context));
@@ -62,11 +72,11 @@ public final class DomainWaiter {
           continue;
         }
         open.remove(domain);
-        display = ProgressDisplay.of(context, false); // the old one would draw over the next line
-        if (progress.getState() == Progress.State.DONE) {
-          context.line("https://" + domain);
-        } else {
+        display = ProgressDisplay.of(context, quiet); // the old one would draw over the next line
+        if (progress.getState() != Progress.State.DONE) {
           served = false;
+        } else if (!quiet) {
+          context.line("https://" + domain);
         }
         if (!message.isEmpty()) {
           context.warn("%s: %s; see 'swarm proxy ls'".formatted(domain, message));

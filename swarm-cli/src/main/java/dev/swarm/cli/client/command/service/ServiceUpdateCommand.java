@@ -125,7 +125,8 @@ public final class ServiceUpdateCommand {
     if (code == 0 && spec.isObject()) {
       DomainWaiter.awaitRoutes(
           commandContext,
-          List.of(ServiceJsonMappings.SERVICE_SPEC.readResponse(ServiceSpec.class, spec)), quiet);
+          List.of(ServiceJsonMappings.SERVICE_SPEC.readResponse(ServiceSpec.class, spec)),
+          quiet);
     }
     return code;
   }

@@ -104,7 +104,7 @@ class InfoCommandTest {
   void pendingJoinIsNotReportedAsAlreadyPartOfASwarm() throws IOException {
     String told =
         "this node is already joining a swarm (nobody answers at 10.0.0.9:2377): run 'swarm info'"
-            + " to check progress, or 'swarm leave' to cancel\n";
+            + " to check progress, or 'swarm leave' to cancel. Another join replaces this one\n";
     assertEquals(told, run(PENDING, "init").err());
     assertEquals(told, run(PENDING, "join", "--token", "t", "10.0.0.9:2377").err());
     assertEquals(
@@ -129,7 +129,7 @@ class InfoCommandTest {
     assertEquals(
         "this node has not joined the swarm yet (nobody answers at 10.0.0.9:2377) and keeps trying"
             + " in the background: run 'swarm info' to check progress, or 'swarm leave' to"
-            + " cancel\n",
+            + " cancel. Another join replaces this one\n",
         outcome.err());
     assertEquals(1, outcome.code());
   }
