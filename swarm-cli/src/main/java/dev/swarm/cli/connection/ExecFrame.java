@@ -32,7 +32,9 @@ public record ExecFrame(Type type, byte[] payload) {
     /** The command's exit code, as one integer. */
     EXIT,
     /** The terminal's rows and columns, as two integers. */
-    RESIZE
+    RESIZE,
+    /** The server of a forwarded port has ended its output, and may still read. */
+    CLOSE_STDOUT
   }
 
   public static ExecFrame ofIntegers(Type type, int... values) {

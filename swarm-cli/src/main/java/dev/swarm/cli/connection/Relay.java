@@ -56,7 +56,7 @@ final class Relay implements Closeable {
           tls.startHandshake();
         }
         inBackground(this::send);
-        socket.getInputStream().transferTo(to);
+        copy(socket.getInputStream(), to);
       } catch (IOException e) {
         failure = e;
       } finally {
@@ -69,14 +69,21 @@ final class Relay implements Closeable {
 
   private void send() {
     try (InputStream from = Channels.newInputStream(sent.source())) {
-      // The 16 KiB of transferTo exceed a TLS record, so each write would add a tiny record.
-      byte[] buffer = new byte[256 << 10];
-      for (int count = from.read(buffer); count >= 0; count = from.read(buffer)) {
-        socket.getOutputStream().write(buffer, 0, count);
-      }
+      copy(from, socket.getOutputStream());
       socket.shutdownOutput();
     } catch (IOException e) {
       // The link's next write fails, and the reader reports why.
+    }
+  }
+
+  /**
+   * With the 16 KiB of {@code transferTo}, each write to TLS would add a tiny record, and each
+   * block from ssh would wake the reader several times.
+   */
+  private static void copy(InputStream from, OutputStream to) throws IOException {
+    byte[] buffer = new byte[256 << 10];
+    for (int count = from.read(buffer); count >= 0; count = from.read(buffer)) {
+      to.write(buffer, 0, count);
     }
   }
 

@@ -51,7 +51,9 @@ public final class SwarmBodies {
       Optional<String> node,
       Optional<List<Long>> consoleSize,
       ExecOptions options,
-      ExecSelection selection) {}
+      ExecSelection selection,
+      Optional<ExecBodies.ForwardedPort> forward,
+      Optional<ExecBodies.DebugContainer> debug) {}
 
   public record ExecOptions(String user, List<String> env, String workingDir, boolean detach)
       implements RecordJson.Inline {}

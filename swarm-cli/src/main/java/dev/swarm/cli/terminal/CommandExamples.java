@@ -27,6 +27,7 @@ public final class CommandExamples {
           entry("stack ps", "--no-trunc shop"),
           entry("compose up", "--detach --build"),
           entry("exec", "-it web sh"),
+          entry("port-forward", "shop_db 15432:5432"),
           entry("network create", "--driver overlay --attachable backend"),
           entry("secret create", "db_password password.txt"));
 

@@ -1,4 +1,4 @@
-/** Reads this host's network configuration. */
+/** Reads this host's network configuration, and forwards its loopback ports. */
 @NullMarked
 package dev.swarm.host.net;
 

@@ -73,6 +73,18 @@ public final class ExecRequest {
     return new ExecRequest(start.toBuilder().setDetach(true));
   }
 
+  /**
+   * Runs the command in a temporary container of this image, which shares the task's network and
+   * processes, like {@code swarm exec --image}. An empty command stands for the image's own. If the
+   * node needs more than 15 s to pull the image, the request fails and the pull continues.
+   */
+  public ExecRequest inImage(String image) {
+    Arguments.notNull("image", image);
+    ExecStart.Builder changed = start.toBuilder().clearCommand();
+    changed.getDebugBuilder().setImage(image).addAllCommand(start.getCommandList());
+    return new ExecRequest(changed);
+  }
+
   /** Selects the service's task on this node. */
   public ExecRequest onNode(String nameOrId) {
     Arguments.notNull("nameOrId", nameOrId);

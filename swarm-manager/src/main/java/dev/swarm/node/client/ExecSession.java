@@ -3,6 +3,7 @@ package dev.swarm.node.client;
 import com.google.protobuf.ByteString;
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.base.level.ClusterFeature;
 import dev.swarm.core.model.wire.ExecProtocol;
 import dev.swarm.host.grpc.GrpcStatusText;
 import dev.swarm.manager.rpc.tls.CallingUser;
@@ -11,6 +12,7 @@ import dev.swarm.v1.ExecInput;
 import dev.swarm.v1.ExecOutput;
 import dev.swarm.v1.ExecStarted;
 import dev.swarm.v1.TerminalSize;
+import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.api.SwarmException;
 import dev.swarm.worker.api.UnavailableException;
 import io.grpc.CallOptions;
@@ -82,6 +84,10 @@ public final class ExecSession implements AutoCloseable {
       return session;
     } catch (RuntimeException e) {
       session.close();
+      if (e instanceof InvalidRequestException && ExecProtocol.needsTaskAccess(request.start())) {
+        // An older leader only misses the command.
+        connection.require(ClusterFeature.TASK_ACCESS, "forward a port or start a debug container");
+      }
       throw e;
     }
   }
@@ -171,6 +177,7 @@ public final class ExecSession implements AutoCloseable {
       switch (output.getKindCase()) {
         case STDOUT -> copy(output.getStdout(), stdout);
         case STDERR -> copy(output.getStderr(), stderr);
+        case CLOSE_STDOUT -> stdout.close(); // only for a forwarded port
         case EXIT_CODE -> {
           return output.getExitCode();
         }

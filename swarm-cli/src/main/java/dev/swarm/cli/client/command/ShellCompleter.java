@@ -130,6 +130,7 @@ final class ShellCompleter {
     }
     boolean secondIsNoObject =
         command.path().equals("exec")
+            || command.path().equals("port-forward")
             || command.operands().endsWith(" file|-")
             || command.operands().endsWith(" [REVISION]");
     return secondIsNoObject && hasOperand(command, before) ? Stream.empty() : operands(command);
@@ -175,7 +176,7 @@ final class ShellCompleter {
     if (command.path().equals("service scale")) {
       return names(ObjectType.SERVICE).map(name -> name + "=");
     }
-    if (command.path().equals("exec")) {
+    if (command.path().equals("exec") || command.path().equals("port-forward")) {
       return names(ObjectType.SERVICE);
     }
     if (command.operands().startsWith("(")) {

@@ -1,5 +1,6 @@
 package dev.swarm.core.control.task;
 
+import dev.swarm.core.base.level.ClusterFeature;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.node.NodeQueries;
 import dev.swarm.core.model.Node;
@@ -15,6 +16,7 @@ import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.plan.Rejection;
 import dev.swarm.core.store.plan.Rejection.RejectedException;
 import dev.swarm.v1.ExecStart;
+import docker.swarmkit.v1.NodeDescription;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -70,6 +72,13 @@ public final class ExecTargets {
 
   /** Rejects a request whose options the task's node would ignore. */
   public void requireSupport(Task task, ExecStart start) throws RejectedException {
+    if (ExecProtocol.needsTaskAccess(start)) {
+      Optional<String> obstacle = taskAccessObstacle(task);
+      if (obstacle.isPresent()) {
+        throw new RejectedException(Refuse.precondition(obstacle.get()));
+      }
+      return;
+    }
     if (start.getMainProcess() && !ExecLabels.awaitsClient(task.template().service())) {
       throw new RejectedException(
           Refuse.precondition(
@@ -88,6 +97,34 @@ public final class ExecTargets {
               "node %s cannot set a user, variables or a working directory for task %s, or detach: that requires a container, and a current Swarm daemon without --no-exec; upgrade the node, or omit the options"
                   .formatted(snapshot.nodeName(task.node()), name(task))));
     }
+  }
+
+  /** Returns why a port cannot be forwarded to the task, or a debug container started beside it. */
+  private Optional<String> taskAccessObstacle(Task task) {
+    ClusterFeature feature = ClusterFeature.TASK_ACCESS;
+    if (!snapshot.has(feature)) {
+      return Optional.of(feature.refusal());
+    }
+    if (!task.template().spec().hasContainer()) {
+      return Optional.of("task " + name(task) + " is not a container");
+    }
+    NodeDescription node =
+        snapshot
+            .nodes()
+            .find(task.node())
+            .map(Node::description)
+            .orElse(NodeDescription.getDefaultInstance());
+    String where = "task %s is on node %s".formatted(name(task), snapshot.nodeName(task.node()));
+    if (!feature.isIn(node.getFeatureLevel())) {
+      return Optional.of(
+          where
+              + ", which runs Docker Engine or a Swarm daemon older than 0.5.0; upgrade the node,"
+              + " or select a task on another node");
+    }
+    return ExecLabels.isSupportedBy(node.getEngine())
+        ? Optional.empty()
+        : Optional.of(
+            where + ", which has exec disabled (daemon option --no-exec) or uses a custom engine");
   }
 
   /** A task with a health check stays in state Starting until it is healthy. */

@@ -38,6 +38,8 @@ public final class Bounds {
               exec("ExecInput.start", ExecProtocol.START_BYTES_MAX),
               exec("ExecStart.command", ExecProtocol.START_BYTES_MAX),
               exec("ExecStart.env", ExecProtocol.START_BYTES_MAX),
+              exec("ExecStart.debug", ExecProtocol.START_BYTES_MAX),
+              exec("DebugContainer.command", ExecProtocol.START_BYTES_MAX),
               exec("ExecInput.stdin", ExecProtocol.CHUNK_BYTES_MAX),
               exec("ExecOutput.stdout", ExecProtocol.OUTPUT_BYTES_MAX),
               exec("ExecOutput.stderr", ExecProtocol.OUTPUT_BYTES_MAX),

@@ -36,6 +36,7 @@ final class BrokeredSession {
   private final Window output = new Window();
   private @Nullable StreamPeer<ExecInput> agent;
   private boolean started;
+  private boolean outputEnded;
   private boolean ended;
 
   /** Counts the unacknowledged data messages of one direction. */
@@ -73,6 +74,10 @@ final class BrokeredSession {
 
   boolean isStarted() {
     return started;
+  }
+
+  boolean isForward() {
+    return start.hasForward();
   }
 
   boolean isAttached() {
@@ -128,11 +133,10 @@ final class BrokeredSession {
               .build();
       client.send(ExecOutput.newBuilder().setStarted(where).build());
     } else {
+      outputEnded |= message.hasCloseStdout();
       client.send(message);
       if (message.hasExitCode()) {
-        end(
-            Status.OK,
-            start.getDetach() ? "detached" : "exited with code " + message.getExitCode());
+        end(Status.OK, ExecProtocol.outcome(start, message.getExitCode()));
       }
     }
   }
@@ -140,7 +144,8 @@ final class BrokeredSession {
   private boolean isAllowed(ExecOutput message) {
     return switch (message.getKindCase()) {
       case STARTED -> !started;
-      case STDOUT, STDERR -> started && output.trySend();
+      case STDOUT, STDERR -> started && !outputEnded && output.trySend();
+      case CLOSE_STDOUT -> started && !outputEnded && isForward();
       case ACK -> input.tryAcknowledge();
       case EXIT_CODE -> started;
       case ERROR -> true;
@@ -151,12 +156,15 @@ final class BrokeredSession {
   /** Ends the session with an error, which names the task and its node. */
   void fail(Status status, String cause) {
     String why = Excerpt.of(cause, AgentMethod.ERROR_BYTES_MAX);
-    String format =
-        started
-            ? "exec in task %s on node %s was interrupted: %s"
-            : "cannot exec in task %s on node %s: %s";
+    String where = "task %s on node %s".formatted(ExecTargets.name(task), nodeName);
+    String operation = ExecProtocol.operation(start) + (isForward() ? " to " : " in ") + where;
+    String subject =
+        isForward()
+            ? "the connection to port %d of %s".formatted(start.getForward().getPort(), where)
+            : operation;
     end(
-        status.withDescription(format.formatted(ExecTargets.name(task), nodeName, why)),
+        status.withDescription(
+            (started ? subject + " was interrupted: " : "cannot " + operation + ": ") + why),
         (started ? "was interrupted (" : "failed (") + why + ")");
   }
 
@@ -177,7 +185,7 @@ final class BrokeredSession {
         OPERATION,
         ExecTargets.name(task),
         event,
-        "session=%s node=%s program=%s".formatted(id, nodeName, ExecProtocol.program(start))
+        "session=%s node=%s %s".formatted(id, nodeName, ExecProtocol.auditFields(start))
             + (start.getRunAs().isEmpty() ? "" : " as=" + start.getRunAs()));
   }
 }

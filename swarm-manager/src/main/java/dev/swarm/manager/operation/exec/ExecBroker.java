@@ -6,6 +6,7 @@ import dev.swarm.core.auth.Principal;
 import dev.swarm.core.auth.permission.Permissions;
 import dev.swarm.core.base.io.Reason;
 import dev.swarm.core.base.io.StreamReceiver;
+import dev.swarm.core.base.level.ClusterFeature;
 import dev.swarm.core.control.task.ExecTargets;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -46,6 +47,13 @@ import org.jspecify.annotations.Nullable;
 public final class ExecBroker implements CommitListener {
   static final int SESSIONS_MAX = 128;
   static final int SESSIONS_PER_NODE_MAX = 32;
+  
+  /** Counted apart from commands, so that a connection pool cannot lock operators out. */
+  static final int FORWARDS_MAX = 128;
+
+  /** Below a user's 64 connections to a manager, so that the user's other commands still work. */
+  static final int FORWARDS_PER_NODE_MAX = 48;
+
   static final Duration START_TIMEOUT = Duration.ofSeconds(30);
 
   private static final Duration INVITATION_TIMEOUT = Duration.ofSeconds(10);
@@ -174,15 +182,19 @@ public final class ExecBroker implements CommitListener {
         : "";
   }
 
-  private void checkLimits(Task task) throws RejectedException {
-    long onNode =
-        sessions.values().stream().filter(one -> one.task.node().equals(task.node())).count();
-    if (sessions.size() >= SESSIONS_MAX || onNode >= SESSIONS_PER_NODE_MAX) {
+  private void checkLimits(Task task, boolean forward) throws RejectedException {
+    int nodeMax = forward ? FORWARDS_PER_NODE_MAX : SESSIONS_PER_NODE_MAX;
+    int swarmMax = forward ? FORWARDS_MAX : SESSIONS_MAX;
+    List<BrokeredSession> open =
+        sessions.values().stream().filter(one -> one.isForward() == forward).toList();
+    long onNode = open.stream().filter(one -> one.task.node().equals(task.node())).count();
+    if (open.size() >= swarmMax || onNode >= nodeMax) {
       throw new RejectedException(
           new Rejection(
               Rejection.Kind.UNAVAILABLE,
-              "too many exec sessions are open (the limits are %d per node and %d per swarm)"
-                  .formatted(SESSIONS_PER_NODE_MAX, SESSIONS_MAX)));
+              "too many %s are open (the limits are %d per node and %d per swarm)"
+                  .formatted(
+                      forward ? "forwarded connections" : "exec sessions", nodeMax, swarmMax)));
     }
   }
 
@@ -246,7 +258,7 @@ public final class ExecBroker implements CommitListener {
         // This also covers the options: a user who passes could deploy the task with them.
         permissions.requireInside(task, snapshot);
         targets.requireSupport(task, start);
-        checkLimits(task);
+        checkLimits(task, start.hasForward());
         BrokeredSession opened =
             new BrokeredSession(
                 ids.next(),
@@ -268,7 +280,12 @@ public final class ExecBroker implements CommitListener {
             && ExecWait.warning(why).isEmpty()) {
           audit.record(audited, BrokeredSession.OPERATION, start.getTarget(), "rejected", why);
         }
-        peer.close(Replies.status(e.rejection()).withDescription("cannot exec: " + why));
+        // A feature's refusal names the operation itself.
+        String error =
+            why.equals(ClusterFeature.TASK_ACCESS.refusal())
+                ? why
+                : "cannot " + ExecProtocol.operation(start) + ": " + why;
+        peer.close(Replies.status(e.rejection()).withDescription(error));
       }
     }
 

@@ -16,6 +16,7 @@ import dev.swarm.manager.operation.exec.ExecFixture.Peer;
 import dev.swarm.v1.ExecInput;
 import dev.swarm.v1.ExecOutput;
 import dev.swarm.v1.ExecStart;
+import dev.swarm.v1.ForwardedPort;
 import io.grpc.Status;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -60,6 +61,26 @@ class ExecBrokerTest {
         swarm.run(plain.toBuilder().clearCommand().setMainProcess(true)),
         Status.Code.FAILED_PRECONDITION,
         "does not wait for a client");
+    assertEquals(List.of(), agent.invitations);
+  }
+
+  private static ExecStart.Builder forward(String target, int port) {
+    return ExecStart.newBuilder()
+        .setTarget(target)
+        .setForward(ForwardedPort.newBuilder().setPort(port));
+  }
+
+  @Test
+  void nodeThatWouldIgnoreAPortOrAnImageIsNotInvited() {
+    ExecStart.Builder debug = ExecStart.newBuilder().setTarget("web");
+    debug.getDebugBuilder().setImage("busybox").addCommand("id");
+
+    for (ExecStart.Builder start : List.of(forward("web", 80), debug)) {
+      assertEnded(swarm.run(start), Status.Code.FAILED_PRECONDITION, "upgrade");
+      // An older node would run this command in the task.
+      assertEnded(swarm.run(start.addCommand("id")), Status.Code.INVALID_ARGUMENT, "no command");
+    }
+    assertEnded(swarm.run(forward("web", 0)), Status.Code.INVALID_ARGUMENT, "from 1 to 65535");
     assertEquals(List.of(), agent.invitations);
   }
 

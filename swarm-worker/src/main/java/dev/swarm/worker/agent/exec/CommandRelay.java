@@ -82,9 +82,14 @@ final class CommandRelay {
       send(ExecOutput.newBuilder().setStarted(ExecStarted.getDefaultInstance()).build());
       threads.execute(() -> copyInput(command));
       copyOutput(command);
+      if (start.hasForward()) {
+        send(ExecProtocol.OUTPUT_END);
+      }
       int code = command.awaitExit();
       send(ExecOutput.newBuilder().setExitCode(code).build());
-      return start.getDetach() ? "detached on this node" : "exited on this node with code " + code;
+      return start.getDetach() || start.hasForward()
+          ? ExecProtocol.outcome(start, code) + " on this node"
+          : "exited on this node with code " + code;
     } catch (IOException | RuntimeException e) {
       String why =
           ended.isDone()
@@ -152,13 +157,13 @@ final class CommandRelay {
     LOG.info(
         "{}",
         Printable.of(
-            "exec %s %s: caller=\"%s\" task=%s program=%s"
+            "exec %s %s: caller=\"%s\" task=%s %s"
                 .formatted(
                     invitation.getSessionId(),
                     event,
                     invitation.getCaller(),
                     task.getId(),
-                    ExecProtocol.program(start))));
+                    ExecProtocol.auditFields(start))));
   }
 
   private final class LeaderMessages implements StreamReceiver<ExecInput> {

@@ -87,6 +87,9 @@ public final class GrpcAgentLink implements AgentLink {
   private final Supplier<ManagedChannel> fresh;
   private final AtomicBoolean closed = new AtomicBoolean();
 
+  /** Each forwarded connection is an exec session, and a manager limits a node's connections. */
+  private final SharedChannel execChannel;
+
   /**
    * Ends exec sessions and image downloads with the link, so that they stop if the leader is lost.
    */
@@ -97,11 +100,12 @@ public final class GrpcAgentLink implements AgentLink {
    *
    * @param standing called once for the persistent channel, which is shut down on close
    * @param fresh supplies a single-use channel for each repeat of an unanswered heartbeat, and for
-   *     each exec session, volume transfer and image download
+   *     each volume transfer, image download and group of concurrent exec sessions
    */
   public GrpcAgentLink(Supplier<ManagedChannel> standing, Supplier<ManagedChannel> fresh) {
     this.standing = standing.get();
     this.fresh = fresh;
+    execChannel = new SharedChannel(fresh);
   }
 
   @Override
@@ -182,7 +186,7 @@ public final class GrpcAgentLink implements AgentLink {
   public StreamReceiver<ExecOutput> attachExec(StreamReceiver<ExecInput> receiver) {
     Context previous = execs.attach();
     try {
-      return bulkStream(ExecGrpc.getAttachMethod(), receiver);
+      return bulkStream(execChannel, ExecGrpc.getAttachMethod(), receiver);
     } finally {
       execs.detach(previous);
     }
@@ -190,7 +194,7 @@ public final class GrpcAgentLink implements AgentLink {
 
   @Override
   public StreamReceiver<VolumeFrame> attachVolume(StreamReceiver<VolumeFrame> receiver) {
-    return bulkStream(VolumesGrpc.getAttachVolumeMethod(), receiver);
+    return bulkStream(new SharedChannel(fresh), VolumesGrpc.getAttachVolumeMethod(), receiver);
   }
 
   @Override
@@ -213,13 +217,13 @@ public final class GrpcAgentLink implements AgentLink {
   }
 
   /**
-   * Uses a channel of its own, so that heartbeats do not queue behind the data. A new connection
+   * Uses a separate channel, so that heartbeats do not queue behind the data. A new connection
    * also gets the native cipher, which may not have been loaded yet when the daemon first
    * connected. The receiver runs on the network thread, and must not block.
    */
   private <Q, R> StreamReceiver<Q> bulkStream(
-      MethodDescriptor<Q, R> method, StreamReceiver<R> receiver) {
-    ManagedChannel channel = fresh.get();
+      SharedChannel shared, MethodDescriptor<Q, R> method, StreamReceiver<R> receiver) {
+    ManagedChannel channel = shared.acquire();
     StreamReceiver<R> closing =
         new StreamReceiver<>() {
           @Override
@@ -229,7 +233,7 @@ public final class GrpcAgentLink implements AgentLink {
 
           @Override
           public void closed(String cause) {
-            channel.shutdownNow();
+            shared.release();
             receiver.closed(cause);
           }
         };

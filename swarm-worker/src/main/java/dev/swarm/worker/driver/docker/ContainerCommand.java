@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,6 +46,7 @@ final class ContainerCommand implements TaskCommand {
   private final Optional<ContainerProcess> process;
   private final CommandOutputReader output;
   private final Optional<Runnable> stopContainer;
+  private final Supplier<JsonNode> state;
   private volatile int exitCode;
   private volatile boolean exited;
   private volatile boolean closed;
@@ -62,24 +64,26 @@ final class ContainerCommand implements TaskCommand {
     this.tty = tty;
     this.connection = connection;
     stopContainer = main.map(MainProcess::stop);
-    JsonNode state = await(now -> now.path("Pid").asLong() > 0 || hasExited(now));
-    long pid = state.path("Pid").asLong();
-    int code = state.path("ExitCode").asInt();
+    state = main.map(MainProcess::state).orElse(() -> api.get(path + "/json"));
+    JsonNode first = await(now -> now.path("Pid").asLong() > 0 || hasExited(now));
+    long pid = first.path("Pid").asLong();
+    int code = first.path("ExitCode").asInt();
     output =
         main.map(MainProcess::output)
             .orElseGet(() ->
                 new CommandOutputReader(
                     connection.input(), tty, pid == 0 && (code == 126 || code == 127)));
-    process = hasExited(state) ? Optional.empty() : ContainerProcess.find(pid, containerId);
+    process = hasExited(first) ? Optional.empty() : ContainerProcess.find(pid, containerId);
   }
 
-  private record MainProcess(CommandOutputReader output, Runnable stop) {}
+  private record MainProcess(CommandOutputReader output, Runnable stop, Supplier<JsonNode> state) {}
 
   /**
    * Connects to a container's main process. If it has yet to start, no output is lost.
    *
    * @param launch returns once the container has started
    * @param stop returns once the container has stopped
+   * @param state returns the container's current {@code State}
    */
   static TaskCommand attach(
       EngineApi api,
@@ -87,7 +91,8 @@ final class ContainerCommand implements TaskCommand {
       String containerId,
       ExecStart start,
       Runnable launch,
-      Runnable stop) {
+      Runnable stop,
+      Supplier<JsonNode> state) {
     String path = "/containers/" + containerId;
     String request =
         "%s/attach?stream=1&stdout=1&stderr=1&stdin=%b&detachKeys=%s"
@@ -103,7 +108,8 @@ final class ContainerCommand implements TaskCommand {
               () -> {
                 threads.execute(() -> discard(output));
                 stop.run();
-              });
+              },
+              state);
       // The engine answers no request about an exited container while its output is backed up.
       AtomicBoolean starting = new AtomicBoolean(true);
       threads.execute(() -> output.readAhead(starting::get));
@@ -210,16 +216,12 @@ final class ContainerCommand implements TaskCommand {
    */
   private boolean readAheadUnlessRunning(Executor threads) throws InterruptedException {
     CompletableFuture<Boolean> running =
-        CompletableFuture.supplyAsync(() -> !hasExited(state()), threads)
+        CompletableFuture.supplyAsync(() -> !hasExited(state.get()), threads)
             .exceptionally(error -> false);
     Thread.sleep(LATE_ANSWER);
     return output.readAhead(() -> !running.getNow(false));
   }
 
-  private JsonNode state() {
-    JsonNode inspected = api.get(path + "/json");
-    return stopContainer.isPresent() ? inspected.path("State") : inspected;
-  }
 
   private static boolean hasExited(JsonNode state) {
     return !state.path("Running").asBoolean() && state.path("ExitCode").isNumber();
@@ -227,9 +229,9 @@ final class ContainerCommand implements TaskCommand {
 
   private JsonNode await(Predicate<JsonNode> condition) throws IOException {
     for (Duration pause = POLLS.first(); !closed; pause = POLLS.after(pause)) {
-      JsonNode state = state();
-      if (condition.test(state)) {
-        return state;
+      JsonNode current = state.get();
+      if (condition.test(current)) {
+        return current;
       }
       try {
         Thread.sleep(pause);

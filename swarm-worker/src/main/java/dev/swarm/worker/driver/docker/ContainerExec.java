@@ -7,7 +7,10 @@ import dev.swarm.worker.engine.TaskCommand;
 import docker.swarmkit.v1.Task;
 import java.util.concurrent.ExecutorService;
 
-/** Runs a command in a task's container, or attaches to its main process. Blocks. Thread-safe. */
+/**
+ * Runs a command in or beside a task's container, connects to one of its ports, or attaches to its
+ * main process. Blocks. Thread-safe.
+ */
 final class ContainerExec {
   /** Shorter than the time that the leader gives an exec session to start. */
   private static final long START_SECONDS_MAX = 25;
@@ -17,18 +20,24 @@ final class ContainerExec {
   private final TaskHandles handles;
   private final TaskContainerClient containers;
   private final ContainerLifecycle lifecycle;
+  private final DebugContainers debugContainers;
+  private final AllowedPrivileges privileges;
 
   ContainerExec(
       EngineApi api,
       ExecutorService executor,
       TaskHandles handles,
       TaskContainerClient containers,
-      ContainerLifecycle lifecycle) {
+      ContainerLifecycle lifecycle,
+      DebugContainers debugContainers,
+      AllowedPrivileges privileges) {
     this.api = api;
     this.executor = executor;
     this.handles = handles;
     this.containers = containers;
     this.lifecycle = lifecycle;
+    this.debugContainers = debugContainers;
+    this.privileges = privileges;
   }
 
   TaskCommand start(Task task, ExecStart start) {
@@ -39,6 +48,13 @@ final class ContainerExec {
     if (!start.getMainProcess()) {
       if (isNew) {
         awaitStart(taskHandle);
+      }
+      if (start.hasForward()) {
+        return ContainerPorts.connect(requireRunning(id), start.getForward());
+      }
+      if (start.hasDebug()) {
+        privileges.check(task); // an earlier run of the daemon may have allowed more
+        return debugContainers.start(requireRunning(id), start);
       }
       return ContainerCommand.start(api, executor, id, start);
     }
@@ -55,12 +71,21 @@ final class ContainerExec {
           if (!late) {
             taskHandle.attached.complete(null);
             awaitStart(taskHandle);
-          } else if (!containers.inspect(id).isRunning()) {
+          } else {
             // The engine would keep the connection open for the container's next start.
-            throw new EngineException("the task's container is not running");
+            var _ = requireRunning(id);
           }
         },
-        () -> lifecycle.stop(task).toCompletableFuture().join());
+        () -> lifecycle.stop(task).toCompletableFuture().join(),
+        () -> api.get("/containers/" + id + "/json").path("State"));
+  }
+
+  private InspectedContainer requireRunning(String id) {
+    InspectedContainer container = containers.inspect(id);
+    if (!container.isRunning()) {
+      throw new EngineException("the task's container is not running");
+    }
+    return container;
   }
 
   private static void awaitStart(TaskHandle taskHandle) {

@@ -8,12 +8,15 @@ import dev.swarm.cli.connection.DaemonErrorException;
 import dev.swarm.cli.connection.ExecFrame;
 import dev.swarm.cli.connection.RequestTarget;
 import dev.swarm.cli.connection.UpgradedConnection;
+import dev.swarm.cli.json.ExecBodies;
 import dev.swarm.cli.json.RecordJson;
 import dev.swarm.cli.json.SwarmBodies;
 import dev.swarm.cli.json.SwarmBodies.ExecOptions;
 import dev.swarm.cli.json.SwarmBodies.ExecSelection;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.cli.terminal.Terminal;
+import dev.swarm.core.base.level.ClusterFeature;
+import dev.swarm.core.model.wire.ExecPull;
 import dev.swarm.core.model.wire.ExecWait;
 import java.io.IOException;
 import java.io.InputStream;
@@ -35,6 +38,7 @@ public final class ExecClient {
   private final boolean tty;
   private ExecOptions options = NO_OPTIONS;
   private Optional<String> node = Optional.empty();
+  private Optional<String> debugImage = Optional.empty();
 
   /** Rejects input through a pseudo-terminal unless standard input is a terminal. */
   public ExecClient(CommandContext context, boolean input, boolean tty) {
@@ -88,7 +92,27 @@ public final class ExecClient {
   int run(String target, List<String> command) throws IOException {
     return relay(
         open(target, command, new ExecSelection(false, false, "")),
-        context.clientEnvironment().in());
+        context.clientEnvironment().in(),
+        target);
+  }
+
+  /** Runs a command in a debug container of {@code image}, and returns its exit code. */
+  int runInImage(String image, String target, List<String> command) throws IOException {
+    context.require(ClusterFeature.TASK_ACCESS);
+    debugImage = Optional.of(image);
+    for (boolean first = true; ; first = false) {
+      try {
+        return run(target, command);
+      } catch (DaemonErrorException e) {
+        // The node has already waited, so the next request needs no pause.
+        if (!ExecPull.isUnfinished(e.getMessage())) {
+          throw e;
+        }
+        if (first) {
+          context.warn("Waiting for the task's node to pull " + image);
+        }
+      }
+    }
   }
 
   /**
@@ -97,7 +121,7 @@ public final class ExecClient {
    */
   public int runInNewestVersion(String target, List<String> command) {
     try {
-      return relay(awaitNewestVersion(target, command), context.clientEnvironment().in());
+      return relay(awaitNewestVersion(target, command), context.clientEnvironment().in(), target);
     } catch (IOException e) {
       CommandContext.report(context.err(), e);
       return NOT_RUN;
@@ -133,7 +157,7 @@ public final class ExecClient {
 
   /** Starts a task that waits for its client, and returns the exit code of its main process. */
   public int attach(String task, InputStream in) throws IOException {
-    return relay(open(task, List.of(), new ExecSelection(true, false, "")), in);
+    return relay(open(task, List.of(), new ExecSelection(true, false, "")), in, task);
   }
 
   /** Sends input to a running task's main process until that exits, and discards its output. */
@@ -159,23 +183,38 @@ public final class ExecClient {
             Optional.of(target),
             input,
             tty,
-            Optional.of(command),
+            debugImage.isPresent() ? Optional.empty() : Optional.of(command),
             node,
             console,
             options,
-            selection);
+            selection,
+            Optional.empty(),
+            debugImage.map(image -> new ExecBodies.DebugContainer(image, command)));
     return context
         .api()
         .upgrade(RequestTarget.of("swarm", "exec"), RecordJson.write(body), ExecFrame.PROTOCOL);
   }
 
-  private int relay(UpgradedConnection connection, InputStream in) throws IOException {
+  private int relay(UpgradedConnection connection, InputStream in, String target)
+      throws IOException {
+    ExecStreams streams = new ExecStreams(connection);
+    int code = copy(connection, streams, in);
+    if (code != 0 && streams.isProgramMissing()) {
+      context.warn(
+          ("The task's image lacks the program. For a shell beside the task, run 'swarm exec"
+                  + " --image busybox %s'.")
+              .formatted(target));
+    }
+    return code;
+  }
+
+  private int copy(UpgradedConnection connection, ExecStreams streams, InputStream in)
+      throws IOException {
     Runnable restore = () -> {};
     try (connection) {
       if (input && tty) {
         restore = Terminal.current().enterRawMode();
       }
-      ExecStreams streams = new ExecStreams(connection);
       if (tty) {
         streams.forwardResizes();
       }

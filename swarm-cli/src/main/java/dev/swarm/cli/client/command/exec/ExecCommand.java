@@ -5,6 +5,7 @@ import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.terminal.Flag;
+import dev.swarm.cli.terminal.Terminal;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,17 +13,27 @@ import java.util.List;
 /** Implements {@code swarm exec}. */
 public final class ExecCommand {
 
+  static final Flag NODE =
+      Flag.value("node", "NODE", "Use the service's task on this node").notEmpty();
+
   private ExecCommand() {}
 
   public static Command command() {
     List<Flag> flags = new ArrayList<>(ExecClient.optionFlags());
     flags.add(Flag.toggle("interactive", "Send standard input to the command").withLetter('i'));
     flags.add(Flag.toggle("tty", "Give the command a pseudo-terminal").withLetter('t'));
-    flags.add(Flag.value("node", "NODE", "Use the service's task on this node").notEmpty());
+    flags.add(NODE);
+    flags.add(
+        Flag.value(
+                "image",
+                "IMAGE",
+                "Run in a temporary container of this image, which shares the task's network and"
+                    + " processes")
+            .notEmpty());
     return Command.of(
             "exec",
-            "SERVICE|TASK COMMAND [ARG...]",
-            2,
+            "SERVICE|TASK [COMMAND [ARG...]]",
+            1,
             Command.ANY,
             "Run a command in a running task on any node",
             flags,
@@ -31,14 +42,26 @@ public final class ExecCommand {
   }
 
   private static int run(CommandContext context, ParsedFlags flags, List<String> operands) {
-    List<String> command = commandLine(operands);
-    ExecClient client =
-        ExecClient.withOptions(context, flags, flags.on("interactive"), flags.on("tty"));
+    boolean hasCommand = operands.size() > 1;
+    if (!hasCommand && !flags.has("image")) {
+      throw UsageError.flag("specify a command, or --image for a debug container's shell");
+    }
+    List<String> command = hasCommand ? commandLine(operands) : List.of();
+    // An image's own command is usually a shell, which would exit immediately without input.
+    boolean input = flags.on("interactive") || !hasCommand;
+    boolean tty =
+        flags.on("tty")
+            || (!hasCommand
+                && context.clientEnvironment().terminal()
+                && Terminal.current().suppliesInput());
+    ExecClient client = ExecClient.withOptions(context, flags, input, tty);
     try {
       if (flags.has("node")) {
         client.selectNode(context.nodeReference(flags.text("node")));
       }
-      return client.run(operands.getFirst(), command);
+      return flags.has("image")
+          ? client.runInImage(flags.text("image"), operands.getFirst(), command)
+          : client.run(operands.getFirst(), command);
     } catch (IOException e) {
       CommandContext.report(context.err(), e);
       return ExecClient.NOT_RUN;

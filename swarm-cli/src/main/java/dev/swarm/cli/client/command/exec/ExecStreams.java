@@ -19,9 +19,15 @@ final class ExecStreams {
 
   private static final int READ_BYTES = 256 << 10;
 
+  /** The engine's error, which takes the place of the command's output. */
+  private static final String PROGRAM_MISSING =
+      "(?s)OCI runtime exec failed.*exec: .*(not found|no such file).*";
+
   private final UpgradedConnection connection;
   private final InputStream frames;
   private final byte[] fullPayload = new byte[ExecFrame.PAYLOAD_BYTES_MAX];
+  private boolean hasOutput;
+  private boolean programMissing;
   private volatile Optional<IOException> inputFailure = Optional.empty();
 
   ExecStreams(UpgradedConnection connection) {
@@ -85,6 +91,7 @@ final class ExecStreams {
       ExecFrame frame = next();
       switch (frame.type()) {
         case STDOUT, STDERR -> {
+          noteOutput(frame);
           PrintStream to = frame.type() == ExecFrame.Type.STDOUT ? out : err;
           to.write(frame.payload(), 0, frame.payload().length);
           // Also flushes.
@@ -96,9 +103,23 @@ final class ExecStreams {
           return frame.integers(1)[0];
         }
         case ERROR -> throw new IOException(new String(frame.payload(), StandardCharsets.UTF_8));
-        case STDIN, RESIZE -> throw new IOException("the daemon sent an unexpected exec frame");
+        case STDIN, RESIZE, CLOSE_STDOUT -> throw new IOException("the daemon sent an unexpected exec frame");
       }
     }
+  }
+
+  private void noteOutput(ExecFrame frame) {
+    if (!hasOutput && frame.payload().length > 0) {
+      hasOutput = true;
+      programMissing =
+          frame.type() == ExecFrame.Type.STDERR
+              && new String(frame.payload(), StandardCharsets.UTF_8).matches(PROGRAM_MISSING);
+    }
+  }
+
+  /** Returns whether the output was the engine's error that the container lacks the program. */
+  boolean isProgramMissing() {
+    return programMissing;
   }
 
   private ExecFrame next() throws IOException {

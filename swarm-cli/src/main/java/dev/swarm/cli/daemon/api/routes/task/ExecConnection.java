@@ -164,6 +164,11 @@ final class ExecConnection extends AbstractConnection implements Connection.Upgr
       }
       send(ExecFrame.encode(type, bytes, offset, length, frames));
     }
+
+    @Override
+    public void close() throws IOException {
+      send(new ExecFrame(ExecFrame.Type.CLOSE_STDOUT, new byte[0]).encoded());
+    }
   }
 
   private final class ClientInput extends InputStream {

@@ -66,13 +66,21 @@ public final class ExecRoute {
 
   private static ExecRequest request(SwarmBodies.Exec in) {
     String target = in.target().orElseThrow(() -> InvalidJsonException.at("Target", "must be set"));
-    List<String> command =
-        in.cmd().orElseThrow(() -> InvalidJsonException.at("Cmd", "must be set"));
+    if (in.cmd().isEmpty() && in.forward().isEmpty() && in.debug().isEmpty()) {
+      throw InvalidJsonException.at("Cmd", "must be set");
+    }
+    ExecStart.Builder start = ExecStart.newBuilder();
+    in.forward()
+        .ifPresent(to ->
+            start.getForwardBuilder().setPort(to.port()).setCheckOnly(to.checkOnly()));
+    in.debug()
+        .ifPresent(debug ->
+            start.getDebugBuilder().setImage(debug.image()).addAllCommand(debug.cmd()));
     ExecRequest request =
         ExecRequest.of(
-            ExecStart.newBuilder()
+            start
                 .setTarget(target)
-                .addAllCommand(command)
+                .addAllCommand(in.cmd().orElse(List.of()))
                 .setNode(in.node().orElse(""))
                 .setStdin(in.attachStdin())
                 .setRunAs(in.options().user())
