@@ -25,6 +25,7 @@ final class Link implements ByteChannel {
   private final SelectableChannel sink;
   private final @Nullable Relay relay;
   private final Selector selector;
+  private boolean readsSocket; // on the reading thread
 
   <
           I extends SelectableChannel & ReadableByteChannel,
@@ -87,14 +88,22 @@ final class Link implements ByteChannel {
     selector.close();
     source.configureBlocking(true);
     sink.configureBlocking(true);
+    if (relay != null) {
+      relay.bypassPipe();
+    }
   }
 
   @Override
   public int read(ByteBuffer into) throws IOException {
-    int count = ((ReadableByteChannel) source).read(into);
-    if (count < 0 && relay != null) {
-      relay.throwIfFailed();
+    int count = readsSocket ? -1 : ((ReadableByteChannel) source).read(into);
+    if (count >= 0 || relay == null) {
+      return count;
     }
+    readsSocket = relay.isBypassed();
+    if (readsSocket) {
+      return relay.readSocket(into);
+    }
+    relay.throwIfFailed();
     return count;
   }
 

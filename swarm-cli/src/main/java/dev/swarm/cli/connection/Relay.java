@@ -5,11 +5,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.Pipe;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +29,8 @@ final class Relay implements Closeable {
   private final Pipe sent = Pipe.open();
   private final CountDownLatch ended = new CountDownLatch(1);
   private volatile @Nullable IOException failure;
+  private volatile boolean bypassWanted;
+  private volatile boolean bypassed;
 
   private Relay(Socket transport, Socket socket) throws IOException {
     this.transport = transport;
@@ -56,7 +60,7 @@ final class Relay implements Closeable {
           tls.startHandshake();
         }
         inBackground(this::send);
-        copy(socket.getInputStream(), to);
+        bypassed = !copy(socket.getInputStream(), to, () -> bypassWanted);
       } catch (IOException e) {
         failure = e;
       } finally {
@@ -69,7 +73,7 @@ final class Relay implements Closeable {
 
   private void send() {
     try (InputStream from = Channels.newInputStream(sent.source())) {
-      copy(from, socket.getOutputStream());
+      var _ = copy(from, socket.getOutputStream(), () -> false);
       socket.shutdownOutput();
     } catch (IOException e) {
       // The link's next write fails, and the reader reports why.
@@ -79,11 +83,43 @@ final class Relay implements Closeable {
   /**
    * With the 16 KiB of {@code transferTo}, each write to TLS would add a tiny record, and each
    * block from ssh would wake the reader several times.
+   *
+   * @return false if {@code stop} ended the copy before the end of the input
    */
-  private static void copy(InputStream from, OutputStream to) throws IOException {
+  private static boolean copy(InputStream from, OutputStream to, BooleanSupplier stop)
+      throws IOException {
     byte[] buffer = new byte[256 << 10];
     for (int count = from.read(buffer); count >= 0; count = from.read(buffer)) {
       to.write(buffer, 0, count);
+      if (stop.getAsBoolean()) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /**
+   * Ends the receiving pipe after its next data, for a reader that needs no timeouts any more. The
+   * pipe costs a third of a client's CPU time in a bulk transfer.
+   */
+  void bypassPipe() {
+    bypassWanted = true;
+  }
+
+  /** Whether the data continues in {@link #readSocket} after the end of the receiving pipe. */
+  boolean isBypassed() {
+    return bypassed;
+  }
+
+  /** Blocks until it has read into {@code into}, which must have an array. */
+  int readSocket(ByteBuffer into) throws IOException {
+    try {
+      int offset = into.arrayOffset() + into.position();
+      int count = socket.getInputStream().read(into.array(), offset, into.remaining());
+      into.position(into.position() + Math.max(0, count));
+      return count;
+    } catch (IOException e) {
+      throw new IOException(ClientTls.explain(e), e);
     }
   }
 

@@ -68,7 +68,8 @@ final class TaskAccessClusterTest {
     String address = FreePorts.address();
     manager = start("manager", address, false);
     manager.init(address);
-    start("worker", FreePorts.address(), true).join(manager.client().joinTokens().worker(), address);
+    start("worker", FreePorts.address(), true)
+        .join(manager.client().joinTokens().worker(), address);
     var api =
         new SwarmNodeApiAdapter(manager, new CountDownLatch(0), Duration.ZERO, new SystemClock());
     open.add(
@@ -136,7 +137,9 @@ final class TaskAccessClusterTest {
               Sleeper.real(),
               false);
       String host = "unix://" + directory.resolve("api.sock");
-      code = new FutureTask<>(() -> CommandDispatcher.run(List.of(line.split(" ")), host, environment));
+      code =
+          new FutureTask<>(
+              () -> CommandDispatcher.run(List.of(line.split(" ")), host, environment));
       Thread.ofPlatform().daemon().start(code);
     }
 
@@ -303,7 +306,9 @@ final class TaskAccessClusterTest {
         socket.close();
       }
     }
-    await("the sessions have ended", () -> count("requested") == count("closed|checked|failed|was interrupted"));
+    await(
+        "the sessions have ended",
+        () -> count("requested") == count("closed|checked|failed|was interrupted"));
   }
 
   private long count(String results) {

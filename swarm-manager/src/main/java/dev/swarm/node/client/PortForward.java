@@ -1,7 +1,7 @@
 package dev.swarm.node.client;
 
-import dev.swarm.core.base.io.Reason;
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.base.io.Reason;
 import dev.swarm.host.net.PortForwarder;
 import dev.swarm.host.net.Tunnel;
 import dev.swarm.manager.rpc.tls.CallingUser;
@@ -49,7 +49,8 @@ public final class PortForward implements AutoCloseable {
     return ExecRequest.of(ExecStart.newBuilder().setTarget(target).setForward(forward).build());
   }
 
-  private static Tunnel connect(RetryingManagerConnection connection, ExecRequest request, Context caller)
+  private static Tunnel connect(
+      RetryingManagerConnection connection, ExecRequest request, Context caller)
       throws IOException {
     Context previous = caller.attach();
     try {

@@ -126,7 +126,9 @@ final class PortForwardBenchmark {
     String prepare =
         """
         mkdir -p /run/sshd && mount -t tmpfs -o mode=755 tmpfs /run/sshd &&
-        mount -t tmpfs -o mode=755 tmpfs /usr/local/sbin && ln -s "$0" /usr/local/sbin/swarm
+        mount -t tmpfs -o mode=755 tmpfs /usr/local/sbin && ln -s "$0" /usr/local/sbin/swarm &&
+        # The machine's shell settings would add their time to every session.
+        { [ ! -f /root/.bashrc ] || mount --bind /dev/null /root/.bashrc; }
         """;
     server.run("sh", "-c", prepare, DaemonProcess.program().toString()).ok();
     return SshHost.startShared(server, laptop);
@@ -151,8 +153,7 @@ final class PortForwardBenchmark {
   private Route startForward(int port, String context) {
     List<String> command =
         List.of(DaemonProcess.program().toString(), context, "port-forward", "db", port + ":5432");
-    // A shared login would outlive the benchmark.
-    Map<String, String> variables = Map.of("HOME", laptop.disk().toString(), "SWARM_SSH_REUSE", "0");
+    Map<String, String> variables = Map.of("HOME", laptop.disk().toString());
     var _ = laptop.start(command, variables, laptop.log("forward-" + port));
     awaitDatabase(port);
     return new Route(port, new LatencyRecorder());

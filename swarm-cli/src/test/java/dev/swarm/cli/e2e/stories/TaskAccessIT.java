@@ -90,7 +90,8 @@ final class TaskAccessIT {
     command.addFirst(DaemonProcess.program().toString());
     var log = manager.log("client-" + Integer.toHexString(command.hashCode()));
     clients.add(manager.start(command, Map.of("SWARM_HOST", manager.daemon().url()), log));
-    Poller.await("the client prints " + awaited, LIMIT, () -> Files.readString(log).contains(awaited));
+    Poller.await(
+        "the client prints " + awaited, LIMIT, () -> Files.readString(log).contains(awaited));
   }
 
   private String page(int port) {
@@ -106,7 +107,10 @@ final class TaskAccessIT {
   }
 
   private void startSleeper(Host host, String name) {
-    start(name, "exec --image busybox --node " + host.name() + " app sh -c", "echo " + name + "; sleep 9999");
+    start(
+        name,
+        "exec --image busybox --node " + host.name() + " app sh -c",
+        "echo " + name + "; sleep 9999");
     assertEquals(1, debugContainers(host).size());
   }
 
@@ -140,7 +144,8 @@ final class TaskAccessIT {
     CommandResult result =
         run(
             debug + " sh -c",
-            LIMITS + "; wget -qO- 127.0.0.1:8080; cat /proc/1/comm /proc/1/root/www/index.html; exit 7");
+            LIMITS
+                + "; wget -qO- 127.0.0.1:8080; cat /proc/1/comm /proc/1/root/www/index.html; exit 7");
 
     assertEquals(inTask + BusyboxImage.PAGE + "httpd\n" + BusyboxImage.PAGE, result.out());
     assertEquals(7, result.code(), result::toString);
@@ -183,7 +188,9 @@ final class TaskAccessIT {
         "%s -H %s exec --image tools --node worker0 app; echo code-$?"
             .formatted(DaemonProcess.program(), manager.daemon().url());
     Process terminal =
-        new ProcessBuilder("script", "-qec", command, "/dev/null").redirectErrorStream(true).start();
+        new ProcessBuilder("script", "-qec", command, "/dev/null")
+            .redirectErrorStream(true)
+            .start();
     clients.add(terminal);
 
     ExecIT.awaitOutput(terminal, "$ ");

@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
 public final class ExecBroker implements CommitListener {
   static final int SESSIONS_MAX = 128;
   static final int SESSIONS_PER_NODE_MAX = 32;
-  
+
   /** Counted apart from commands, so that a connection pool cannot lock operators out. */
   static final int FORWARDS_MAX = 128;
 

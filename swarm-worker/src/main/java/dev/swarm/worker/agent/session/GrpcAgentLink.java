@@ -217,9 +217,9 @@ public final class GrpcAgentLink implements AgentLink {
   }
 
   /**
-   * Uses a separate channel, so that heartbeats do not queue behind the data. A new connection
-   * also gets the native cipher, which may not have been loaded yet when the daemon first
-   * connected. The receiver runs on the network thread, and must not block.
+   * Uses a separate channel, so that heartbeats do not queue behind the data. A new connection also
+   * gets the native cipher, which may not have been loaded yet when the daemon first connected. The
+   * receiver runs on the network thread, and must not block.
    */
   private <Q, R> StreamReceiver<Q> bulkStream(
       SharedChannel shared, MethodDescriptor<Q, R> method, StreamReceiver<R> receiver) {

@@ -222,7 +222,6 @@ final class ContainerCommand implements TaskCommand {
     return output.readAhead(() -> !running.getNow(false));
   }
 
-
   private static boolean hasExited(JsonNode state) {
     return !state.path("Running").asBoolean() && state.path("ExitCode").isNumber();
   }

@@ -42,7 +42,7 @@ final class ContainerPorts {
       SocketChannel socket = openSocket(process);
       try {
         socket.socket().connect(new InetSocketAddress(address, forward.getPort()), CONNECT_MILLIS);
-        return new PortConnection(socket);
+        return new PortConnection(socket, process::isAlive);
       } catch (IOException | UnsupportedAddressTypeException e) {
         close(socket);
         failures.add(Reason.of(e));
@@ -53,7 +53,7 @@ final class ContainerPorts {
   }
 
   /** Returns loopback first. Some servers listen only on the address of their host name. */
-  static List<InetAddress> addresses(InspectedContainer container) {
+  private static List<InetAddress> addresses(InspectedContainer container) {
     List<String> literals = new ArrayList<>(List.of("127.0.0.1", "::1"));
     for (JsonNode network : container.inspected().at("/NetworkSettings/Networks")) {
       literals.add(network.path("IPAddress").asText());

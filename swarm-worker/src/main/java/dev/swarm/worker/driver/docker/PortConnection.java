@@ -5,13 +5,17 @@ import dev.swarm.core.base.io.Reason;
 import dev.swarm.core.model.wire.ExecProtocol;
 import dev.swarm.worker.engine.TaskCommand;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,13 +27,16 @@ final class PortConnection implements TaskCommand {
   private static final int BULK_BYTES_MIN = 8 << 10;
 
   private static final long COALESCE_NANOS = 1_000_000;
+  private static final long TASK_POLL_MILLIS = 500;
 
   private final SocketChannel server;
+  private final BooleanSupplier taskRuns;
   private final ByteBuffer received = ByteBuffer.allocate(ExecProtocol.OUTPUT_BYTES_MAX);
   private final CompletableFuture<Void> inputEnded = new CompletableFuture<>();
 
   /** Takes over a connected, blocking channel. */
-  PortConnection(SocketChannel server) throws IOException {
+  PortConnection(SocketChannel server, BooleanSupplier taskRuns) throws IOException {
+    this.taskRuns = taskRuns;
     this.server = server;
     server.setOption(StandardSocketOptions.TCP_NODELAY, true);
     // Until the input is complete, a close resets the connection, even if the daemon is killed.
@@ -84,11 +91,26 @@ final class PortConnection implements TaskCommand {
     return 0;
   }
 
+  /** Also ends with the task, whose network namespace an open socket would keep. */
   private void awaitInputEnd() throws IOException {
     try {
-      inputEnded.join();
-    } catch (CompletionException e) {
-      throw new IOException(Reason.of(e), e);
+      while (!inputEndsSoon() && taskRuns.getAsBoolean()) {
+        // An idle client may keep its connection for hours.
+      }
+    } catch (ExecutionException e) {
+      throw new IOException(Reason.of(e.getCause()), e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("stopped waiting for the client");
+    }
+  }
+
+  private boolean inputEndsSoon() throws ExecutionException, InterruptedException {
+    try {
+      inputEnded.get(TASK_POLL_MILLIS, TimeUnit.MILLISECONDS);
+      return true;
+    } catch (TimeoutException e) {
+      return false;
     }
   }
 

@@ -28,7 +28,9 @@ final class DebugCreateRequestTest {
     ExecStart.Builder start = ExecStart.newBuilder();
     start.getDebugBuilder().setImage("tools").addCommand("ps");
 
-    JsonNode request = DebugCreateRequest.of(new InspectedContainer(json(TASK)), json(IMAGE), start.build(), "node1");
+    JsonNode request =
+        DebugCreateRequest.of(
+            new InspectedContainer(json(TASK)), json(IMAGE), start.build(), "node1");
 
     String expected =
         """

@@ -11,6 +11,7 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.nio.channels.SocketChannel;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -19,12 +20,14 @@ import org.junit.jupiter.api.Timeout;
 final class PortConnectionTest {
   private static final ByteString DATA = ByteString.copyFromUtf8("data");
 
+  private final AtomicBoolean taskRuns = new AtomicBoolean(true);
   @AutoClose private final PortConnection connection;
   @AutoClose private final Socket server;
 
   PortConnectionTest() throws IOException {
     try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      connection = new PortConnection(SocketChannel.open(listener.getLocalSocketAddress()));
+      connection =
+          new PortConnection(SocketChannel.open(listener.getLocalSocketAddress()), taskRuns::get);
       server = listener.accept();
     }
   }
@@ -52,6 +55,15 @@ final class PortConnectionTest {
     connection.close();
 
     assertEquals(DATA, ByteString.readFrom(server.getInputStream()));
+  }
+
+  @Test
+  void idleClientIsNotAwaitedAfterTheTaskHasStopped() throws IOException {
+    server.close();
+    taskRuns.set(false);
+
+    assertEquals(Optional.empty(), connection.read());
+    assertEquals(0, connection.awaitExit());
   }
 
   @Test

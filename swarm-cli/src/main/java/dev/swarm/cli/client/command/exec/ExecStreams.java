@@ -103,7 +103,8 @@ final class ExecStreams {
           return frame.integers(1)[0];
         }
         case ERROR -> throw new IOException(new String(frame.payload(), StandardCharsets.UTF_8));
-        case STDIN, RESIZE, CLOSE_STDOUT -> throw new IOException("the daemon sent an unexpected exec frame");
+        case STDIN, RESIZE, CLOSE_STDOUT ->
+            throw new IOException("the daemon sent an unexpected exec frame");
       }
     }
   }

@@ -71,11 +71,10 @@ public final class ExecRoute {
     }
     ExecStart.Builder start = ExecStart.newBuilder();
     in.forward()
-        .ifPresent(to ->
-            start.getForwardBuilder().setPort(to.port()).setCheckOnly(to.checkOnly()));
+        .ifPresent(to -> start.getForwardBuilder().setPort(to.port()).setCheckOnly(to.checkOnly()));
     in.debug()
-        .ifPresent(debug ->
-            start.getDebugBuilder().setImage(debug.image()).addAllCommand(debug.cmd()));
+        .ifPresent(
+            debug -> start.getDebugBuilder().setImage(debug.image()).addAllCommand(debug.cmd()));
     ExecRequest request =
         ExecRequest.of(
             start
