@@ -146,8 +146,12 @@ final class TaskAccessClusterTest {
     int port() {
       await("the client listens", () -> code.isDone() || out.toString(UTF_8).endsWith("\n"));
       String line = out.toString(UTF_8);
-      assertTrue(line.startsWith("Forwarding 127.0.0.1:"), err::toString);
+      assertTrue(line.startsWith("Forwarding 127.0.0.1:"), this::errors);
       return Integer.parseInt(line.split("[: ]", -1)[2]);
+    }
+
+    String errors() {
+      return err.toString(UTF_8);
     }
 
     int awaitExit() {
@@ -163,14 +167,14 @@ final class TaskAccessClusterTest {
 
   private Client succeeds(String line) {
     Client client = new Client(line);
-    assertEquals(0, client.awaitExit(), client.err::toString);
+    assertEquals(0, client.awaitExit(), client::errors);
     return client;
   }
 
   private void fails(String line, String error) {
     try (Client client = new Client(line)) {
       assertTrue(client.awaitExit() != 0, line);
-      assertTrue(client.err.toString(UTF_8).contains(error), client.err::toString);
+      assertTrue(client.errors().contains(error), client::errors);
     }
   }
 
@@ -252,7 +256,7 @@ final class TaskAccessClusterTest {
       }
 
       String error = "(?s).*cannot forward port 1 to task shop_db.1.* worker: connection refused.*";
-      assertTrue(client.err.toString(UTF_8).matches(error), client.err::toString);
+      assertTrue(client.errors().matches(error), client::errors);
     }
   }
 
@@ -280,7 +284,7 @@ final class TaskAccessClusterTest {
     Client client = succeeds(deployer() + "exec --image busybox shop_db");
 
     assertEquals("input", client.out.toString(UTF_8));
-    assertEquals("Waiting for the task's node to pull busybox\n", client.err.toString(UTF_8));
+    assertEquals("Waiting for the task's node to pull busybox\n", client.errors());
     assertTrue(
         audit.stream().anyMatch(line -> line.contains("program=(default) image=busybox")),
         audit::toString);

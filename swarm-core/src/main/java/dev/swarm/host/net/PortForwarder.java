@@ -131,7 +131,7 @@ public final class PortForwarder implements Closeable {
     try {
       ended.get();
     } catch (ExecutionException e) {
-      throw new IOException(Reason.of(e.getCause()), e);
+      throw new IOException(Reason.of(e), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted while forwarding a port");

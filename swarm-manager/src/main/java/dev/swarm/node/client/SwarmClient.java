@@ -220,6 +220,27 @@ public final class SwarmClient implements AutoCloseable {
     return ExecSession.open(retryingManagerConnection, request);
   }
 
+  /**
+   * Listens on loopback, and forwards each connection to a task's TCP port, like {@code swarm
+   * port-forward}. Each connection selects a running task again.
+   *
+   * {@snippet :
+   * try (PortForward db = swarm.portForward("shop_db", 0, 5432)) {
+   *   String url = "jdbc:postgresql://localhost:" + db.localAddress().getPort() + "/shop";
+   * }
+   * }
+   *
+   * @param target a service or task, as in {@link ExecRequest#of(String, String...)}
+   * @param localPort 0 for any free port
+   * @throws IOException if the local port is in use
+   * @throws NotFoundException if the service or task does not exist
+   * @throws InvalidRequestException if the task is not running, or its node or runtime refuses
+   */
+  public PortForward portForward(String target, int localPort, int port) throws IOException {
+    Arguments.notNull("target", target);
+    return PortForward.open(retryingManagerConnection, target, localPort, port);
+  }
+
   /** Returns the operations that promote, pause and resume updates. */
   public Updates updates() {
     return new Updates(retryingManagerConnection);

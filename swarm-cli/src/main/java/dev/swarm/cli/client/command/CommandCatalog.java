@@ -31,6 +31,7 @@ import dev.swarm.cli.client.command.compose.ComposeUpCommand;
 import dev.swarm.cli.client.command.compose.ComposeVersionCommand;
 import dev.swarm.cli.client.command.context.ContextCommands;
 import dev.swarm.cli.client.command.exec.ExecCommand;
+import dev.swarm.cli.client.command.exec.PortForwardCommand;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.image.ImageCommands;
 import dev.swarm.cli.client.command.image.ImagePushCommand;
@@ -188,6 +189,7 @@ final class CommandCatalog {
           "task ls",
           "task inspect",
           "exec",
+          "port-forward",
           "secret create",
           "secret ls",
           "secret inspect",
@@ -295,6 +297,7 @@ final class CommandCatalog {
                   "service",
                   "task",
                   "exec",
+                  "port-forward",
                   "rebalance",
                   "network",
                   "proxy",
@@ -399,6 +402,7 @@ final class CommandCatalog {
           case "task ls", "task list" -> TaskLsCommand.command();
           case "task inspect" -> TaskInspectCommand.command();
           case "exec" -> ExecCommand.command();
+          case "port-forward" -> PortForwardCommand.command();
           case "secret create" -> SecretOrConfigCreateCommand.command(SecretOrConfigKind.SECRET);
           case "secret ls", "secret list" ->
               SecretOrConfigLsCommand.command(SecretOrConfigKind.SECRET);

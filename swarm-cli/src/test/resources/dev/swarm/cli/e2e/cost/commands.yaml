@@ -456,4 +456,5 @@ unmeasured:
   compose pull: It needs a registry with layers, and the engine does the work.
   daemon: It is a server. FootprintBenchmark measures its start.
   dashboard: It is a server. The caller "dashboard" measures its requests.
+  port-forward: It is a server. PortForwardBenchmark measures its throughput.
   demo: It starts daemons of its own, and waits for the user.

@@ -15,6 +15,8 @@ public enum ClusterFeature {
   DATA_PATH_ENCRYPTION(12, "set --data-path-encryption"),
   /** Only nodes need this feature: see {@code SlowStartFallback}. */
   SLOW_START(12, "keep a starting task that fails its health check"),
+  /** Also daemons that forward a port to a task, and start debug containers. */
+  TASK_ACCESS(12, "forward a port or start a debug container"),
   LARGE_PLANS(12, "plan a stack of more than 2000 objects");
 
   private final int level;

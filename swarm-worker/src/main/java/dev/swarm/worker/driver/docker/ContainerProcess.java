@@ -41,6 +41,11 @@ final class ContainerProcess {
     }
   }
 
+  /** Returns a file in the process's directory under {@code /proc}. */
+  Path procFile(String name) {
+    return Path.of("/proc", Long.toString(process.pid()), name);
+  }
+
   boolean isAlive() {
     return process.isAlive();
   }

@@ -66,6 +66,7 @@ public final class DockerEngine implements ExtendedEngine {
   private final ImagePuller puller;
   private final ContainerPreparer preparer;
   private final ContainerLifecycle lifecycle;
+  private final DebugContainers debugContainers;
   private final ContainerExec execs;
   private final ContainerUsageReader usageReader;
   private final AtomicReference<@Nullable EngineEventReader> volumeEvents = new AtomicReference<>();
@@ -169,7 +170,10 @@ public final class DockerEngine implements ExtendedEngine {
             files,
             remoteMounts,
             availability);
-    execs = new ContainerExec(api, executor, handles, containers, lifecycle);
+    debugContainers = new DebugContainers(api, executor, puller, inventory, nodeId);
+    execs =
+        new ContainerExec(
+            api, executor, handles, containers, lifecycle, debugContainers, privileges);
     usageReader = new ContainerUsageReader(api, calls, handles::findContainer);
     lifecycle.watcher().start();
   }
@@ -309,10 +313,13 @@ public final class DockerEngine implements ExtendedEngine {
   public CompletionStage<List<String>> list() {
     // In a conflict, the containers with this node's ID are the engine's, and must not be removed.
     // The swarm mode is read here too, because an agent lists containers before it describes.
-    return calls.run(() ->
-        describer.recordSwarmMode(api.get("/info")).isPresent()
-            ? List.of()
-            : containers.tasksOf(nodeId.get()));
+    return calls.run(() -> {
+      if (describer.recordSwarmMode(api.get("/info")).isPresent()) {
+        return List.of();
+      }
+      debugContainers.removeLeftovers();
+      return containers.tasksOf(nodeId.get());
+    });
   }
 
   /** Detects changes that produced no event. */
@@ -323,6 +330,7 @@ public final class DockerEngine implements ExtendedEngine {
   @Override
   public void close() {
     lifecycle.watcher().close();
+    debugContainers.close();
     nameHolder.close();
     volumeHolder.close();
     Optional.ofNullable(volumeEvents.get()).ifPresent(EngineEventReader::close);

@@ -98,7 +98,7 @@ final class PortConnection implements TaskCommand {
         // An idle client may keep its connection for hours.
       }
     } catch (ExecutionException e) {
-      throw new IOException(Reason.of(e.getCause()), e);
+      throw new IOException(Reason.of(e), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("stopped waiting for the client");

@@ -155,7 +155,7 @@ class DockerEngineTest {
 
     done(engine.list());
 
-    assertEquals(1, asked("GET", "/containers/json"));
+    assertEquals(2, asked("GET", "/containers/json"), "one for debug containers, one for tasks");
   }
 
   @Test
