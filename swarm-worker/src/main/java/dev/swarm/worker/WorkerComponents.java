@@ -19,6 +19,7 @@ import dev.swarm.worker.agent.session.RequestHandlers;
 import dev.swarm.worker.agent.session.StatusReporter;
 import dev.swarm.worker.agent.stats.UsageSampler;
 import dev.swarm.worker.agent.task.AssignmentSet;
+import dev.swarm.worker.agent.task.ReadinessEngine;
 import dev.swarm.worker.agent.task.TaskSet;
 import dev.swarm.worker.agent.task.TemplatingEngine;
 import dev.swarm.worker.data.csi.NodeClusterVolumes;
@@ -149,8 +150,8 @@ final class WorkerComponents {
   }
 
   private Engine withVolumes(Engine given) {
-    Engine watched =
-        volumes.watchAnonymousVolumes(new GuardedEngine(given, loop), loop, () -> tasks.tasks());
+    Engine gated = new ReadinessEngine(new GuardedEngine(given, loop), given, loop, this::explain);
+    Engine watched = volumes.watchAnonymousVolumes(gated, loop, () -> tasks.tasks());
     MountWaits mountWaits = new MountWaits(loop, this::explain);
     ExtendedEngine.reportMountWaitsOf(given, mountWaits);
     Engine guarded = volumes.guard(watched, loop, mountWaits);

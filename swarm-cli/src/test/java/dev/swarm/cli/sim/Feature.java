@@ -40,6 +40,8 @@ enum Feature {
   BACKUPS,
   PROXY,
   HOST_PATHS,
+  /** A Compose project's site gets new releases. Needs {@link #NETWORKS}. */
+  RELEASES,
 
   // The cluster.
   /** Default settings, no Compose projects, and mostly Docker's clients. */
@@ -132,7 +134,7 @@ enum Feature {
     for (Feature feature :
         EnumSet.complementOf(
             EnumSet.of(
-                ALERTS, BACKUPS, PROXY, HOST_PATHS, DEFAULTS, APPLICATIONS, ENGINE_OUTAGES))) {
+                ALERTS, BACKUPS, PROXY, HOST_PATHS, RELEASES, DEFAULTS, APPLICATIONS, ENGINE_OUTAGES))) {
       if (feature.compareTo(MANAGER_MACHINES) > 0) {
         break;
       }
@@ -161,6 +163,11 @@ enum Feature {
     if (Math.floorMod(seed, 5) < 3) {
       enabled.add(DEFAULTS);
       enabled.removeAll(EnumSet.of(OLD_LEVEL, HOST_PATHS, ON_DISCONNECT));
+    }
+    if (enabled.contains(NETWORKS)
+        && !enabled.contains(DEFAULTS)
+        && SimRandom.of(seed + 120).split().percent(50)) {
+      enabled.add(RELEASES);
     }
     // A simulated host cannot change its role, and a drill fails only workers.
     if (Stream.of(ROLE_CHANGES, RESTORES, DRILL).anyMatch(enabled::contains)) {

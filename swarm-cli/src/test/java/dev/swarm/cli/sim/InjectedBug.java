@@ -164,6 +164,9 @@ enum InjectedBug {
   /** The engine reports a job's success as a failure. */
   COMPLETION_LOST("ONCE: "),
 
+  /** A node reports a project's new task as running without waiting for its readiness gate. */
+  READINESS_GATE_SKIPPED(ReadinessInvariant.NOT_READY),
+
   /** An alert counts as delivered, but does not arrive. */
   ALERT_LOST("ALERTS: no alert"),
   /** The end of an alert is not sent. */
@@ -271,6 +274,7 @@ enum InjectedBug {
       case HASTY_GRANT ->
           changed(sound, ClusterVolumeBugInjector.editing(ClusterVolumeBugInjector::grantingAll));
       case EARLY_STOP_REPLY,
+          READINESS_GATE_SKIPPED,
           DETACH_SKIPPED,
           DETACH_WITHOUT_NODE,
           UNSTAGE_SKIPPED,

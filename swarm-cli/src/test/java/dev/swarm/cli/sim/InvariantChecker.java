@@ -71,6 +71,7 @@ final class InvariantChecker {
                 new RootCaRotationInvariant(simulation),
                 overlaps,
                 new DrainInvariant(simulation),
+                new ReadinessInvariant(simulation),
                 new RescheduleInvariant(simulation),
                 volumes,
                 hostPaths,

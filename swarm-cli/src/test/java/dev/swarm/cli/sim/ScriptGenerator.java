@@ -22,6 +22,7 @@ final class ScriptGenerator {
   private final ImageGenerator images;
   private final BackupGenerator backups;
   private final ApplicationGenerator application;
+  private final ReleaseGenerator releases;
   private final Choices proxy;
   private final ClientGenerator clients;
   private final ClusterVolumeGenerator clusterVolumes;
@@ -48,6 +49,7 @@ final class ScriptGenerator {
     images = new ImageGenerator(SimRandom.of(~seed).split().split());
     clients =
         new ClientGenerator(new Choices(SimRandom.of(seed + 11).split(), features, choose.setup()));
+    releases = new ReleaseGenerator(new Choices(SimRandom.of(seed + 121), features, choose.setup()));
     proxy = new Choices(SimRandom.of(seed + 4), features, choose.setup());
     backups = new BackupGenerator(new Choices(SimRandom.of(seed + 2), features, choose.setup()));
     clusterVolumes = new ClusterVolumeGenerator(SimRandom.of(seed + 10), features, choose.setup());
@@ -148,6 +150,9 @@ final class ScriptGenerator {
     }
     if (choose.has(Feature.PROXY) && choose.has(Feature.NETWORKS) && !state.services().isEmpty()) {
       text.insert(0, ProxyCommands.before(proxy, state));
+    }
+    if (choose.has(Feature.RELEASES)) {
+      text.insert(0, releases.before());
     }
     if (choose.has(Feature.CLUSTER_VOLUMES)) {
       text.insert(0, clusterVolumes.before(state, clients::adapt));

@@ -3,6 +3,7 @@ package dev.swarm.cli.sim;
 import dev.swarm.cli.sim.outcome.Container;
 import dev.swarm.cli.sim.outcome.WrittenData;
 import dev.swarm.core.model.Node;
+import dev.swarm.core.network.view.Ipv4;
 import dev.swarm.v1.VolumeMark;
 import dev.swarm.worker.agent.task.KillTimer;
 import dev.swarm.worker.engine.Dependencies;
@@ -38,6 +39,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
+import java.util.concurrent.Future;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -47,9 +49,12 @@ import org.jspecify.annotations.Nullable;
  * also checks that running containers never exceed the machine's resources.
  *
  * <p>A container's argument says what it does: {@code serve}, {@code start-slowly} (healthy after
- * 30 s), {@code finish}, {@code finish-slowly}, or {@code crash} until the faults end.
+ * 30 s), {@code listen-slowly} (listens after 25 s, and has no health check), {@code finish}, {@code
+ * finish-slowly}, or {@code crash} until the faults end.
  */
 final class SimEngine implements ExtendedEngine {
+  private static final Duration SLOW_LISTEN = Duration.ofSeconds(25);
+
   private final Simulation simulation;
   private final SimWorkerHost host;
   private final SimRandom simRandom;
@@ -95,6 +100,7 @@ final class SimEngine implements ExtendedEngine {
     private final boolean unheard;
     private int operation;
     private boolean stopping;
+    private Duration launchedAt = Duration.ZERO;
     private @Nullable Container observed; // once it has started
 
     private Instance(Task task, boolean unheard) {
@@ -118,6 +124,22 @@ final class SimEngine implements ExtendedEngine {
 
     private String program() {
       return String.join(" ", task.getSpec().getContainer().getArgsList());
+    }
+
+    private boolean passesHealthCheck() {
+      return program().equals("start-slowly") && healthy.state() == Future.State.SUCCESS;
+    }
+
+    private Duration listensAt() {
+      return launchedAt.plus(program().endsWith("-slowly") ? SLOW_LISTEN : Duration.ZERO);
+    }
+
+    private boolean listensOn(Ipv4 address) {
+      return phase == Phase.RUNNING
+          && listensAt().compareTo(simulation.elapsed()) <= 0
+          && task.getNetworksList().stream()
+              .flatMap(attachment -> attachment.getAddressesList().stream())
+              .anyMatch(own -> own.startsWith(address + "/"));
     }
 
     private void exit(int code) {
@@ -175,6 +197,48 @@ final class SimEngine implements ExtendedEngine {
       }
     });
     return ids;
+  }
+
+  boolean listensOn(Ipv4 address) {
+    return containers.values().stream().anyMatch(container -> container.listensOn(address));
+  }
+
+  /**
+   * Whether the task's container has neither passed a health check, nor run or listened for
+   * the monitor period.
+   */
+  boolean wasUnready(String task, boolean mustListen, Duration monitor) {
+    Instance container = containers.get(task);
+    if (container == null || container.passesHealthCheck()  ) {
+      return false;
+    }
+    Duration since = mustListen ? container.listensAt() : container.launchedAt;
+    return since.plus(monitor).compareTo(simulation.elapsed()) > 0;
+  }
+
+  @Override
+  public CompletionStage<Map<String, String>> health(List<Task> tasks) {
+    Map<String, String> results = new HashMap<>();
+    for (Task task : tasks) {
+      Instance container = containers.get(task.getId());
+      if (simulation.hasBug(InjectedBug.READINESS_GATE_SKIPPED)
+          || (container != null
+              && container.phase == Phase.RUNNING
+              && container.passesHealthCheck())) {
+        results.put(task.getId(), "healthy");
+      }
+    }
+    return CompletableFuture.completedStage(results);
+  }
+
+  /** A container that listens does so on all ports. */
+  @Override
+  public CompletionStage<Optional<Set<Integer>>> acceptedPorts(
+      Task from, List<Ipv4> addresses, Set<Integer> ports) {
+    boolean listens =
+        simulation.hosts().stream()
+            .anyMatch(other -> addresses.stream().anyMatch(other.engine()::listensOn));
+    return CompletableFuture.completedStage(Optional.of(listens ? ports : Set.of()));
   }
 
   SimCsiHost plugins() {
@@ -561,6 +625,7 @@ final class SimEngine implements ExtendedEngine {
                 throw new EngineException("starting container failed");
               }
               container.phase = Phase.RUNNING;
+              container.launchedAt = simulation.elapsed();
               checkCapacity();
               simulation.invariants().overlaps().started(task);
               container.observed =

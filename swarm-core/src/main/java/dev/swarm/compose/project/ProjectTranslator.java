@@ -240,6 +240,9 @@ public final class ProjectTranslator {
       service.getAfterBuilderList().forEach(this::awaitDnsName);
       ServiceSpec.Builder own = service.setStartExited(true).getSpecBuilder();
       label(own);
+      OpenUpdateSettings.label(
+          own,
+          project.services().child(stack.descope(own.getAnnotations().getName())).child("deploy"));
       if (own.getTask().hasContainer()) {
         keepWithData(own, perNode);
         swap(

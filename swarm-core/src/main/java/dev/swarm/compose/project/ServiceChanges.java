@@ -5,6 +5,7 @@ import com.google.protobuf.Message;
 import dev.swarm.compose.sync.FileRestarts;
 import dev.swarm.compose.sync.SourceVolume;
 import dev.swarm.core.model.spec.ExecLabels;
+import dev.swarm.core.model.spec.ProjectDefault;
 import dev.swarm.core.model.spec.ProjectLabels;
 import dev.swarm.core.model.spec.Schedule;
 import dev.swarm.core.model.spec.SlowStart;
@@ -73,8 +74,12 @@ public final class ServiceChanges {
   public static Set<String> fields(StackPlan.Service service) {
     Set<String> changes = new LinkedHashSet<>();
     if (service.getAction() != DeployStep.Action.UNCHANGED) {
-      compare(
-          withoutImageLabel(service.getBefore()), withoutImageLabel(service.getAfter()), changes);
+      // A service of an earlier version gets its defaults without any change in the file.
+      ServiceSpec before =
+          ProjectDefault.in(service.getBefore()).isEmpty()
+              ? ProjectDefault.apply(service.getBefore(), ProjectDefault.in(service.getAfter()))
+              : service.getBefore();
+      compare(withoutImageLabel(before), withoutImageLabel(service.getAfter()), changes);
     }
     return changes;
   }

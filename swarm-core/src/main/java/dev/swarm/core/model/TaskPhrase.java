@@ -78,6 +78,8 @@ public enum TaskPhrase {
           + " label "
           + OnDisconnect.LABEL
           + " requires"),
+  AWAITS_PORT(TaskReason.AWAITS_PORT_PREFIX + "{number}"),
+  EXITED_UNREADY("the task exited with code 0 before it was ready for requests"),
   AWAITS_NETWORK("waiting for network {word} on this node"),
   AWAITS_FILE_SYSTEM(TaskReason.AwaitsFileSystem.BEFORE + "{text}"),
   AWAITS_MOUNT(TaskReason.AwaitsMount.BEFORE + "{text}"),

@@ -35,6 +35,9 @@ public sealed interface TaskReason {
   /** The error for {@link Plain#AWAITS_PROXY}. */
   String AWAITS_PROXY_ERROR = "waiting for service swarm-proxy to apply the new routes";
 
+  /** The start of the error for {@link Plain#AWAITS_PORT}. */
+  String AWAITS_PORT_PREFIX = "waiting for the task to accept connections on port ";
+
   /** The start of the error for {@link Plain#OUTCOME_UNKNOWN}. */
   String OUTCOME_UNKNOWN_PREFIX = "the task may have finished, so it does not run again: ";
 
@@ -46,6 +49,8 @@ public sealed interface TaskReason {
     AWAITS_VOLUME,
     /** The task waits until every proxy task has its ports and access rules. */
     AWAITS_PROXY,
+    /** The task runs beside the task that it replaces, but does not listen on a required port. */
+    AWAITS_PORT,
     /** One of the task's networks has no free address. */
     NO_ADDRESS,
     /** The task counts as running, but its new container is not healthy yet. */
@@ -159,6 +164,9 @@ public sealed interface TaskReason {
     }
     if (error.startsWith(AwaitsMount.BEFORE)) {
       return new AwaitsMount(error.substring(AwaitsMount.BEFORE.length()));
+    }
+    if (error.startsWith(AWAITS_PORT_PREFIX)) {
+      return Plain.AWAITS_PORT;
     }
     if (error.equals(AWAITS_PROXY_ERROR)) {
       return Plain.AWAITS_PROXY;

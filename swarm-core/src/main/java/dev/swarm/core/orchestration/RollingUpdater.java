@@ -15,6 +15,7 @@ import dev.swarm.core.model.spec.Durations;
 import dev.swarm.core.model.spec.UpdatePolicy;
 import dev.swarm.core.progress.Rollouts;
 import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Handovers;
 import dev.swarm.core.store.ReplacementPolicy;
 import dev.swarm.core.store.ServiceTasks;
 import dev.swarm.core.store.Snapshot;
@@ -102,8 +103,7 @@ final class RollingUpdater {
   private void proceed(UpdateProgress progress, int slots) {
     plan.wakeAt(progress.nextDeadline(now));
     progress.forEachTaskToStop(
-        surplus -> plan.add(Command.callOff(surplus, TaskState.SHUTDOWN, Cause.Plain.SUPERSEDED)),
-        replaced -> plan.add(Command.callOff(replaced, TaskState.SHUTDOWN, cause)));
+        surplus -> stop(surplus, Cause.Plain.SUPERSEDED), replaced -> stop(replaced, cause));
     if (progress.failures() > policy.maxFailureRatio() * Math.max(1, slots)
         && policy.failureAction() != FailureAction.CONTINUE) {
       fail(progress.lastFailure().map(TaskId::value).orElse(""));
@@ -115,6 +115,17 @@ final class RollingUpdater {
       // A drain has a deadline, so its moves go first.
       int busy = progress.busy(now) + TaskMover.pacedDrainMoves(snapshot, service);
       replaceAll(progress.next(policy.parallelism() - busy, now));
+    }
+  }
+
+  private void stop(TaskId id, Cause why) {
+    Task old = snapshot.tasks().find(id).orElseThrow();
+    Instant due = Handovers.dueAt(snapshot, old, policy.monitor());
+    if (due.isAfter(now)) {
+      plan.wakeAt(due);
+    } else {
+      plan.add(
+          Command.callOff(id, TaskState.SHUTDOWN, Handovers.stopCause(snapshot, service, old, why)));
     }
   }
 

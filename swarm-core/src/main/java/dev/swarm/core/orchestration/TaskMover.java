@@ -17,6 +17,7 @@ import dev.swarm.core.model.spec.UpdatePolicy;
 import dev.swarm.core.placement.scheduler.Scheduler;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.EngineOutage;
+import dev.swarm.core.store.Handovers;
 import dev.swarm.core.store.MoveIndex;
 import dev.swarm.core.store.ReplacementPolicy;
 import dev.swarm.core.store.Snapshot;
@@ -343,7 +344,13 @@ final class TaskMover {
   }
 
   private void stop(MovingSlot moving, Task old) {
-    plan.add(Command.callOff(old.id(), TaskState.SHUTDOWN, moving.move().cause()));
+    Instant due = Handovers.dueAt(snapshot, old, policy.monitor());
+    if (due.isAfter(now)) {
+      plan.wakeAt(due);
+      return;
+    }
+    Cause cause = Handovers.stopCause(snapshot, service, old, moving.move().cause());
+    plan.add(Command.callOff(old.id(), TaskState.SHUTDOWN, cause));
   }
 
   private void cancel(Task replacement) {

@@ -1,6 +1,7 @@
 package dev.swarm.core.progress;
 
 import dev.swarm.core.data.volume.Volumes;
+import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
@@ -220,6 +221,11 @@ public final class ServiceConvergence {
     findReplicas();
     describeReplicas();
     seen.warnings().limit(WARNINGS_MAX).forEach(out::addWarnings);
+    if (newestSinceChange(this::madeRoom).isPresent()) {
+      out.addWarnings(
+          "service %s stops its old task first, so requests may fail: no node has room for both the old and the new task. Lower its reservations, or add a node."
+              .formatted(service.name()));
+    }
     newestSinceChange(this::failedWhileRunning)
         .ifPresent(task -> out.setFailedTaskId(task.id().value()));
     Optional<Progress> outcome = PausedUpdate.outcome(update, out).or(this::updateOutcome);
@@ -615,6 +621,11 @@ public final class ServiceConvergence {
         || (task.state() == TaskState.COMPLETE
             && !out.getJob()
             && task.template().policy().restart().condition() == RestartPolicy.Condition.ANY);
+  }
+
+  private boolean madeRoom(Task task) {
+    return task.attempt().cause() == Cause.Plain.NO_ROOM_FOR_BOTH
+        && task.meta().version() >= service.specVersion();
   }
 
   private Optional<Task> newestSinceChange(Predicate<Task> condition) {

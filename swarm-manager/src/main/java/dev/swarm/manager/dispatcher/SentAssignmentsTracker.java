@@ -29,6 +29,7 @@ import docker.swarmkit.v1.Config;
 import docker.swarmkit.v1.ConfigReference;
 import docker.swarmkit.v1.Driver;
 import docker.swarmkit.v1.Mount;
+import docker.swarmkit.v1.ReadinessGate;
 import docker.swarmkit.v1.Secret;
 import docker.swarmkit.v1.SecretReference;
 import docker.swarmkit.v1.TaskSpec;
@@ -232,6 +233,10 @@ final class SentAssignmentsTracker {
       TaskInstance instance = snapshot.table(StoredKinds.TASK_INSTANCES).get(task.id().value());
       if (instance != null) {
         wire = wire.toBuilder().setInstance(instance.info()).build();
+      }
+      Optional<ReadinessGate> gate = ReadinessGates.of(snapshot, task);
+      if (gate.isPresent()) {
+        wire = wire.toBuilder().setReadinessGate(gate.get()).build();
       }
       List<VolumeClaim> claims = VolumeMarks.claims(snapshot, task);
       if (!claims.isEmpty()) {

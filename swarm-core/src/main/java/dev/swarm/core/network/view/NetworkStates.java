@@ -124,6 +124,7 @@ public record NetworkStates(long index, Table<String, NetworkState> networks) {
           NetworkStateExtractor.siblings(snapshot, changed.latest())
               .filter(NetworkStateExtractor::isStartingInProject)
               .forEach(dirtyObjects::task);
+          touchSlot(snapshot, changed.latest(), dirtyObjects);
         }
       }
     }
@@ -135,11 +136,20 @@ public record NetworkStates(long index, Table<String, NetworkState> networks) {
   }
 
   private static void touchTasksOn(Snapshot snapshot, NodeId node, DirtyObjects dirtyObjects) {
-    snapshot
-        .tasksOn(node)
-        .tasks()
-        .keys()
-        .forEach(id -> snapshot.tasks().find(id).ifPresent(dirtyObjects::task));
+    for (TaskId id : snapshot.tasksOn(node).tasks().keys()) {
+      Task task = snapshot.tasks().get(id);
+      if (task != null) {
+        dirtyObjects.task(task);
+        if (hasProjectTasks(snapshot, task)) {
+          touchSlot(snapshot, task, dirtyObjects);
+        }
+      }
+    }
+  }
+
+  /** A project's new task may get requests only once its predecessor no longer serves. */
+  private static void touchSlot(Snapshot snapshot, Task task, DirtyObjects dirtyObjects) {
+    snapshot.tasksIn(task.serviceId(), task.slot()).forEach(dirtyObjects::task);
   }
 
   /** A task that is older than its service's label still affects the newer ones. */

@@ -39,6 +39,7 @@ record ServiceSpecResolver(StackCluster cluster) {
       ImagePinning.choose(wanted, stored, spec).ifPresent(cluster::warn);
     }
     ServiceSpec resolved = RoutePorts.resolve(spec.build(), stored, cluster::warn);
+    resolved = new StartFirstDefault(cluster).resolve(resolved);
     if (deployed.isPresent()) {
       resolved = new SpecMeaning(cluster::networkName).inStoredForm(resolved, stored);
     }

@@ -54,6 +54,11 @@ public interface StackCluster {
   /** Returns the name of a network, or {@code reference} itself if the network is unknown. */
   String networkName(String reference);
 
+  /** Whether the network with that ID is an overlay. Only the leader can tell. */
+  default boolean isOverlay(String networkId) {
+    return false;
+  }
+
   /** Returns the ID of the secret or config of that name. */
   Optional<String> dataId(DataKind kind, String name);
 

@@ -151,6 +151,11 @@ final class StagedCluster implements StackCluster {
   }
 
   @Override
+  public boolean isOverlay(String networkId) {
+    return snapshot().networks().find(networkId).filter(Network::spansNodes).isPresent();
+  }
+
+  @Override
   public Optional<String> dataId(DataKind kind, String name) {
     return kind == DataKind.DATA_KIND_SECRET
         ? Lookups.named(snapshot().secrets(), name).map(Payload::id)

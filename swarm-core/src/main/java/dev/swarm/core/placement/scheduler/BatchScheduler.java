@@ -266,7 +266,8 @@ final class BatchScheduler {
     }
     Node skipped = snapshot.nodes().get(skippedForData);
     if (skipped == null) {
-      return why;
+      // The next pass sees the room that this one has given away.
+      return placed ? why : new StopFirstFallback(snapshot, service, needs).explain(task, why);
     }
     return volumes
         .clusterObstacle(task, skipped)

@@ -250,7 +250,8 @@ public final class Scheduler {
       Filters filters = new Filters(needs);
       Room room = new Room(node, snapshot.tasksOn(node.id()).load(), service.id());
       if (!filters.admit(node) || !filters.admit(room, task.slot())) {
-        explain(task, filters.explain(List.of(node)), now, plan);
+        String why = filters.explain(List.of(node));
+        explain(task, new StopFirstFallback(snapshot, service, needs).explain(task, why), now, plan);
         continue;
       }
       Optional<Task> stopping = blocker(snapshot, task, node);

@@ -50,7 +50,7 @@ class ResponseFilterTest {
       Annotations.indices CAConfig.external_cas CAConfig.signing_ca_cert CAConfig.signing_ca_key
       Certificate.csr Cluster.blacklisted_certificates Cluster.encryption_key_lamport_clock
       Cluster.former_heartbeat_period Cluster.generation Task.instance Task.volume_claims
-      Task.keeps_anonymous_volumes
+      Task.keeps_anonymous_volumes Task.readiness_gate
       Cluster.heartbeat_period_changed_at Cluster.index_offset Cluster.last_backup_at
       Cluster.maintenance Cluster.restored_at Cluster.token_offset
       Cluster.network_bootstrap_keys Cluster.unlock_keys ClusterSpec.acceptance_policy

@@ -64,6 +64,7 @@ class VisibleErrorsTest {
           case AWAITS_CLUSTER_VOLUME -> TaskPhrase.CLUSTER_VOLUME.text("a is paused");
           case MOUNT_FAILED -> TaskReason.MOUNT_FAILED_PREFIX + "a";
           case AWAITS_PROXY -> TaskReason.AWAITS_PROXY_ERROR;
+          case AWAITS_PORT -> TaskPhrase.AWAITS_PORT.text(80);
           case NO_ADDRESS -> TaskStatus.NO_ADDRESS;
           case CONVERTING -> TaskReason.CONVERTING_ERROR;
           case REBOOTED -> TaskReason.REBOOTED_ERROR;

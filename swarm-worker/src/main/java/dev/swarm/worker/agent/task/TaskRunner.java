@@ -225,7 +225,7 @@ final class TaskRunner {
 
   /**
    * Shows {@code why}, such as a missing network, as the error of a task that is being prepared,
-   * started or shut down. An empty text ends a wait for a mount.
+   * started or shut down. An empty text ends a wait for a mount or a port.
    */
   void explain(String why) {
     boolean waits = busy == Step.PREPARE || busy == Step.START || (busy == Step.STOP && isEnding());
@@ -233,7 +233,7 @@ final class TaskRunner {
     // The managers react to a driver's error, which also names the volume.
     boolean replaces =
         why.isEmpty()
-            ? shown instanceof TaskReason.AwaitsMount
+            ? shown instanceof TaskReason.AwaitsMount || shown == TaskReason.Plain.AWAITS_PORT
             : shown != TaskReason.Plain.MOUNT_FAILED && !why.equals(status.getErr());
     if (waits && replaces && !closed) {
       report(status.toBuilder().setErr(why));
@@ -551,7 +551,10 @@ final class TaskRunner {
         "task {} exited; restarting the task on this node because no manager is reachable", id());
     withheldReport = Optional.empty();
     restarts.add(clock.now());
-    Task next = LocalRestartPolicy.withToken(task, restarts.size());
+    Task next =
+        LocalRestartPolicy.withToken(task, restarts.size()).toBuilder()
+            .clearReadinessGate()
+            .build();
     runnerListener.changed(this);
     run(
         Step.AWAIT,

@@ -66,7 +66,7 @@ final class ContainerPorts {
     SocketChannel socket =
         NodeThreads.callOnPlatform(() -> {
           try {
-            return NamespaceSockets.in(process.procFile("ns/net"), SocketChannel::open);
+            return NamespaceSockets.in(process.networkNamespace(), SocketChannel::open);
           } catch (IOException e) {
             throw new EngineException(
                 process.isAlive() ? Reason.of(e) + ": " + REQUIREMENT : "the task stopped", e);

@@ -46,6 +46,10 @@ final class ContainerProcess {
     return Path.of("/proc", Long.toString(process.pid()), name);
   }
 
+  Path networkNamespace() {
+    return procFile("ns/net");
+  }
+
   boolean isAlive() {
     return process.isAlive();
   }

@@ -3,6 +3,7 @@ package dev.swarm.worker.driver.docker;
 import dev.swarm.core.api.Clock;
 import dev.swarm.core.api.Privilege;
 import dev.swarm.core.base.io.Disk;
+import dev.swarm.core.network.view.Ipv4;
 import dev.swarm.host.NodeThreads;
 import dev.swarm.v1.ExecStart;
 import dev.swarm.worker.api.ImagePulls;
@@ -285,6 +286,14 @@ public final class DockerEngine implements ExtendedEngine {
   @Override
   public CompletionStage<Map<String, String>> health(List<Task> tasks) {
     return usageReader.health(tasks);
+  }
+
+  @Override
+  public CompletionStage<Optional<Set<Integer>>> acceptedPorts(
+      Task from, List<Ipv4> addresses, Set<Integer> ports) {
+    return calls.run(() ->
+        ContainerPortProbe.accepted(
+            containers.inspect(handles.requireContainer(from)), addresses, ports));
   }
 
   @Override

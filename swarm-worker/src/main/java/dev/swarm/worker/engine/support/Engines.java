@@ -1,5 +1,6 @@
 package dev.swarm.worker.engine.support;
 
+import dev.swarm.core.network.view.Ipv4;
 import dev.swarm.v1.ExecStart;
 import dev.swarm.worker.engine.Dependencies;
 import dev.swarm.worker.engine.Engine;
@@ -23,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -152,6 +154,12 @@ public final class Engines implements ExtendedEngine {
           parts.forEach(answers::putAll);
           return answers;
         });
+  }
+
+  @Override
+  public CompletionStage<Optional<Set<Integer>>> acceptedPorts(
+      Task from, List<Ipv4> addresses, Set<Integer> ports) {
+    return on(from, engine -> ExtendedEngine.acceptedPortsOf(engine, from, addresses, ports));
   }
 
   @Override

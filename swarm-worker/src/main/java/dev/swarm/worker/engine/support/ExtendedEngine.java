@@ -1,7 +1,13 @@
 package dev.swarm.worker.engine.support;
 
+import dev.swarm.core.network.view.Ipv4;
 import dev.swarm.worker.engine.Engine;
+import docker.swarmkit.v1.Task;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /** An engine with operations that only the agent uses, and that are not part of the API. */
 public interface ExtendedEngine extends Engine {
@@ -12,6 +18,22 @@ public interface ExtendedEngine extends Engine {
 
   /** Sets the receiver of the calls that may wait for a task's mounts. */
   default void reportMountWaits(MountWaits waits) {}
+
+  /**
+   * Connects from a running task to TCP ports, and returns those that accept connections on one of
+   * the addresses. The result is empty if the engine cannot probe, as by default.
+   */
+  default CompletionStage<Optional<Set<Integer>>> acceptedPorts(
+      Task from, List<Ipv4> addresses, Set<Integer> ports) {
+    return CompletableFuture.completedStage(Optional.empty());
+  }
+
+  static CompletionStage<Optional<Set<Integer>>> acceptedPortsOf(
+      Engine engine, Task from, List<Ipv4> addresses, Set<Integer> ports) {
+    return engine instanceof ExtendedEngine extended
+        ? extended.acceptedPorts(from, addresses, ports)
+        : CompletableFuture.completedStage(Optional.empty());
+  }
 
   static Optional<CsiHost> csiOf(Engine engine) {
     return engine instanceof ExtendedEngine extended ? extended.csi() : Optional.empty();

@@ -1,5 +1,6 @@
 package dev.swarm.worker.engine.support;
 
+import dev.swarm.core.network.view.Ipv4;
 import dev.swarm.v1.ExecStart;
 import dev.swarm.worker.engine.Dependencies;
 import dev.swarm.worker.engine.Engine;
@@ -18,6 +19,7 @@ import docker.swarmkit.v1.TaskSpec;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 
@@ -97,6 +99,12 @@ public abstract class ForwardingEngine implements ExtendedEngine, TaskThreads.De
   @Override
   public CompletionStage<Map<String, String>> health(List<Task> tasks) {
     return engine.health(tasks);
+  }
+
+  @Override
+  public CompletionStage<Optional<Set<Integer>>> acceptedPorts(
+      Task from, List<Ipv4> addresses, Set<Integer> ports) {
+    return ExtendedEngine.acceptedPortsOf(engine, from, addresses, ports);
   }
 
   @Override

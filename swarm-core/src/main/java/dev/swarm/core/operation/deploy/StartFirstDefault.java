@@ -1,0 +1,57 @@
+package dev.swarm.core.operation.deploy;
+
+import dev.swarm.core.base.level.ClusterFeature;
+import dev.swarm.core.model.spec.ContainerOption;
+import dev.swarm.core.model.spec.DomainRoute;
+import dev.swarm.core.model.spec.OnDisconnect;
+import dev.swarm.core.model.spec.ProjectDefault;
+import dev.swarm.core.model.spec.ProjectLabels;
+import dev.swarm.core.model.spec.ServiceMode;
+import dev.swarm.core.model.spec.Storage;
+import docker.swarmkit.v1.PortConfig;
+import docker.swarmkit.v1.ServiceSpec;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Chooses the {@linkplain ProjectDefault update settings} that a project's file omits. A service
+ * starts first if it gets requests from outside, and two of its tasks can safely run together.
+ */
+record StartFirstDefault(StackCluster cluster) {
+  /** Returns the spec to store, which keeps the label only if the defaults apply. */
+  ServiceSpec resolve(ServiceSpec spec) {
+    List<ProjectDefault> omitted = ProjectDefault.in(spec);
+    if (omitted.isEmpty()) {
+      return spec;
+    }
+    boolean applies =
+        ClusterFeature.READINESS_GATES.isIn(cluster.featureLevel())
+            && getsRequests(spec)
+            && mayOverlap(spec);
+    return ProjectDefault.apply(spec, applies ? omitted : List.of());
+  }
+
+  private static boolean getsRequests(ServiceSpec spec) {
+    return !ServiceMode.parse(spec).isJob()
+        && (spec.getEndpoint().getPortsCount() > 0 || !DomainRoute.of(spec).isEmpty());
+  }
+
+  /** On another network than an overlay, such as the host's, a task can have a fixed address. */
+  private boolean mayOverlap(ServiceSpec spec) {
+    return spec.getTask().hasContainer()
+        && Storage.of(spec.getTask()) == Storage.NONE
+        && OnDisconnect.of(spec.getAnnotations()).isEmpty()
+        && !usesDevices(spec.getAnnotations().getLabelsMap())
+        && spec.getEndpoint().getPortsList().stream()
+            .allMatch(port -> port.getPublishMode() == PortConfig.PublishMode.INGRESS)
+        && spec.getTask().getNetworksList().stream()
+            .allMatch(network -> cluster.isOverlay(network.getTarget()));
+  }
+
+  /** A second task could find a serial port locked, or a GPU's memory taken. */
+  private static boolean usesDevices(Map<String, String> labels) {
+    return labels.containsKey(ProjectLabels.ON_NODE)
+        || !ContainerOption.DEVICES.in(labels).isEmpty()
+        || !ContainerOption.GPUS.in(labels).isEmpty();
+  }
+}
