@@ -11,6 +11,7 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.spec.Durations;
+import dev.swarm.core.model.spec.ProjectDefault;
 import dev.swarm.core.operation.deploy.DeployReport;
 import dev.swarm.core.progress.ServiceConvergence;
 import dev.swarm.core.store.Snapshot;
@@ -223,6 +224,7 @@ final class DeployInvariant implements InvariantChecker.Invariant {
         request.getSpec().getServicesList().stream()
             .map(StackService::getSpec)
             .filter(spec -> !isEdited(spec, began))
+            .map(spec -> withDefaults(spec, state))
             .map(DeployInvariant::settings)
             .toList();
     List<ServiceSpec> found =
@@ -232,6 +234,16 @@ final class DeployInvariant implements InvariantChecker.Invariant {
             .map(DeployInvariant::settings)
             .toList();
     return found.containsAll(wanted) && (!request.getPrune() || found.size() == wanted.size());
+  }
+
+  /** The stored service keeps its label if the managers have chosen its update settings. */
+  private static ServiceSpec withDefaults(ServiceSpec wanted, Snapshot state) {
+    boolean chosen =
+        state
+            .serviceNamed(wanted.getAnnotations().getName())
+            .filter(service -> !ProjectDefault.in(service.spec()).isEmpty())
+            .isPresent();
+    return chosen ? ProjectDefault.apply(wanted, ProjectDefault.in(wanted)) : wanted;
   }
 
   /** A deploy adds labels, pins pushed images, and keeps the stored form of an empty endpoint. */

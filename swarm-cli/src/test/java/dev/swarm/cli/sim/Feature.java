@@ -134,7 +134,14 @@ enum Feature {
     for (Feature feature :
         EnumSet.complementOf(
             EnumSet.of(
-                ALERTS, BACKUPS, PROXY, HOST_PATHS, RELEASES, DEFAULTS, APPLICATIONS, ENGINE_OUTAGES))) {
+                ALERTS,
+                BACKUPS,
+                PROXY,
+                HOST_PATHS,
+                RELEASES,
+                DEFAULTS,
+                APPLICATIONS,
+                ENGINE_OUTAGES))) {
       if (feature.compareTo(MANAGER_MACHINES) > 0) {
         break;
       }

@@ -53,8 +53,11 @@ final class ReadinessInvariant implements InvariantChecker.Invariant {
           assignedNow
               ? predecessor(after, task).map(old -> new Handover(old.id(), monitor))
               : Optional.ofNullable(earlier.get(task.id()));
+      // The entry that reports the new task as running can also stop the old one.
+      Snapshot state = task.state() == TaskState.RUNNING ? before : after;
       handover
-          .filter(one -> after.tasks().find(one.old()).filter(old -> serves(after, old)).isPresent())
+          .filter(
+              one -> state.tasks().find(one.old()).filter(old -> serves(state, old)).isPresent())
           .map(one -> new Handover(one.old(), Collections.min(List.of(monitor, one.monitor()))))
           .ifPresent(one -> follow(task, one));
     }

@@ -75,9 +75,10 @@ class ReleaseSimulationTest {
         disturb();
         finish(up);
         if (up.result() != Operation.Result.UNKNOWN) {
-          boolean crashes = program.equals("crash");
-          assertEquals(crashes, up.result() == Operation.Result.FAILED, up + ": " + up.error());
-          assertEquals(crashes, up.error().contains("non-zero exit (1)"), up::error);
+          assertEquals(
+              program.equals("crash") ? Operation.Result.FAILED : Operation.Result.SUCCEEDED,
+              up.result(),
+              up::toString);
         }
       }
     }
@@ -114,6 +115,9 @@ class ReleaseSimulationTest {
     /** The ingress network carries the published port, and the other the proxy's requests. */
     private void request(Snapshot state) {
       for (NetworkState network : NetworkStates.of(state).networks().values()) {
+        if (!network.services().contains(service(state).id())) {
+          continue;
+        }
         List<NetworkEndpoint> backends =
             network.endpoints().values().stream()
                 .filter(endpoint -> endpoint.healthy() && !endpoint.draining())

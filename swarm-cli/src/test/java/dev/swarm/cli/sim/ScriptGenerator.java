@@ -49,7 +49,8 @@ final class ScriptGenerator {
     images = new ImageGenerator(SimRandom.of(~seed).split().split());
     clients =
         new ClientGenerator(new Choices(SimRandom.of(seed + 11).split(), features, choose.setup()));
-    releases = new ReleaseGenerator(new Choices(SimRandom.of(seed + 121), features, choose.setup()));
+    releases =
+        new ReleaseGenerator(new Choices(SimRandom.of(seed + 121), features, choose.setup()));
     proxy = new Choices(SimRandom.of(seed + 4), features, choose.setup());
     backups = new BackupGenerator(new Choices(SimRandom.of(seed + 2), features, choose.setup()));
     clusterVolumes = new ClusterVolumeGenerator(SimRandom.of(seed + 10), features, choose.setup());

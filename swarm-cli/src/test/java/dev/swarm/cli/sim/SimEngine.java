@@ -49,8 +49,8 @@ import org.jspecify.annotations.Nullable;
  * also checks that running containers never exceed the machine's resources.
  *
  * <p>A container's argument says what it does: {@code serve}, {@code start-slowly} (healthy after
- * 30 s), {@code listen-slowly} (listens after 25 s, and has no health check), {@code finish}, {@code
- * finish-slowly}, or {@code crash} until the faults end.
+ * 30 s), {@code listen-slowly} (listens after 25 s, and has no health check), {@code finish},
+ * {@code finish-slowly}, or {@code crash} until the faults end.
  */
 final class SimEngine implements ExtendedEngine {
   private static final Duration SLOW_LISTEN = Duration.ofSeconds(25);
@@ -204,12 +204,12 @@ final class SimEngine implements ExtendedEngine {
   }
 
   /**
-   * Whether the task's container has neither passed a health check, nor run or listened for
-   * the monitor period.
+   * Whether the task's container has neither passed a health check, nor run or listened for the
+   * monitor period.
    */
   boolean wasUnready(String task, boolean mustListen, Duration monitor) {
     Instance container = containers.get(task);
-    if (container == null || container.passesHealthCheck()  ) {
+    if (container == null || container.passesHealthCheck()) {
       return false;
     }
     Duration since = mustListen ? container.listensAt() : container.launchedAt;

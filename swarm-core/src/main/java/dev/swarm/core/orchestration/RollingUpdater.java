@@ -125,7 +125,8 @@ final class RollingUpdater {
       plan.wakeAt(due);
     } else {
       plan.add(
-          Command.callOff(id, TaskState.SHUTDOWN, Handovers.stopCause(snapshot, service, old, why)));
+          Command.callOff(
+              id, TaskState.SHUTDOWN, Handovers.stopCause(snapshot, service, old, why)));
     }
   }
 
@@ -231,6 +232,10 @@ final class RollingUpdater {
       return; // back off after a new task failed
     }
     List<Task> old = tasks.stream().filter(Task::isRunnable).toList();
+    if (old.stream()
+        .anyMatch(task -> Handovers.dueAt(snapshot, task, policy.monitor()).isAfter(now))) {
+      return; // an earlier update's handover ends first, so that no third task runs
+    }
     var node = slot instanceof Slot.OnNode onNode ? onNode.node() : NodeId.NONE;
     boolean nothingToStop =
         old.stream().allMatch(task -> task.state().isBefore(TaskState.ASSIGNED));

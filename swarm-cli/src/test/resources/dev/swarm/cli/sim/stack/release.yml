@@ -7,6 +7,7 @@ services:
     deploy:
       replicas: ${REPLICAS:-1}
       labels:
+        build: "${TAG:-0}"
         dev.swarm.domain: store.test
         swarm.compose.project: store
         swarm.compose.defaults: order,rollback-order,failure-action

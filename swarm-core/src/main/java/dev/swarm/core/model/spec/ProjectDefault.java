@@ -10,8 +10,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * An update setting that a project's file leaves to the managers. A spec cannot tell an absent order
- * from {@code stop-first}, so a label lists these settings.
+ * An update setting that a project's file leaves to the managers. A spec cannot tell an absent
+ * order from {@code stop-first}, so a label lists these settings.
  */
 public enum ProjectDefault {
   ORDER("order"),

@@ -251,7 +251,8 @@ public final class Scheduler {
       Room room = new Room(node, snapshot.tasksOn(node.id()).load(), service.id());
       if (!filters.admit(node) || !filters.admit(room, task.slot())) {
         String why = filters.explain(List.of(node));
-        explain(task, new StopFirstFallback(snapshot, service, needs).explain(task, why), now, plan);
+        explain(
+            task, new StopFirstFallback(snapshot, service, needs).explain(task, why), now, plan);
         continue;
       }
       Optional<Task> stopping = blocker(snapshot, task, node);

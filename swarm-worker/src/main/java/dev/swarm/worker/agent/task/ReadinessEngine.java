@@ -143,7 +143,9 @@ public final class ReadinessEngine extends ForwardingEngine {
     }
 
     private void probeAfter(Duration delay, boolean monitored) {
-      var _ = loop.schedule(delay, () -> then(CompletableFuture.completedStage(monitored), this::probe));
+      var _ =
+          loop.schedule(
+              delay, () -> then(CompletableFuture.completedStage(monitored), this::probe));
     }
 
     /** Continues on the event loop, unless the attempt has ended. Any failure ends the attempt. */
