@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.compose.project.ProjectStops;
+import dev.swarm.core.model.spec.ProjectDefault;
 import dev.swarm.core.model.spec.ProjectLabels;
 import dev.swarm.core.model.spec.SlowStart;
 import dev.swarm.testing.ComposeFixture;
@@ -193,6 +194,29 @@ class ProjectInputsTest {
       assertEquals(
           keys.getValue(),
           SlowStart.isAllowed(service.getAnnotations(), service.getTask()),
+          keys.getKey());
+    }
+  }
+
+  @Test
+  void siteLeavesOnlyItsOmittedUpdateSettingsToTheManagers() throws IOException {
+    Map<String, String> expected =
+        Map.of(
+            "init: true", "",
+            "ports: ['80:80']", "order,rollback-order,failure-action",
+            "labels: {dev.swarm.domain: a.example.com}", "order,rollback-order,failure-action",
+            "ports: [80], deploy: {update_config: {order: stop-first}}", "",
+            "ports: [80], deploy: {update_config: {order: start-first}}", "rollback-order",
+            "ports: [80], deploy: {update_config: {failure_action: pause}}", "order,rollback-order",
+            "ports: [80], deploy: {rollback_config: {order: stop-first}}", "order,failure-action");
+    for (Map.Entry<String, String> keys : expected.entrySet()) {
+      assertEquals(
+          keys.getValue(),
+          spec("services: {a: {image: a, " + keys.getKey() + "}}")
+              .getServices(0)
+              .getSpec()
+              .getAnnotations()
+              .getLabelsOrDefault(ProjectDefault.LABEL, ""),
           keys.getKey());
     }
   }

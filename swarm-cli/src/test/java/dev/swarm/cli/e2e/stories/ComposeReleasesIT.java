@@ -2,6 +2,7 @@ package dev.swarm.cli.e2e.stories;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import dev.swarm.cli.e2e.lab.CommandResult;
 import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.Host;
@@ -43,32 +44,13 @@ import org.junit.jupiter.api.Timeout;
 final class ComposeReleasesIT {
   private static final String SITE = "shop.example.com";
 
-  /** Nothing listens on the second published port. */
-  private static final String PROJECT =
-      """
-      services:
-        web:
-          image: busybox
-          init: true
-          command: [sh, -c, "mkdir -p /www; echo -n v%d >/www/index.html; %s"]
-          ports: ["8080:8000", "9229:9229"]
-          labels: {dev.swarm.domain: "%s:8000"}
-        client:
-          image: busybox
-          init: true
-          command:
-            - sh
-            - -c
-            - until wget -qO /dev/null web:8000; do sleep 1; done;
-              while sleep 0.1; do wget -qO- web:8000 || echo -n failed; echo; done
-      """;
-
   /** {@code error} is what {@code up} must say, and is empty if the release works. */
   private enum Release {
     GOOD("exec httpd -f -p 8000 -h /www", ""),
     SLOW("sleep 12; exec httpd -f -p 8000 -h /www", ""),
     CRASHING("exit 3", "non-zero exit (3)"),
-    CRASHING_AFTER_LISTENING("sleep 4; httpd -p 8000 -h /www; sleep 2; exit 4", "non-zero exit (4)"),
+    CRASHING_AFTER_LISTENING(
+        "sleep 4; httpd -p 8000 -h /www; sleep 2; exit 4", "non-zero exit (4)"),
     EXITING("true", "exited with code 0");
 
     private final String command;
@@ -130,7 +112,7 @@ final class ComposeReleasesIT {
 
   private void deploy(Release release) throws IOException {
     lab.journal().step(release + " as v" + ++versions);
-    Files.writeString(file(), PROJECT.formatted(versions, release.command, SITE));
+    Files.writeString(file(), project(release));
     CommandResult up = compose("up");
     if (release.error.isEmpty()) {
       up.ok();
@@ -140,13 +122,36 @@ final class ComposeReleasesIT {
     }
   }
 
+  /** Nothing listens on the second published port. */
+  private String project(Release release) {
+    return """
+    services:
+      web:
+        image: busybox
+        init: true
+        command: [sh, -c, "mkdir -p /www; echo -n v%d >/www/index.html; %s"]
+        ports: ["8080:8000", "9229:9229"]
+        labels: {dev.swarm.domain: "%s:8000"}
+      client:
+        image: busybox
+        init: true
+        command:
+          - sh
+          - -c
+          - until wget -qO /dev/null web:8000; do sleep 1; done;
+            while sleep 0.1; do wget -qO- web:8000 || echo -n failed; echo; done
+    """
+        .formatted(versions, release.command, SITE);
+  }
+
   private Path file() {
     return first.disk().resolve("compose.yaml");
   }
 
   private CommandResult compose(String... command) {
     return first.swarm(
-        Stream.concat(Stream.of("compose", "-p", "shop", "-f", file().toString()), Stream.of(command))
+        Stream.concat(
+                Stream.of("compose", "-p", "shop", "-f", file().toString()), Stream.of(command))
             .toArray(String[]::new));
   }
 

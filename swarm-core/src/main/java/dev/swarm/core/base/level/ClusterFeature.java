@@ -11,6 +11,8 @@ public enum ClusterFeature {
   PROTECTED_ROUTES(12, "keep a protected page protected"),
   /** By default, a task starts neither without its data nor beside a second writer. */
   DATA_SAFETY(12, "keep every task with its data"),
+  /** Also daemons that keep a project's new task starting until it is ready for requests. */
+  READINESS_GATES(12, "start a project's new task before the old task stops"),
   /** Also daemons that change a network's encryption, or isolate it if they cannot encrypt. */
   DATA_PATH_ENCRYPTION(12, "set --data-path-encryption"),
   /** Only nodes need this feature: see {@code SlowStartFallback}. */

@@ -13,6 +13,7 @@ import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.spec.ProjectLabels;
 import dev.swarm.core.network.route.RouteVersions;
 import dev.swarm.core.network.view.PublishedPort.Transport;
+import dev.swarm.core.store.Handovers;
 import dev.swarm.core.store.Indexes;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoppingTasks;
@@ -99,6 +100,7 @@ final class NetworkStateExtractor {
         && before.isRunnable() == after.isRunnable()
         && StoppingTasks.mayKeepDraining(before) == StoppingTasks.mayKeepDraining(after)
         && isHealthy(before) == isHealthy(after)
+        && (before.state() == TaskState.RUNNING) == (after.state() == TaskState.RUNNING)
         && isStartingInProject(before) == isStartingInProject(after)
         && before.status().run().containerId().equals(after.status().run().containerId());
   }
@@ -106,6 +108,7 @@ final class NetworkStateExtractor {
   /** Whether a node update leaves the endpoints of its tasks unchanged. */
   static boolean hasSameNetworkState(Node before, Node after) {
     return getsConnections(before) == getsConnections(after)
+        && Handovers.hasGates(before) == Handovers.hasGates(after)
         && before.hostname().equals(after.hostname())
         && before.description().getPlatform().equals(after.description().getPlatform());
   }
@@ -147,6 +150,7 @@ final class NetworkStateExtractor {
         aliases(snapshot, network, task),
         !task.isRunnable(),
         (isHealthy(task) || servesEarly(snapshot, task))
+            && !Handovers.isUnproven(snapshot, task)
             && getsConnections(node)
             && DataPathRule.of(snapshot).admits(node));
   }
