@@ -21,6 +21,7 @@ import dev.swarm.manager.ca.ClusterBootstrap;
 import dev.swarm.manager.dispatcher.Dispatcher;
 import dev.swarm.manager.loop.ControlLoop;
 import dev.swarm.manager.metrics.Measures;
+import dev.swarm.manager.metrics.RestartCounts;
 import dev.swarm.manager.raft.RatisLog;
 import dev.swarm.manager.raft.members.LogVoters;
 import dev.swarm.manager.rpc.tls.CallerAddress;
@@ -37,6 +38,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -354,6 +356,11 @@ public final class Manager implements AutoCloseable {
    */
   public Optional<HealthCheckResult> monitoredHealth() {
     return parts.checkups.monitor().latest();
+  }
+
+  /** Returns each service's restarts and memory kills by its name; zero without metrics. */
+  public Map<String, RestartCounts.Counts> restartCounts() {
+    return parts.restarts.byName(requests().snapshot());
   }
 
   /**

@@ -25,6 +25,7 @@ import dev.swarm.manager.loop.HostTimeZones;
 import dev.swarm.manager.metrics.Failovers;
 import dev.swarm.manager.metrics.Measured;
 import dev.swarm.manager.metrics.Measures;
+import dev.swarm.manager.metrics.RestartCounts;
 import dev.swarm.manager.operation.backup.BackupFeature;
 import dev.swarm.manager.operation.exec.ExecBroker;
 import dev.swarm.manager.operation.image.ImageFeature;
@@ -85,6 +86,7 @@ final class ManagerComponents {
   final UserAuthenticator users;
   final HealthService health = new HealthService();
   final Measured measured;
+  final RestartCounts restarts = new RestartCounts();
   final HealthFeature checkups;
   final AlertFeature alerts;
   final String localName;
@@ -139,6 +141,7 @@ final class ManagerComponents {
     control.listen(dispatcher);
     if (measured.isOn()) {
       control.listen(new Failovers(measures, clock, dispatcher.heard()::silence));
+      control.listen(restarts);
     }
     control.listen(dispatcher.heard());
     control.listen(broker);

@@ -125,6 +125,7 @@ class GrpcAuthorizationTest {
           Revisions/RecordRevision Revisions/FinishRevision Revisions/RemoveRevisions
           Deploys/UpdateProject
           Deploys/Deploy Deploys/PlanDeploy Deploys/CancelDeploy TaskMoves/RestartService Jobs/RunJob
+          Proxy/UpdateMaintenancePage
           Updates/PromoteService Updates/PromoteStack Updates/PauseUpdate Updates/ResumeUpdate
           PushedImages/BeginPush PushedImages/WriteLayer PushedImages/FinishPush
           PushedImages/RemovePushedImage Volumes/ExportVolume Volumes/SyncVolume

@@ -49,6 +49,7 @@ final class SwarmNodeBuilderFactory {
     options.enginePlugins().ifPresent(docker::overlayNetworks);
     options.registryConfig().ifPresent(docker::registryConfig);
     options.metrics().ifPresent(served -> docker.imagePulls(served.nodeMetrics().pulls()));
+    options.metrics().ifPresent(served -> docker.proxyRequests(served.nodeMetrics().proxy()));
     options
         .taskSocket()
         .ifPresent(socket -> docker.decorator(ApiServers.redirector(options, socket)));

@@ -1,5 +1,6 @@
 package dev.swarm.cli.json;
 
+import dev.swarm.v1.MaintenancePageRequest;
 import dev.swarm.v1.ProxySettings;
 import dev.swarm.v1.ProxyStatus;
 import dev.swarm.v1.UpdateDomainRequest;
@@ -15,6 +16,9 @@ public final class ProxyJsonMappings {
       ProtobufJsonMapping.conventional(ProxyStatus.getDefaultInstance());
   public static final ProtobufJsonMapping UPDATE =
       ProtobufJsonMapping.conventional(UpdateDomainRequest.getDefaultInstance());
+
+  public static final ProtobufJsonMapping MAINTENANCE =
+      ProtobufJsonMapping.conventional(MaintenancePageRequest.getDefaultInstance());
 
   private ProxyJsonMappings() {}
 }

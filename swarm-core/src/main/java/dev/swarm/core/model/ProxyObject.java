@@ -3,8 +3,8 @@ package dev.swarm.core.model;
 import dev.swarm.v1.ProxyData;
 
 /**
- * The proxy's settings with the ACME account's key, one domain's record, one change of routes, or
- * one protected route.
+ * The proxy's settings with the ACME account's key, one domain's record, one change of routes, one
+ * protected route, or one maintenance page.
  */
 public record ProxyObject(Meta meta, ProxyData data) {
   /** No domain has this name, because it lacks a dot. */
@@ -20,6 +20,7 @@ public record ProxyObject(Meta meta, ProxyData data) {
       case PROTECTED_ROUTE ->
           idOfProtectedRoute(
               data.getProtectedRoute().getDomain() + data.getProtectedRoute().getPath());
+      case MAINTENANCE_PAGE -> idOfMaintenancePage(data.getMaintenancePage().getDomain());
       case PLAN, KIND_NOT_SET -> PLAN_ID;
     };
   }
@@ -30,6 +31,10 @@ public record ProxyObject(Meta meta, ProxyData data) {
 
   public static String idOfProtectedRoute(String address) {
     return "route " + address;
+  }
+
+  public static String idOfMaintenancePage(String domain) {
+    return "maintenance " + domain;
   }
 
   public ProxyObject withMeta(Meta changed) {

@@ -2,9 +2,11 @@ package dev.swarm.node.client;
 
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
+import dev.swarm.core.base.level.ClusterFeature;
 import dev.swarm.core.progress.DomainProgress;
 import dev.swarm.v1.DisableProxyRequest;
 import dev.swarm.v1.GetProxyRequest;
+import dev.swarm.v1.MaintenancePageRequest;
 import dev.swarm.v1.ProxyGrpc;
 import dev.swarm.v1.ProxySettings;
 import dev.swarm.v1.ProxyStatus;
@@ -34,6 +36,7 @@ public final class HttpsProxy {
    */
   public ProxyStatus enable(ProxySettings settings) {
     Arguments.notNull("settings", settings);
+    requireLevel(settings);
     return connection.callService(ProxyGrpc::newBlockingStub, stub -> stub.enableProxy(settings));
   }
 
@@ -44,12 +47,20 @@ public final class HttpsProxy {
    */
   public ProxyStatus update(ProxySettings changes, String... reset) {
     Arguments.notNull("changes", changes, "reset", reset);
+    requireLevel(changes);
     var request =
         UpdateProxyRequest.newBuilder()
             .setSettings(changes)
             .addAllResetSettings(List.of(reset))
             .build();
     return connection.callService(ProxyGrpc::newBlockingStub, stub -> stub.updateProxy(request));
+  }
+
+  /** An older leader would ignore the setting. */
+  private void requireLevel(ProxySettings settings) {
+    if (settings.getMetrics()) {
+      connection.require(ClusterFeature.PROXY_METRICS, "turn on the proxy's metrics");
+    }
   }
 
   /** Removes the proxy's service. The certificates stay. */
@@ -92,7 +103,51 @@ public final class HttpsProxy {
   }
 
   /**
+   * Answers all requests for the domain with 503 and a page, until {@link #endMaintenance}. Deploys
+   * keep the page. To wait until it applies, call {@link #awaitRoutes}.
+   *
+   * @param message plain text of at most 500 characters; empty for a standard text
+   * @throws NotFoundException if no service has the domain
+   */
+  public void startMaintenance(String domain, String message) {
+    Arguments.notNull("domain", domain, "message", message);
+    updatePage(MaintenancePageRequest.newBuilder().setDomain(domain).setMessage(message).build());
+  }
+
+  /** Sends the domain's requests to its services again. */
+  public void endMaintenance(String domain) {
+    Arguments.notNull("domain", domain);
+    updatePage(MaintenancePageRequest.newBuilder().setDomain(domain).setOff(true).build());
+  }
+
+  private void updatePage(MaintenancePageRequest request) {
+    connection.require(ClusterFeature.MAINTENANCE_PAGES, "show a maintenance page");
+    var _ =
+        connection.callService(
+            ProxyGrpc::newBlockingStub, stub -> stub.updateMaintenancePage(request));
+  }
+
+  /**
+   * Waits until every new request gets the domain's latest routes or maintenance page.
+   *
+   * @throws SwarmException if the leader cannot update the proxy
+   * @throws WaitTimeoutException if the timeout expires
+   */
+  public void awaitRoutes(String domain, Duration timeout) {
+    Arguments.notNull("domain", domain, "timeout", timeout);
+    var _ =
+        ConditionPoller.await(
+            connection,
+            timeout,
+            "the routes of " + domain,
+            poll -> new HttpsProxy(poll).status(),
+            status -> DomainProgress.ofRoutes(status, domain),
+            SwarmException::new);
+  }
+
+  /**
    * Waits until the proxy shows the domain's latest certificate, and its backends respond.
+   * Backends are not checked during maintenance.
    *
    * @throws SwarmException with the reason, if the last order has failed or a backend does not
    *     respond

@@ -4,6 +4,7 @@ import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.api.Privilege;
 import dev.swarm.worker.api.ImagePulls;
+import dev.swarm.worker.api.ProxyRequests;
 import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.runtime.host.DockerOptions;
 import dev.swarm.worker.runtime.host.EnginePlugin;
@@ -69,6 +70,7 @@ public final class DockerRuntime {
     private boolean preferLocalImages;
     private Set<Privilege> privileges = Set.of();
     private ImagePulls pulls = ImagePulls.UNWATCHED;
+    private ProxyRequests proxyRequests = ProxyRequests.UNWATCHED;
     private UnaryOperator<Engine> decorator = UnaryOperator.identity();
 
     private Builder(Optional<Path> socket) {
@@ -155,6 +157,13 @@ public final class DockerRuntime {
       return this;
     }
 
+    /** Receives a notification for each request to this node's HTTPS proxy, for metrics. */
+    public Builder proxyRequests(ProxyRequests listener) {
+      Arguments.notNull("listener", listener);
+      proxyRequests = listener;
+      return this;
+    }
+
     /** Wraps the engine, for example to adjust tasks before their containers are created. */
     public Builder decorator(UnaryOperator<Engine> wrapper) {
       Arguments.notNull("wrapper", wrapper);
@@ -175,6 +184,7 @@ public final class DockerRuntime {
               preferLocalImages,
               privileges,
               pulls,
+              proxyRequests,
               decorator));
     }
   }

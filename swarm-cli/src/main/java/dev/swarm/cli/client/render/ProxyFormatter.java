@@ -25,23 +25,38 @@ public final class ProxyFormatter {
                 "\t",
                 domain.path("Name").asText() + backend.path("Path").asText(),
                 backend.path("Service").asText() + ":" + backend.path("Port").asInt(),
-                backend.path("Stopped").asBoolean() && state.equals("Serving") ? "Stopped" : state,
+                state.equals("Serving") ? servedState(domain, backend) : state,
                 TableValueFormatter.toSecond(domain.path("ExpiresAt"), "-"),
                 TableValueFormatter.toSecond(domain.path("NextOrderAt"), "-"),
                 domain.path("Error").asText().replace('\t', ' '),
                 rules(backend)));
       }
     }
-    TerminalTextBuilder closed = new TerminalTextBuilder();
+    TerminalTextBuilder notes = new TerminalTextBuilder();
+    for (JsonNode domain : status.path("Domains")) {
+      if (domain.hasNonNull("Maintenance")) {
+        String message = domain.at("/Maintenance/Message").asText().replaceAll("\\s+", " ");
+        notes.line(
+            "%s is in maintenance%s"
+                .formatted(domain.path("Name").asText(), message.isEmpty() ? "." : ": " + message));
+      }
+    }
     for (JsonNode route : status.path("ClosedRoutes")) {
-      closed.line(
+      notes.line(
           "%s answers 404, because service %s protected it. To release it, run '%s'."
               .formatted(
                   route.path("Address").asText(),
                   route.path("Service").asText(),
                   route.path("Release").asText()));
     }
-    return ColumnAligner.align(text.toString()) + closed;
+    return ColumnAligner.align(text.toString()) + notes;
+  }
+
+  private static String servedState(JsonNode domain, JsonNode backend) {
+    if (domain.hasNonNull("Maintenance")) {
+      return "Maintenance";
+    }
+    return backend.path("Stopped").asBoolean() ? "Stopped" : "Serving";
   }
 
   private static String rules(JsonNode backend) {

@@ -57,6 +57,7 @@ final class DashboardApiProxy {
           AllowedRoute.of(
               "POST", OR_PREVIEW + "stacks/NAME/(stop|start|restart|rollback|promote|cancel)"),
           AllowedRoute.of("POST", OR_PREVIEW + "swarm/(backups/(run|restore)|proxy/certificate)"),
+          AllowedRoute.of("POST", OR_PREVIEW + "swarm/proxy/maintenance"),
           AllowedRoute.of("DELETE", OR_PREVIEW + "(services/ID|swarm/volumes/NAME)"));
 
   private final Endpoint daemon;

@@ -10,6 +10,7 @@ import dev.swarm.manager.micrometer.ServiceGauges;
 import dev.swarm.v1.HostMemory;
 import dev.swarm.worker.agent.stats.HostMemoryReader;
 import dev.swarm.worker.api.ImagePulls;
+import dev.swarm.worker.api.ProxyRequests;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MultiGauge;
@@ -26,6 +27,7 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusNamingConvention;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -46,6 +48,8 @@ public final class NodeMetrics implements AutoCloseable {
   private final Measures manager;
   private final MultiGauge info;
   private final Optional<ServiceGauges> services;
+  private final RestartMeters restarts = new RestartMeters(registry);
+  private final DomainMeters domains = new DomainMeters(registry);
   private volatile Supplier<NodeMembership> membership = () -> NodeMembership.NONE;
 
   /**
@@ -64,7 +68,7 @@ public final class NodeMetrics implements AutoCloseable {
     this(false);
   }
 
-  /** Creates metrics, with per-service gauges if {@code serviceNames} is true. */
+  /** Creates metrics, with those of each service and domain if {@code serviceNames} is true. */
   public NodeMetrics(boolean serviceNames) {
     registry.config().namingConvention(new DockerNamingConvention());
     services = serviceNames ? Optional.of(new ServiceGauges(registry)) : Optional.empty();
@@ -132,6 +136,10 @@ public final class NodeMetrics implements AutoCloseable {
             .record(nanos, TimeUnit.NANOSECONDS);
   }
 
+  public ProxyRequests proxy() {
+    return services.isPresent() ? domains : ProxyRequests.UNWATCHED;
+  }
+
   /** Returns a request log that records the duration of Engine API requests. */
   public RequestLog requests() {
     return this::recordRequest;
@@ -167,6 +175,8 @@ public final class NodeMetrics implements AutoCloseable {
     services.ifPresent(gauges -> {
       gauges.update(health.map(found -> found.facts().services()).orElse(List.of()));
       gauges.updateProblems(health.map(found -> found.diagnosis().problems()).orElse(List.of()));
+      restarts.update(now.manager().map(Manager::restartCounts).orElse(Map.of()));
+      domains.removeIdle();
     });
     return registry.scrape();
   }

@@ -85,6 +85,8 @@ record ChangeRules(Scope scope) {
       }
       case ClusterVolume volume -> new ClusterVolumeRules(scope).requireCreatable(volume);
       case RolloutHistory history -> requireOwnService(history.id());
+      case ProxyObject proxy when proxy.data().hasMaintenancePage() ->
+          scope.requireStack(proxy.data().getMaintenancePage().getStack());
       case ProxyObject proxy when proxy.data().hasRouteChange() ->
           requireOwnService(proxy.data().getRouteChange().getServiceId());
       // A service's change, which is judged itself, says how the service leaves its volumes.
@@ -140,6 +142,8 @@ record ChangeRules(Scope scope) {
                   .filter(VolumeOperation::isUnsuccessful));
     } else if (kind.equals(StoredKinds.DEPLOYS) || kind.equals(StoredKinds.PROJECTS)) {
       scope.requireStack(remove.id());
+    } else if (kind.equals(StoredKinds.PROXY)) {
+      new MaintenancePageRules(scope).requireRemove(remove.id());
     } else if (kind.equals(StoredKinds.PUSHED_IMAGES)) {
       scope.requireStack(stored(state.table(StoredKinds.PUSHED_IMAGES).find(remove.id())).stack());
     } else if (kind.equals(StoredKinds.DEPLOY_PARTS)) {

@@ -17,6 +17,7 @@ import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.ExecInput;
 import dev.swarm.v1.FinishPushRequest;
 import dev.swarm.v1.FinishRevisionRequest;
+import dev.swarm.v1.MaintenancePageRequest;
 import dev.swarm.v1.PreviewRequest;
 import dev.swarm.v1.PromoteStackRequest;
 import dev.swarm.v1.RecordRevisionRequest;
@@ -73,6 +74,7 @@ record RequestRules(Scope scope) {
       case UpdateProjectRequest it when it.hasDirectory() || it.getForgetPaths() ->
           throw scope.denial("change a project's directory on a node");
       case UpdateProjectRequest it -> scope.requireStack(it.getStack());
+      case MaintenancePageRequest it -> new MaintenancePageRules(scope).requireDomain(it.getDomain());
       case RunJobRequest it -> service(it.getServiceId());
       case UpdateSecretRequest it -> byId("secret", state.secrets(), it.getSecretId());
       case UpdateConfigRequest it -> byId("config", state.configs(), it.getConfigId());

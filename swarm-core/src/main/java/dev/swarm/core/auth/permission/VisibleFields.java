@@ -176,8 +176,10 @@ final class VisibleFields {
           ResticSnapshot: id files directories size_bytes disk_bytes added_bytes;
           BackupOperation: id kind phase started_at ended_at message notes incomplete;
           ProxyStatus: settings service_id updating error domains reset_settings;
-          ProxySettings: acme_directory image trusted_proxies proxy_protocol health_path;
-          DomainStatus: name backends state error expires_at next_order_at certificate_secret current;
+          ProxySettings: acme_directory image trusted_proxies proxy_protocol health_path metrics;
+          DomainStatus: name backends state error expires_at next_order_at certificate_secret current
+            maintenance routes_pending;
+          MaintenancePage: domain message stack;
           DomainBackend: path service port password allow forward_auth redirect redirect_pending stopped
             options;
           ListStacksResponse: stacks;

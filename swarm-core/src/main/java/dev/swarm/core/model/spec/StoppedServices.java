@@ -21,6 +21,11 @@ public final class StoppedServices {
             : replicas(service) == 0);
   }
 
+  /** Whether an operator has stopped the service, or scaled it to zero. */
+  public static boolean wantsNoTasks(ServiceSpec service) {
+    return isStopped(service) || (service.hasReplicated() && replicas(service) == 0);
+  }
+
   public static long replicas(ServiceSpecOrBuilder service) {
     return service.hasReplicatedJob()
         ? service.getReplicatedJob().getTotalCompletions()

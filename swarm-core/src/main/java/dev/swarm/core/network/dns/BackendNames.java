@@ -45,6 +45,11 @@ public final class BackendNames {
    */
   public static final Duration NEW_FOR = Duration.ofSeconds(2);
 
+  /** The answer for {@link #ifStopped}. A connection to a multicast address fails immediately. */
+  public static final Ipv4 STOPPED = Ipv4.of("224.0.0.0");
+
+  private static final Pattern STOPPED_NAME = Pattern.compile("stopped\\.(?<vip>[\\d.]+)\\.vip");
+
   private static final Pattern NAME =
       Pattern.compile(
           "(?<all>all\\.)?(?<share>share-\\w\\.)?(?:(?<values>[\\d.]+)\\.(?<filter>serves|only|except)\\.)?(?<vip>[\\d.]+)\\.vip");
@@ -54,6 +59,14 @@ public final class BackendNames {
   /** Returns the name that resolves to the tasks that serve a virtual IP. */
   public static String tasks(String virtualIp) {
     return virtualIp + ".vip.";
+  }
+
+  /**
+   * Returns a name that resolves to {@link #STOPPED} if the service is stopped or scaled to zero.
+   * No connection to the name succeeds.
+   */
+  public static String ifStopped(String virtualIp) {
+    return "stopped." + tasks(virtualIp);
   }
 
   /** Returns a name that resolves to the virtual IP for as long as one task serves it. */
@@ -99,14 +112,18 @@ public final class BackendNames {
    */
   public static Answer answer(
       NetworkView view, TaskId proxy, Question question, int turn, Predicate<TaskId> isNew) {
+    Matcher stopped = STOPPED_NAME.matcher(question.name());
+    if (question.kind() == Question.Kind.ADDRESS && stopped.matches()) {
+      boolean isStopped = isStopped(view, proxy, Ipv4.parse(stopped.group("vip")));
+      return new Answer.Addresses(List.of(isStopped ? STOPPED : NO_TASK));
+    }
     Matcher name = NAME.matcher(question.name());
     if (question.kind() != Question.Kind.ADDRESS || !name.matches()) {
       return new Answer.NoRecords();
     }
     Optional<Ipv4> virtualIp = Ipv4.parse(name.group("vip"));
     List<NetworkEndpoint> serving =
-        view.networks().values().stream()
-            .filter(network -> !network.shape().ingress() && network.endpoints().contains(proxy))
+        backendNetworks(view, proxy)
             .flatMap(network -> virtualIp.stream().flatMap(ip -> serving(network, ip)))
             .toList();
     List<NetworkEndpoint> selected =
@@ -126,6 +143,17 @@ public final class BackendNames {
             || (name.group("share") != null
                 && Math.floorMod(turn, serving.size()) >= addresses.size());
     return new Answer.Addresses(none ? List.of(NO_TASK) : addresses);
+  }
+
+  private static Stream<NetworkState> backendNetworks(NetworkView view, TaskId proxy) {
+    return view.networks().values().stream()
+        .filter(network -> !network.shape().ingress() && network.endpoints().contains(proxy));
+  }
+
+  private static boolean isStopped(NetworkView view, TaskId proxy, Optional<Ipv4> virtualIp) {
+    return backendNetworks(view, proxy)
+        .flatMap(network -> network.services().stream())
+        .anyMatch(service -> service.stopped() && service.virtualIp().equals(virtualIp));
   }
 
   private static boolean isSelected(NetworkEndpoint task, Matcher name) {

@@ -240,7 +240,8 @@ public final class OthersRows {
             assigned
                 .map(NetworkService::virtualIp)
                 .orElse(Ipv4.parse(entry.getVirtualIp()).filter(this::isFree)),
-            List.copyOf(ports.values())));
+            List.copyOf(ports.values()),
+            assigned.filter(NetworkService::stopped).isPresent()));
   }
 
   private static void put(List<PublishedPort> more, Map<String, PublishedPort> ports) {

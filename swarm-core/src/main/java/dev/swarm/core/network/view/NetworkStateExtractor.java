@@ -11,6 +11,7 @@ import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskReason;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.spec.ProjectLabels;
+import dev.swarm.core.model.spec.StoppedServices;
 import dev.swarm.core.network.route.RouteVersions;
 import dev.swarm.core.network.view.PublishedPort.Transport;
 import dev.swarm.core.store.Handovers;
@@ -232,7 +233,8 @@ final class NetworkStateExtractor {
                 id,
                 service.name(),
                 virtualIp(service.endpoint(), shape.id()),
-                shape.ingress() ? ports(service.endpoint()) : List.of()));
+                shape.ingress() ? ports(service.endpoint()) : List.of(),
+                StoppedServices.wantsNoTasks(service.spec())));
   }
 
   static Optional<Ipv4> virtualIp(Endpoint endpoint, String network) {

@@ -196,7 +196,8 @@ public final class UpdateReader {
         new ServiceId(record.getServiceId()),
         record.getName(),
         address(record.getVirtualIp()),
-        ports);
+        ports,
+        record.getStopped());
   }
 
   private static Transport transport(PortRecord port) {

@@ -195,6 +195,7 @@ public final class UpdateWriter {
         ServiceRecord.newBuilder()
             .setServiceId(service.id().value())
             .setName(service.name())
+            .setStopped(service.stopped())
             .setVirtualIp(service.virtualIp().map(Ipv4::bits).orElse(0));
     for (PublishedPort port : service.ports()) {
       PortRecord.Builder record =

@@ -6,6 +6,7 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.model.spec.DomainRoute;
 import dev.swarm.core.model.spec.RouteOptions;
 import dev.swarm.core.model.spec.ServiceMode;
+import dev.swarm.core.model.spec.StoppedServices;
 import dev.swarm.core.store.Snapshot;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -44,10 +45,7 @@ record Backend(
   static SortedMap<String, List<Backend>> byDomain(Snapshot state) {
     Set<String> declared = domains(state);
     List<ServiceBackends> services =
-        withDomains(state)
-            .sorted(
-                Comparator.comparingLong((Service service) -> service.meta().createdAtMillis())
-                    .thenComparing(Service::name))
+        oldestFirst(state)
             .flatMap(service -> ServiceBackends.of(state, service, declared).stream())
             .toList();
     SortedMap<String, List<Backend>> domains = new TreeMap<>();
@@ -68,6 +66,14 @@ record Backend(
         .flatMap(service -> DomainRoute.of(service.spec()).stream())
         .map(DomainRoute::domain)
         .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /** Returns the services with domains, in the order in which they win a claim. */
+  static Stream<Service> oldestFirst(Snapshot state) {
+    return withDomains(state)
+        .sorted(
+            Comparator.comparingLong((Service service) -> service.meta().createdAtMillis())
+                .thenComparing(Service::name));
   }
 
   private static Stream<Service> withDomains(Snapshot state) {
@@ -135,8 +141,7 @@ record Backend(
     return Stream.concat(Stream.of(network), access.auths().stream().map(AuthService::network));
   }
 
-  /** Whether an operator has scaled the service to zero. */
   boolean isStopped() {
-    return service.mode() instanceof ServiceMode.Replicated(int count) && count == 0;
+    return StoppedServices.wantsNoTasks(service.spec());
   }
 }

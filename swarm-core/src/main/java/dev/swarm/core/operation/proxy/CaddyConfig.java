@@ -94,13 +94,26 @@ final class CaddyConfig {
     NamedRoutes shared = new NamedRoutes(servers.withObject("/https"));
     CaddyOptions options = new CaddyOptions(root, shared, state, domains);
     Set<String> declared = Backend.domains(state);
+    boolean counted = plan.getSettings().getMetrics();
     for (String domain : exactFirst) {
       if (DomainWildcards.isWildcard(domain)) {
         excludeExactNames(secure, domain, declared);
       }
-      domains
-          .getOrDefault(domain, List.of())
-          .forEach(backend -> forward(secure.addObject(), backend, options, shared));
+      List<Backend> backends = domains.getOrDefault(domain, List.of());
+      MaintenancePages.shown(state, backends)
+          .ifPresent(page ->
+              CaddyUnavailablePage.addMaintenance(
+                  addSiteRoute(secure, domain, "", counted), page.getMessage(), shared));
+      for (Backend backend : backends) {
+        ArrayNode handlers = addSiteRoute(secure, domain, backend.route().path(), counted);
+        options.add(handlers, backend);
+        if (backend.redirect().isEmpty()) {
+          CaddyUpstreams.forward(handlers, backend, shared);
+        }
+      }
+    }
+    if (counted) {
+      CaddyMetrics.configure(root);
     }
     // A CDN's next request for a new site should reach a new task.
     respond(plain.addObject(), 404).put("close", true);
@@ -160,18 +173,19 @@ final class CaddyConfig {
     return CaddyHandlers.respond(route.put("terminal", true), status);
   }
 
-  private static void forward(
-      ObjectNode route, Backend backend, CaddyOptions options, NamedRoutes shared) {
+  /** Adds the route for a path prefix of a domain, and returns its handlers. */
+  private static ArrayNode addSiteRoute(
+      ArrayNode routes, String domain, String path, boolean counted) {
+    ObjectNode route = routes.addObject();
     ObjectNode match = match(route);
-    match.putArray("host").add(backend.route().domain());
-    String path = backend.route().path();
+    match.putArray("host").add(domain);
     if (!path.isEmpty()) {
       match.putArray("path").add(path).add(path + "/*");
     }
     ArrayNode handlers = route.put("terminal", true).putArray("handle");
-    options.add(handlers, backend);
-    if (backend.redirect().isEmpty()) {
-      CaddyUpstreams.forward(handlers, backend, shared);
+    if (counted) {
+      CaddyMetrics.count(handlers, domain);
     }
+    return handlers;
   }
 }

@@ -48,7 +48,11 @@ final class CaddyForwardAuth {
     onResponse(proxy, 2, shared.invoke("admit", CaddyForwardAuth::admit));
     signIn.ifPresent(url -> onResponse(proxy, 401, shared.invoke(redirect(url))));
     handlers.add(shared.invoke("check-dots", CaddyForwardAuth::rejectDotSegments));
-    handlers.add(shared.invoke(proxy));
+    ObjectNode check = CaddyHandlers.create("subroute");
+    ArrayNode steps = check.withArray("/routes/0/handle");
+    CaddyUnavailablePage.addIfStopped(steps, auth.address(), shared);
+    steps.add(proxy);
+    handlers.add(shared.invoke(check));
   }
 
   private static void rejectDotSegments(ArrayNode handlers) {

@@ -13,10 +13,11 @@ import dev.swarm.core.network.dns.BackendNames;
 
 /**
  * Writes how Caddy delivers a request. It goes to a random task, on a connection that is kept
- * alive. If no task has received it, it goes to the virtual IP on new connections until one does.
+ * alive. If no task has received it, it goes to the virtual IP on new connections until one does,
+ * unless the service is stopped.
  */
 final class CaddyUpstreams {
-  private static final String VIRTUAL_IP = "{http.vars.vip}";
+  static final String VIRTUAL_IP = "{http.vars.vip}";
   private static final String PORT = "{http.vars.port}";
   private static final String SCOPE = "{http.vars.scope}";
   private static final String LAST_TASK = "{http.reverse_proxy.upstream.host}";
@@ -52,7 +53,7 @@ final class CaddyUpstreams {
     if (backend.targets().isUniform()) {
       new CaddyUpstreams(shared, backend).addTo(handlers);
     } else {
-      handlers.add(shared.invoke(CaddyVersions.delivery(backend)));
+      handlers.add(shared.invoke(CaddyVersions.delivery(backend, shared)));
     }
   }
 
@@ -133,7 +134,9 @@ final class CaddyUpstreams {
   private ObjectNode toVirtualIp() {
     ObjectNode proxy = dial(proxies.onNewConnection(), VIRTUAL_IP + ":" + PORT);
     retries(proxy).put("try_duration", CaddyReverseProxy.TASK_WAIT);
-    return proxy;
+    ObjectNode steps = CaddyHandlers.create("subroute");
+    steps.withArray("/routes/0/handle").add(CaddyUnavailablePage.ifStopped(shared)).add(proxy);
+    return steps;
   }
 
   /** Returns a handler that calls {@code second} if {@code first} fails with a matching error. */

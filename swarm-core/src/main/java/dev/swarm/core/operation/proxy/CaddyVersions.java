@@ -23,11 +23,11 @@ final class CaddyVersions {
     targets = backend.targets();
   }
 
-  static ObjectNode delivery(Backend backend) {
-    return new CaddyVersions(backend).write();
+  static ObjectNode delivery(Backend backend, NamedRoutes shared) {
+    return new CaddyVersions(backend).write(shared);
   }
 
-  private ObjectNode write() {
+  private ObjectNode write(NamedRoutes shared) {
     boolean sticky = backend.options().sticky();
     Target newest = targets.newest();
     List<Target> outdated = targets.all().stream().skip(1).toList();
@@ -46,6 +46,7 @@ final class CaddyVersions {
     attempt(newest, tasks(newest), sticky);
     outdated.forEach(target -> attempt(target, tasks(target), false));
 
+    CaddyUnavailablePage.addIfStopped(steps.addObject().putArray("handle"), backend.address(), shared);
     ObjectNode waiting = proxy(newest, tasks(newest));
     CaddyReverseProxy.retries(waiting).put("try_duration", CaddyReverseProxy.TASK_WAIT);
     CaddyHandlers.addRoute(steps, waiting);

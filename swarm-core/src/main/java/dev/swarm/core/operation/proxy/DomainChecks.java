@@ -130,7 +130,11 @@ public final class DomainChecks {
   private DomainCheck of(String name, List<Backend> backends) {
     DomainRecord domain = ProxyCatalog.domain(state, name);
     Optional<String> rolloutError = rollouts.error(domain);
-    List<Probe> probes = checked(backends).stream().flatMap(this::probes).toList();
+    // The services may be down while the domain shows its maintenance page.
+    List<Probe> probes =
+        MaintenancePages.shown(state, backends).isPresent()
+            ? List.of()
+            : checked(backends).stream().flatMap(this::probes).toList();
     return new DomainCheck(
         name,
         domain.getFingerprint(),

@@ -22,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Compares the proxy's tasks with the desired state for each domain, whatever the others do. */
 public final class DomainRollouts {
@@ -95,6 +96,14 @@ public final class DomainRollouts {
     ByteString config = config(state, spec);
     return !config.isEmpty()
         && domains.stream().allMatch(name -> routes(config, name).equals(routes(desired, name)));
+  }
+
+  /** Returns the domains whose latest routes proxy tasks with this spec are not known to have. */
+  List<String> withOtherRoutes(Snapshot state, TaskSpec spec, Set<String> domains) {
+    if (config(state, spec).equals(desired)) {
+      return List.of();
+    }
+    return domains.stream().filter(name -> !hasRoutes(state, spec, List.of(name))).toList();
   }
 
   /** Returns why some visitors do not get the domain's latest routes and certificate. */

@@ -1,5 +1,6 @@
 package dev.swarm.core.operation.proxy;
 
+import dev.swarm.core.base.level.ClusterFeature;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.model.spec.DefaultImage;
@@ -15,6 +16,7 @@ import dev.swarm.core.store.plan.Rejection.RejectedException;
 import dev.swarm.core.store.plan.Verdict;
 import dev.swarm.v1.AcmeAccount;
 import dev.swarm.v1.DomainRecord;
+import dev.swarm.v1.MaintenancePageRequest;
 import dev.swarm.v1.ProxyPlan;
 import dev.swarm.v1.ProxySettings;
 import dev.swarm.v1.ProxyStatus;
@@ -26,7 +28,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Handles the requests that enable and disable the proxy, and choose a domain's certificate. */
+/** Handles the requests that enable and disable the proxy, and change a domain's certificate or page. */
 public final class ProxyControl {
   private ProxyControl() {}
 
@@ -64,18 +66,25 @@ public final class ProxyControl {
     return decide((draft, context) -> {
       ProxyPlan plan = ProxyCatalog.plan(draft);
       ProxySettings settings = ProxyOptions.updated(plan.getSettings(), request);
-      if (!plan.getEnabled()) {
-        throw new RejectedException(
-            Refuse.precondition("the proxy is disabled: run 'swarm proxy enable'"));
-      }
+      requireEnabled(draft);
       return start(draft, context, settings, plan.getAccount());
     });
+  }
+
+  static void requireEnabled(Snapshot state) throws RejectedException {
+    if (!ProxyCatalog.plan(state).getEnabled()) {
+      throw new RejectedException(
+          Refuse.precondition("the proxy is disabled: run 'swarm proxy enable'"));
+    }
   }
 
   private static List<Change> start(
       Snapshot draft, Decision.Context context, ProxySettings requested, AcmeAccount fresh)
       throws RejectedException {
     ProxySettings settings = ProxyOptions.complete(requested);
+    if (settings.getMetrics() && !draft.has(ClusterFeature.PROXY_METRICS)) {
+      throw new RejectedException(Refuse.precondition(ClusterFeature.PROXY_METRICS.refusal()));
+    }
     Refuse.ifPresent(
         OrchestrationPause.of(draft)
             .map(pause -> Refuse.precondition(pause.refusal("start the proxy"))));
@@ -111,6 +120,10 @@ public final class ProxyControl {
       }
       return changes;
     });
+  }
+
+  public static Decision<ProxyStatus> updateMaintenancePage(MaintenancePageRequest request) {
+    return decide((draft, _) -> MaintenancePages.update(draft, request));
   }
 
   public static Decision<ProxyStatus> update(UpdateDomainRequest request) {
@@ -154,10 +167,7 @@ public final class ProxyControl {
   private static DomainRecord.Builder renewed(
       Snapshot state, DomainRecord.Builder domain, Instant now) throws RejectedException {
     String name = domain.getName();
-    if (!ProxyCatalog.plan(state).getEnabled()) {
-      throw new RejectedException(
-          Refuse.precondition("the proxy is disabled: run 'swarm proxy enable'"));
-    }
+    requireEnabled(state);
     if (!Backend.domains(state).contains(name)) {
       throw new RejectedException(Refuse.missing("no service has the domain " + name));
     }

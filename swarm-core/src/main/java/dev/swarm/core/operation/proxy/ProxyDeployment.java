@@ -95,6 +95,7 @@ public final class ProxyDeployment {
       ProxyPlan plan = ProxyCatalog.plan(draft);
       List<Change> changes = new ArrayList<>(DrainLimits.enforce(draft, context.now()));
       changes.addAll(ProtectedRoutes.record(draft));
+      changes.addAll(MaintenancePages.expire(draft, context.now()));
       String error = "";
       try {
         ProxyDeployment proxy = new ProxyDeployment(draft, context.now());

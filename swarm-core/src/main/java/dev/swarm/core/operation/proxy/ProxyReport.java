@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.stream.Stream;
 
@@ -43,11 +44,14 @@ public final class ProxyReport {
     }
     ProxyCatalog.service(state).ifPresent(service -> status.setServiceId(service.id().value()));
     Map<String, DomainCheck> checks = new DomainChecks(state, proxy).all();
+    Set<String> pending = new RouteRollouts(state, proxy, now).pendingDomains(checks.keySet());
     for (Map.Entry<String, List<Backend>> entry : Backend.byDomain(state).entrySet()) {
       String name = entry.getKey();
       List<Backend> backends = entry.getValue();
       DomainStatus.Builder domain = status.addDomainsBuilder().setName(name);
       backends.reversed().forEach(backend -> domain.addBackends(describe(backend)));
+      MaintenancePages.shown(state, backends).ifPresent(domain::setMaintenance);
+      domain.setRoutesPending(pending.contains(name));
       if (plan.getEnabled()) {
         DomainRecord stored = ProxyCatalog.domain(state, name);
         DomainCheck check = checks.get(name);

@@ -13,8 +13,10 @@ import docker.swarmkit.v1.TaskSpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Finishes the {@link RouteChanges} that apply on every node, and forgets the tasks that ended. */
@@ -84,6 +86,14 @@ final class RouteRollouts {
       rest.clearPendingDomains().clearAppliedSpecVersion();
     }
     return rest.build();
+  }
+
+  /** Returns the domains whose earlier routes a proxy task may still apply to a new request. */
+  Set<String> pendingDomains(Set<String> domains) {
+    DomainRollouts rollouts = new DomainRollouts(state, proxy);
+    Set<String> pending = new HashSet<>();
+    proxySpecs().forEach(spec -> pending.addAll(rollouts.withOtherRoutes(state, spec, domains)));
+    return pending;
   }
 
   /** Returns the specs of the proxy tasks that can get a request now or later. */

@@ -29,6 +29,7 @@ import dev.swarm.core.store.plan.Decision;
 import dev.swarm.core.store.plan.Rejection.RejectedException;
 import dev.swarm.v1.CancelDeployRequest;
 import dev.swarm.v1.DrainNodeRequest;
+import dev.swarm.v1.MaintenancePageRequest;
 import dev.swarm.v1.MoveVolumeRequest;
 import dev.swarm.v1.Preview;
 import dev.swarm.v1.PreviewRequest;
@@ -137,6 +138,9 @@ public final class RequestPreview {
               submit(BackupDates.byClock(clock, backups.restoreVolume(it))).getNotesList());
       case UpdateDomainRequest it -> {
         var _ = submit(ProxyControl.update(it));
+      }
+      case MaintenancePageRequest it -> {
+        var _ = submit(ProxyControl.updateMaintenancePage(it));
       }
       case UpdateActionRequest it -> {
         var _ = submit(updateAction(kind, it));

@@ -7,6 +7,7 @@ import dev.swarm.core.store.plan.Requests;
 import dev.swarm.manager.rpc.api.Replies;
 import dev.swarm.v1.DisableProxyRequest;
 import dev.swarm.v1.GetProxyRequest;
+import dev.swarm.v1.MaintenancePageRequest;
 import dev.swarm.v1.ProxyGrpc;
 import dev.swarm.v1.ProxySettings;
 import dev.swarm.v1.ProxyStatus;
@@ -57,5 +58,11 @@ public final class ProxyService extends ProxyGrpc.ProxyImplBase {
   @Override
   public void updateDomain(UpdateDomainRequest request, StreamObserver<ProxyStatus> observer) {
     Replies.submit(requests, ProxyControl.update(request), observer);
+  }
+
+  @Override
+  public void updateMaintenancePage(
+      MaintenancePageRequest request, StreamObserver<ProxyStatus> observer) {
+    Replies.submit(requests, ProxyControl.updateMaintenancePage(request), observer);
   }
 }

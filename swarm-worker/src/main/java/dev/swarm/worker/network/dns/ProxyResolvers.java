@@ -8,6 +8,7 @@ import dev.swarm.core.network.view.Ipv4;
 import dev.swarm.core.network.view.NetworkState;
 import dev.swarm.core.network.view.NetworkView;
 import dev.swarm.host.SystemClock;
+import dev.swarm.worker.api.ProxyRequests;
 import dev.swarm.worker.network.NamespaceSockets;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -24,7 +25,10 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serves {@link BackendNames} inside each container of the HTTPS proxy. Not thread-safe. */
+/**
+ * Serves {@link BackendNames} inside each container of the HTTPS proxy, and receives the reports of
+ * its requests. Not thread-safe.
+ */
 final class ProxyResolvers {
   private static final Logger LOG = LoggerFactory.getLogger(ProxyResolvers.class);
 
@@ -37,10 +41,12 @@ final class ProxyResolvers {
   /** By the container's network namespace, which a restart replaces. */
   private final Map<Path, DnsListener> listeners = new HashMap<>();
 
+  private final Map<Path, ProxyRequestSocket> reports = new HashMap<>();
   private final Set<Path> warned = new HashSet<>();
   private final List<Proxy> proxies = new ArrayList<>();
   private final NewTasks newTasks = new NewTasks(new SystemClock());
   private volatile NetworkView view = NetworkView.EMPTY;
+  private volatile ProxyRequests requests = ProxyRequests.UNWATCHED;
 
   /** {@code namespaces} finds a container's network namespace by its network and address. */
   ProxyResolvers(
@@ -58,6 +64,10 @@ final class ProxyResolvers {
       newTasks.update(view, latest);
     }
     view = latest;
+  }
+
+  void reportTo(ProxyRequests listener) {
+    requests = listener;
   }
 
   /** Notes which proxies run on this node. */
@@ -83,6 +93,11 @@ final class ProxyResolvers {
       namespaces.apply(proxy.ingress(), proxy.address()).ifPresent(path -> wanted.put(path, proxy));
     }
     closeAllBut(wanted.keySet());
+    for (Path namespace : wanted.keySet()) {
+      if (!reports.containsKey(namespace)) {
+        receiveReports(namespace);
+      }
+    }
     wanted.keySet().removeAll(listeners.keySet());
     wanted.forEach(this::open);
   }
@@ -109,7 +124,24 @@ final class ProxyResolvers {
     }
   }
 
+  /** Also without a listener, because Caddy prints the reports that it cannot send. */
+  private void receiveReports(Path namespace) {
+    try {
+      ProxyRequestSocket socket = NamespaceSockets.in(namespace, ProxyRequestSocket::open);
+      reports.put(namespace, socket);
+      workers.execute(() -> socket.receive(requests));
+    } catch (IOException e) {
+      LOG.debug("cannot count the requests of the proxy in {}: {}", namespace, Reason.of(e));
+    }
+  }
+
   private void closeAllBut(Set<Path> wanted) {
+    reports.forEach((namespace, socket) -> {
+      if (!wanted.contains(namespace)) {
+        socket.close();
+      }
+    });
+    reports.keySet().retainAll(wanted);
     listeners.forEach((namespace, listener) -> {
       if (!wanted.contains(namespace)) {
         listener.close();

@@ -11,6 +11,7 @@ import dev.swarm.core.network.view.NetworkNode;
 import dev.swarm.core.network.view.NetworkView;
 import dev.swarm.host.SystemClock;
 import dev.swarm.v1.PathReport;
+import dev.swarm.worker.api.ProxyRequests;
 import dev.swarm.worker.network.NamespaceSockets;
 import dev.swarm.worker.network.dns.UpstreamSelector.Server;
 import java.io.IOException;
@@ -137,6 +138,11 @@ public final class Resolver implements AutoCloseable {
     if (!closed) {
       nextCheck = loop.schedule(CHECK_EVERY, this::check);
     }
+  }
+
+  /** Must be called before the first network state arrives. */
+  public void reportProxyRequestsTo(ProxyRequests listener) {
+    proxies.reportTo(listener);
   }
 
   public Names names() {

@@ -2,6 +2,7 @@ package dev.swarm.worker.runtime.host;
 
 import dev.swarm.core.api.Privilege;
 import dev.swarm.worker.api.ImagePulls;
+import dev.swarm.worker.api.ProxyRequests;
 import dev.swarm.worker.engine.Engine;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,4 +22,5 @@ public record DockerOptions(
     boolean preferLocalImages,
     Set<Privilege> privileges,
     ImagePulls pulls,
+    ProxyRequests proxyRequests,
     UnaryOperator<Engine> decorator) {}

@@ -73,6 +73,7 @@ public final class OverlayNetworking implements FormerIdentities.Overlays, AutoC
             workers,
             programs,
             ConfiguredServers.from(plugin::nameservers, plugin::namespace));
+    dns.resolver().reportProxyRequestsTo(options.proxyRequests());
     dnsStandIn = options.dnsStandIn();
     this.plugin = plugin;
     namespaces = new NodeNamespaces(programs);

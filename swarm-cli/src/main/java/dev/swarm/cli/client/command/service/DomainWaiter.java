@@ -89,6 +89,27 @@ public final class DomainWaiter {
     }
   }
 
+  /** Waits until every new request gets the domain's latest routes or maintenance page. */
+  public static void awaitRoutes(CommandContext context, String domain) throws IOException {
+    DaemonPoller poller = new DaemonPoller(context, "the proxy");
+    Instant end = poller.now().plus(LIMIT);
+    ProgressDisplay display = ProgressDisplay.of(context, false);
+    while (true) {
+      Progress progress = DomainProgress.ofRoutes(poller.retry(() -> status(context)), domain);
+      String message = Printable.of(progress.getMessage());
+      if (progress.getState() == Progress.State.DONE) {
+        return;
+      }
+      if (progress.getState() != Progress.State.WAITING || poller.now().isAfter(end)) {
+        throw new IOException(
+            "the change of %s is stored, but does not apply on every node yet: %s"
+                .formatted(domain, message));
+      }
+      display.show(ProgressDisplay.Line.plain(domain, message));
+      poller.pause();
+    }
+  }
+
   private static ProxyStatus status(CommandContext context) throws IOException {
     return ProxyJsonMappings.STATUS.readResponse(
         ProxyStatus.class, context.api().get(RequestTarget.of("swarm", "proxy")));

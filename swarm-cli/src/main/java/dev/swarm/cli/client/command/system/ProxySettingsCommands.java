@@ -8,6 +8,7 @@ import dev.swarm.cli.client.command.service.DomainWaiter;
 import dev.swarm.cli.client.command.service.ServiceWaiter;
 import dev.swarm.cli.json.ProxyJsonMappings;
 import dev.swarm.cli.terminal.Flag;
+import dev.swarm.core.base.level.ClusterFeature;
 import dev.swarm.core.base.text.TextDecoder;
 import dev.swarm.core.model.spec.DefaultImage;
 import dev.swarm.v1.DomainStatus;
@@ -23,7 +24,7 @@ import java.util.stream.Stream;
 /** Implements {@code swarm proxy enable} and {@code swarm proxy update}. */
 public final class ProxySettingsCommands {
   private static final int FILE_BYTES_MAX = 48 << 10;
-  private static final String PROXY_PROTOCOL = "proxy_protocol";
+  private static final List<String> SWITCHES = List.of("metrics", "proxy-protocol");
 
   /** Each is named after its field in {@link ProxySettings}. */
   private static final List<Flag> FLAGS =
@@ -41,6 +42,7 @@ public final class ProxySettingsCommands {
                   "Image of Caddy (default: this release's, %s)"
                       .formatted(DefaultImage.CADDY.reference()))
               .notEmpty(),
+          Flag.toggle("metrics", "Report each domain's requests to the daemons' metrics"),
           Flag.toggle("proxy-protocol", "Accept the PROXY protocol from the trusted proxies"),
           Flag.list(
               "trusted-proxies",
@@ -60,13 +62,15 @@ public final class ProxySettingsCommands {
         (context, flags, _) -> {
           ProxyStatus status =
               ProxyCommands.post(
-                  context, "enable", ProxyJsonMappings.SETTINGS.write(settings(flags)));
+                  context, "enable", ProxyJsonMappings.SETTINGS.write(settings(context, flags)));
           // The request cannot tell "false" from an omitted setting.
-          if (turnsOffProxyProtocol(flags) && status.getSettings().getProxyProtocol()) {
-            status =
-                post(context, UpdateProxyRequest.newBuilder().addResetSettings(PROXY_PROTOCOL));
+          List<String> off =
+ turnedOff(flags).stream().filter(name -> isSet(status.getSettings(), name)).toList();
+          if (off.isEmpty()) {
+            return await(context, status);
           }
-          return await(context, status);
+          return await(
+              context, post(context, UpdateProxyRequest.newBuilder().addAllResetSettings(off)));
         });
   }
 
@@ -82,17 +86,23 @@ public final class ProxySettingsCommands {
         Stream.concat(FLAGS.stream(), Stream.of(reset)).toList(),
         (context, flags, _) -> {
           UpdateProxyRequest.Builder request =
-              UpdateProxyRequest.newBuilder().setSettings(settings(flags));
+              UpdateProxyRequest.newBuilder().setSettings(settings(context, flags));
           items(flags, "reset").forEach(name -> request.addResetSettings(name.replace('-', '_')));
-          if (turnsOffProxyProtocol(flags)) {
-            request.addResetSettings(PROXY_PROTOCOL);
-          }
+          request.addAllResetSettings(turnedOff(flags));
           return await(context, post(context, request));
         });
   }
 
-  private static boolean turnsOffProxyProtocol(ParsedFlags flags) {
-    return flags.has("proxy-protocol") && !flags.on("proxy-protocol");
+  /** Returns the fields of the switches that are given as false. */
+  private static List<String> turnedOff(ParsedFlags flags) {
+    return SWITCHES.stream()
+        .filter(name -> flags.has(name) && !flags.on(name))
+        .map(name -> name.replace('-', '_'))
+        .toList();
+  }
+
+  private static boolean isSet(ProxySettings settings, String field) {
+    return settings.hasField(ProxySettings.getDescriptor().findFieldByName(field));
   }
 
   private static ProxyStatus post(CommandContext context, UpdateProxyRequest.Builder request)
@@ -100,7 +110,10 @@ public final class ProxySettingsCommands {
     return ProxyCommands.post(context, "update", ProxyJsonMappings.CHANGES.write(request.build()));
   }
 
-  private static ProxySettings settings(ParsedFlags flags) throws IOException {
+  private static ProxySettings settings(CommandContext context, ParsedFlags flags) throws IOException {
+    if (flags.on("metrics")) {
+      context.require(ClusterFeature.PROXY_METRICS);
+    }
     ProxySettings.Builder settings =
         ProxySettings.newBuilder()
             .setEmail(flags.text("email"))
@@ -108,6 +121,7 @@ public final class ProxySettingsCommands {
             .setImage(flags.text("image"))
             .addAllTrustedProxies(items(flags, "trusted-proxies"))
             .setProxyProtocol(flags.on("proxy-protocol"))
+            .setMetrics(flags.on("metrics"))
             .setHealthPath(flags.text("health-path"));
     if (flags.has("acme-ca")) {
       try (InputStream in = KeyReader.open(Path.of(flags.text("acme-ca")))) {

@@ -7,6 +7,7 @@ import dev.swarm.cli.daemon.api.routes.backend.PreviewReply;
 import dev.swarm.cli.json.ProxyJsonMappings;
 import dev.swarm.v1.DisableProxyRequest;
 import dev.swarm.v1.GetProxyRequest;
+import dev.swarm.v1.MaintenancePageRequest;
 import dev.swarm.v1.PreviewedOperation;
 import dev.swarm.v1.ProxyGrpc;
 import dev.swarm.v1.ProxySettings;
@@ -51,6 +52,21 @@ public final class ProxyRoutes extends LeaderRoutes<ProxyGrpc.ProxyBlockingStub>
     UpdateDomainRequest request =
         exchange.body(ProxyJsonMappings.UPDATE, UpdateDomainRequest.class);
     PreviewReply.send(exchange, swarm, PreviewedOperation.newBuilder().setUpdateDomain(request));
+  }
+
+  public void updateMaintenance(ApiExchange exchange) throws IOException {
+    reply(exchange, leader().updateMaintenancePage(maintenance(exchange)));
+  }
+
+  public void previewMaintenance(ApiExchange exchange) throws IOException {
+    PreviewReply.send(
+        exchange,
+        swarm,
+        PreviewedOperation.newBuilder().setUpdateMaintenancePage(maintenance(exchange)));
+  }
+
+  private static MaintenancePageRequest maintenance(ApiExchange exchange) throws IOException {
+    return exchange.body(ProxyJsonMappings.MAINTENANCE, MaintenancePageRequest.class);
   }
 
   private static void reply(ApiExchange exchange, ProxyStatus status) throws IOException {
