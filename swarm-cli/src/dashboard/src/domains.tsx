@@ -122,6 +122,37 @@ function renew({ Name, CertificateSecret }: Domain): void {
   });
 }
 
+function startMaintenance({ Name, Maintenance }: Domain): void {
+  ask({
+    title: `Show a maintenance page on ${Name}?`,
+    body: <p>Every request gets 503 and this message, also on protected paths. The services keep running.</p>,
+    field: { label: "Message", value: Maintenance?.Message ?? "This site is down for maintenance." },
+    button: "Show page",
+    request: (Message) => ({ path: "swarm/proxy/maintenance", body: { Domain: Name, Message } }),
+  });
+}
+
+function endMaintenance({ Name }: Domain): void {
+  ask({
+    title: `End the maintenance of ${Name}?`,
+    body: <p>The requests go to its services again.</p>,
+    button: "End maintenance",
+    request: () => ({ path: "swarm/proxy/maintenance", body: { Domain: Name, Off: true } }),
+  });
+}
+
+function DomainButtons({ of }: { of: Domain }) {
+  const service = serviceNamed(of.Backends?.[0]?.Service ?? "");
+  if (!service || !mayOperate(stackOf(service.Spec.Labels))) return null;
+  return (
+    <div class="buttons">
+      <button onClick={() => startMaintenance(of)}>{of.Maintenance ? "Change message" : "Start maintenance"}</button>
+      {of.Maintenance && <button onClick={() => endMaintenance(of)}>End maintenance</button>}
+      {mayAct("admin") && !of.Name.startsWith("*") && <button onClick={() => renew(of)}>Renew certificate</button>}
+    </div>
+  );
+}
+
 function renewal(domain: Domain, proxy: ProxyStatus): string {
   if (domain.NextOrderAt) return date(domain.NextOrderAt);
   if (domain.CertificateSecret) return "when you rotate its secrets";
@@ -140,17 +171,18 @@ export function DomainPage({ name }: { name: string }) {
             <State look={lookOf(domain)}>{stateOf(domain)}</State>
           </span>
         )}
-        {domain && value?.Settings && mayAct("admin") && !name.startsWith("*") && (
-          <div class="buttons">
-            <button onClick={() => renew(domain)}>Renew certificate</button>
-          </div>
-        )}
+        {domain && value?.Settings && <DomainButtons of={domain} />}
       </header>
       <ProxyNotices of={value} error={error} />
       {value && !domain && <Empty title="No service has this domain." />}
       {value && domain && (
         <>
           {domain.Error && <p class="refusal">{domain.Error}</p>}
+          {domain.Maintenance && (
+            <p class="notice">
+              Visitors get the maintenance page{domain.Maintenance.Message ? `: ${domain.Maintenance.Message}` : "."}
+            </p>
+          )}
           <Facts
             of={[
               ["Site", <SiteLink name={name} />],

@@ -26,6 +26,8 @@ export interface Domain {
   NextOrderAt?: string;
   /** Present if an administrator supplied the certificate. */
   CertificateSecret?: string;
+  /** Present while visitors get the maintenance page. */
+  Maintenance?: { Message?: string };
 }
 
 /** The response of GET /swarm/proxy. */
@@ -38,7 +40,12 @@ export interface ProxyStatus {
 }
 
 const REFRESH_MS = 5_000;
-const LOOKS: Record<string, Look> = { serving: "running", failed: "failed", stopped: "leaving" };
+const LOOKS: Record<string, Look> = {
+  serving: "running",
+  failed: "failed",
+  stopped: "leaving",
+  maintenance: "leaving",
+};
 
 export const useProxy = (): Fetched<ProxyStatus> =>
   useFetched("", () => get<ProxyStatus>("swarm/proxy"), REFRESH_MS);
@@ -47,8 +54,10 @@ export const useProxy = (): Fetched<ProxyStatus> =>
 export const belongsToProxy = (spec: { Name: string; Labels?: Labels | null }): boolean =>
   spec.Labels?.["dev.swarm.proxy"] !== undefined && spec.Name.startsWith("swarm-proxy");
 
-export const stateOf = (domain: Domain): string =>
-  domain.Backends?.every((backend) => backend.Stopped) ? "stopped" : (domain.State ?? "pending");
+export function stateOf(domain: Domain): string {
+  if (domain.Maintenance && domain.State === "serving") return "maintenance";
+  return domain.Backends?.every((backend) => backend.Stopped) ? "stopped" : (domain.State ?? "pending");
+}
 
 export const lookOf = (domain: Domain): Look => LOOKS[stateOf(domain)] ?? "waiting";
 

@@ -148,7 +148,7 @@ public enum DaemonOption {
   METRICS_SERVICE_NAMES(
       Flag.toggle(
           "metrics-service-names",
-          "Add per-service metrics, with service names, to the unauthenticated metrics endpoint"),
+          "Add metrics with the names of services and domains to the unauthenticated endpoint"),
       false),
   DASHBOARD_ADDR(
       Flag.value(

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Any;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.TaskPhrase;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.pki.IdentityHolder;
 import dev.swarm.host.SystemClock;
@@ -12,6 +13,7 @@ import dev.swarm.manager.Manager;
 import dev.swarm.manager.ManagerOptions;
 import dev.swarm.manager.RandomIds;
 import dev.swarm.manager.ca.ClusterBootstrap;
+import dev.swarm.manager.metrics.RestartCounts;
 import dev.swarm.manager.micrometer.ClusterGauges;
 import dev.swarm.manager.micrometer.MicrometerMeasures;
 import dev.swarm.worker.Worker;
@@ -20,7 +22,9 @@ import docker.swarmkit.v1.ControlGrpc;
 import docker.swarmkit.v1.CreateServiceRequest;
 import docker.swarmkit.v1.GenericRuntimeSpec;
 import docker.swarmkit.v1.NodeSpec;
+import docker.swarmkit.v1.RemoveServiceRequest;
 import docker.swarmkit.v1.ReplicatedService;
+import docker.swarmkit.v1.RestartPolicy;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.TaskSpec;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -29,9 +33,13 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -85,6 +93,54 @@ class EmbeddedMetricsTest {
       assertTrue(registry.get("swarm.raft.entry.bytes").counter().count() > 0);
       workers.forEach(Worker::close);
     }
+  }
+
+  @Test
+  void restartsAndOomKillsAreCountedUntilTheServiceIsRemoved() throws IOException {
+    Queue<String> errors =
+        new ConcurrentLinkedQueue<>(List.of("a bug", TaskPhrase.OOM_KILLED.text()));
+    try (Manager manager = Manager.start(options(), new MicrometerMeasures(registry))) {
+      manager.ready().toCompletableFuture().join();
+      NodeId id = manager.admitWorker().toCompletableFuture().join();
+      try (Worker worker =
+          Worker.builder()
+              .nodeId(id::value)
+              .hostname("a")
+              .engine(new ThreadEngine(() -> failOrRun(errors.poll())))
+              .manager(() -> manager.link(id))
+              .build()) {
+        worker.start();
+        var control = ControlGrpc.newBlockingStub(manager.localChannel());
+        ServiceSpec.Builder spec = spec().toBuilder();
+        spec.getReplicatedBuilder().setReplicas(1);
+        spec.getTaskBuilder()
+            .getRestartBuilder()
+            .setCondition(RestartPolicy.RestartCondition.ANY)
+            .getDelayBuilder()
+            .setNanos(1_000_000);
+        String service =
+            control
+                .createService(CreateServiceRequest.newBuilder().setSpec(spec).build())
+                .getService()
+                .getId();
+        var _ = manager.when(state -> state.tasks().size() == 3).toCompletableFuture().join();
+        awaitRunning(manager, 1, 1);
+
+        assertEquals(
+            Map.of(spec.getAnnotations().getName(), new RestartCounts.Counts(2, 1)),
+            manager.restartCounts());
+        var _ =
+            control.removeService(RemoveServiceRequest.newBuilder().setServiceId(service).build());
+        assertEquals(Map.of(), manager.restartCounts());
+      }
+    }
+  }
+
+  private static void failOrRun(@Nullable String error) {
+    if (error != null) {
+      throw new IllegalStateException(error);
+    }
+    runUntilStopped();
   }
 
   private long count(String timer) {

@@ -8,6 +8,7 @@ import dev.swarm.core.operation.proxy.ProxyReport;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.DisableProxyRequest;
 import dev.swarm.v1.DomainStatus;
+import dev.swarm.v1.MaintenancePageRequest;
 import dev.swarm.v1.ProxyGrpc;
 import dev.swarm.v1.ProxySettings;
 import dev.swarm.v1.UpdateDomainRequest;
@@ -37,6 +38,10 @@ record ProxyCommands(SimClient client) {
         choose.among(
             ProxyReport.status(state, state.at()).getDomainsList().stream()
                 .map(DomainStatus::getName));
+    if (served.isPresent() && choose.random().oneIn(4)) {
+      return "swarm proxy maintenance %s %s\n"
+          .formatted(choose.of("--off", "--message=soon", "--message=later"), served.get());
+    }
     if (served.isPresent() && choose.random().percent(50)) {
       return choose.random().oneIn(5)
           ? "swarm proxy disable\n"
@@ -84,6 +89,14 @@ record ProxyCommands(SimClient client) {
           client.submit(
               ProxyGrpc.getUpdateDomainMethod(),
               UpdateDomainRequest.newBuilder().setDomain(line.target()).build());
+      case "swarm proxy maintenance" ->
+          client.submit(
+              ProxyGrpc.getUpdateMaintenancePageMethod(),
+              MaintenancePageRequest.newBuilder()
+                  .setDomain(line.target())
+                  .setMessage(line.value("message").orElse(""))
+                  .setOff(line.has("off"))
+                  .build());
       case "swarm proxy certificate" -> supply(line.target());
       default -> throw client.unknownCommand();
     };

@@ -128,6 +128,27 @@ class ProxyStatusSimulationTest {
   }
 
   @Test
+  void maintenanceSurvivesAnElectionAndHidesAFailingService() {
+    simulate(() -> {
+      deploy("shop", "shop.test:81", 90);
+      assertEquals(Progress.State.FAILED, progress("shop.test").getState());
+
+      simulation.start("swarm proxy maintenance --message=soon shop.test");
+      simulation.runFor(Duration.ofMillis(100));
+      assertEquals(
+          Progress.State.WAITING, DomainProgress.ofRoutes(status(), "shop.test").getState());
+      run("fault election managers", 40);
+      assertEquals(Progresses.done(), DomainProgress.ofRoutes(status(), "shop.test"));
+      assertEquals(Progress.State.DONE, progress("shop.test").getState());
+      assertEquals("visitors get the maintenance page", progress("shop.test").getMessage());
+      assertTrue(simulation.isQuietFor(Duration.ofMinutes(3)));
+
+      run("swarm proxy maintenance --off shop.test", 60);
+      assertEquals(Progress.State.FAILED, progress("shop.test").getState());
+    });
+  }
+
+  @Test
   void wildcardServesALaterDomainUntilItIsRemoved() {
     simulate(() -> {
       run("swarm proxy certificate '*.test'", 5);

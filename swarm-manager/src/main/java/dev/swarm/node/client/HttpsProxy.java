@@ -146,8 +146,8 @@ public final class HttpsProxy {
   }
 
   /**
-   * Waits until the proxy shows the domain's latest certificate, and its backends respond.
-   * Backends are not checked during maintenance.
+   * Waits until the proxy shows the domain's latest certificate, and its backends respond. Backends
+   * are not checked during maintenance.
    *
    * @throws SwarmException with the reason, if the last order has failed or a backend does not
    *     respond

@@ -113,7 +113,12 @@ class PackedUpdatesProperties {
               putOrRemove(
                   List.of(new ServiceId(id("service", 3))),
                   id ->
-                      new NetworkService(id, "s" + random.nextInt(2), Optional.empty(), List.of())),
+                      new NetworkService(
+                          id,
+                          "s" + random.nextInt(2),
+                          Optional.empty(),
+                          List.of(),
+                          random.nextBoolean())),
               putOrRemove(
                   List.of(new NodeId(id("node", 5))),
                   id -> new NetworkNode(id, new Ipv4(1 + random.nextInt(9)), Optional.empty())));

@@ -39,8 +39,7 @@ final class RestartMeters {
 
   private Meter counter(
       String service, String name, String description, ToLongFunction<Counts> value) {
-    return FunctionCounter.builder(
-            "swarm.service." + name, this, self -> self.read(service, value))
+    return FunctionCounter.builder("swarm.service." + name, this, self -> self.read(service, value))
         .description(description + " while this manager was the leader")
         .tag("service", service)
         .register(registry);

@@ -205,6 +205,7 @@ class DashboardServerTest {
     "POST, /stacks/shop/stop",
     "POST, /swarm/backups/restore",
     "POST, /swarm/proxy/certificate",
+    "POST, /swarm/proxy/maintenance",
     "DELETE, /preview/services/a",
   })
   void actionsAreProxiedOnlyFromTheDashboard(String method, String path) throws IOException {

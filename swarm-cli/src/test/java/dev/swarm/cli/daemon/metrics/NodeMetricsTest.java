@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.report.health.ServiceHealth;
+import dev.swarm.manager.metrics.RestartCounts;
 import dev.swarm.manager.micrometer.ServiceGauges;
 import dev.swarm.v1.Problem;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -18,6 +19,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -93,6 +95,40 @@ class NodeMetricsTest {
     return registry.scrape();
   }
 
+  private static String scrapeCounters(String... services) {
+    PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    RestartMeters restarts = new RestartMeters(registry);
+    for (String service : services) {
+      restarts.update(Map.of(service, new RestartCounts.Counts(4, 1)));
+    }
+    new DomainMeters(registry).finished("a.test", 200, 1);
+    String scraped = registry.scrape();
+    restarts.update(Map.of()); // A counter refers to its source only weakly.
+    return scraped;
+  }
+
+  @Test
+  void restartsAreExportedOnlyForExistingServices() {
+    assertEquals(
+        List.of(
+            "swarm_service_oom_kills_total{service=\"web\"} 1.0",
+            "swarm_service_restarts_total{service=\"web\"} 4.0"),
+        scrapeCounters("old", "web")
+            .lines()
+            .filter(line -> line.startsWith("swarm_service"))
+            .toList());
+  }
+
+  @Test
+  void domainsAreExportedOnlyWithServiceNames() {
+    for (boolean names : List.of(false, true)) {
+      try (NodeMetrics metrics = new NodeMetrics(names)) {
+        metrics.proxy().finished("a.test", 200, 1);
+        assertEquals(names, metrics.scrape().contains("a.test"));
+      }
+    }
+  }
+
   private static ServiceHealth service(String name, int running) {
     return new ServiceHealth(
         name,
@@ -137,6 +173,7 @@ class NodeMetricsTest {
       metrics.manager().watchReconnected("service");
       Set<String> there =
           found(SERIES, metrics.scrape() + scrapeServices(service("web", 3)) + scrapeProblem());
+      there.addAll(found(SERIES, scrapeCounters("web")));
       // This metric is registered only after the first request.
       there.add("swarm_api_requests_seconds_count");
       Set<String> missing = found(NAMED, Files.readString(docs().resolve(file)));

@@ -90,6 +90,7 @@ final class ProxyDeliveryIT {
             "--restart-delay=1s",
             "--mount=type=bind,target=/shared,source=" + shared,
             "--multiple-writers",
+            "--constraint=node.labels.closed!=yes",
             "--domain=shop.example.com:8000",
             "busybox",
             "sh",
@@ -191,13 +192,22 @@ final class ProxyDeliveryIT {
   private void holdRequestsWithoutATask() {
     lab.journal().step("scale to zero and back");
     first.swarm("service", "scale", "web=0").ok();
+    Poller.await(
+        "the stopped site answers",
+        SwarmDriver.LIMIT,
+        () -> ca.get(first, SITE, "-m1", "-w", "%{http_code}").out().endsWith("503"));
+    List<String> nodes = List.of("node1", "node2");
+    nodes.forEach(node -> first.swarm("node", "update", "--label-add=closed=yes", node).ok());
+    first.swarm("service", "scale", "--detach", "web=3").ok();
+    Poller.await(
+        "a request waits", SwarmDriver.LIMIT, () -> ca.get(first, SITE, "-m1").code() != 0);
     var held =
         Stream.of("--get", "-dx=1")
             .map(option ->
                 CompletableFuture.supplyAsync(
                     () -> requests(1, option), Thread::startVirtualThread))
             .toList();
-    first.swarm("service", "scale", "web=3").ok();
+    nodes.forEach(node -> first.swarm("node", "update", "--label-rm=closed", node).ok());
     held.forEach(CompletableFuture::join);
     awaitTasks(3);
   }

@@ -13,7 +13,8 @@ record MaintenancePageRules(Scope scope) {
   void requireDomain(String name) throws RejectedException {
     String domain = name.toLowerCase(Locale.ROOT);
     for (Service service : scope.state().services().values()) {
-      if (DomainRoute.of(service.spec()).stream().anyMatch(route -> route.domain().equals(domain))) {
+      if (DomainRoute.of(service.spec()).stream()
+          .anyMatch(route -> route.domain().equals(domain))) {
         scope.requireOwn(Scope.SERVICE, service.spec().getAnnotations());
       }
     }

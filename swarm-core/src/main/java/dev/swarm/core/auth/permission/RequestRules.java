@@ -74,7 +74,8 @@ record RequestRules(Scope scope) {
       case UpdateProjectRequest it when it.hasDirectory() || it.getForgetPaths() ->
           throw scope.denial("change a project's directory on a node");
       case UpdateProjectRequest it -> scope.requireStack(it.getStack());
-      case MaintenancePageRequest it -> new MaintenancePageRules(scope).requireDomain(it.getDomain());
+      case MaintenancePageRequest it ->
+          new MaintenancePageRules(scope).requireDomain(it.getDomain());
       case RunJobRequest it -> service(it.getServiceId());
       case UpdateSecretRequest it -> byId("secret", state.secrets(), it.getSecretId());
       case UpdateConfigRequest it -> byId("config", state.configs(), it.getConfigId());

@@ -179,7 +179,7 @@ final class VisibleFields {
           ProxySettings: acme_directory image trusted_proxies proxy_protocol health_path metrics;
           DomainStatus: name backends state error expires_at next_order_at certificate_secret current
             maintenance routes_pending;
-          MaintenancePage: domain message stack;
+          MaintenancePage: domain message stack unused_since;
           DomainBackend: path service port password allow forward_auth redirect redirect_pending stopped
             options;
           ListStacksResponse: stacks;

@@ -12,7 +12,11 @@ import java.util.Optional;
  * @param stopped whether the service is stopped or scaled to zero, so that no task will come
  */
 public record NetworkService(
-    ServiceId id, String name, Optional<Ipv4> virtualIp, List<PublishedPort> ports, boolean stopped) {
+    ServiceId id,
+    String name,
+    Optional<Ipv4> virtualIp,
+    List<PublishedPort> ports,
+    boolean stopped) {
   public NetworkService {
     ports = List.copyOf(ports);
   }

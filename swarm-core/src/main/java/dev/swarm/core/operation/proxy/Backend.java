@@ -5,7 +5,6 @@ import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.spec.DomainRoute;
 import dev.swarm.core.model.spec.RouteOptions;
-import dev.swarm.core.model.spec.ServiceMode;
 import dev.swarm.core.model.spec.StoppedServices;
 import dev.swarm.core.store.Snapshot;
 import java.util.ArrayList;

@@ -40,7 +40,8 @@ final class CaddyMetrics {
         .put("output", "net")
         .put("address", "udp/" + BackendNames.SERVER + ":" + ProxyRequest.PORT);
     ObjectNode encoder = log.putObject("encoder").put("format", "filter");
-    ObjectNode json = encoder.putObject("wrap").put("format", "json").put("duration_format", "nano");
+    ObjectNode json =
+        encoder.putObject("wrap").put("format", "json").put("duration_format", "nano");
     List.of("level_key", "message_key", "name_key", "time_key").forEach(key -> json.put(key, ""));
     UNUSED_FIELDS.forEach(field -> delete(encoder, field));
   }

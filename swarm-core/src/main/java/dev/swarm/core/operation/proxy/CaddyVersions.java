@@ -46,7 +46,8 @@ final class CaddyVersions {
     attempt(newest, tasks(newest), sticky);
     outdated.forEach(target -> attempt(target, tasks(target), false));
 
-    CaddyUnavailablePage.addIfStopped(steps.addObject().putArray("handle"), backend.address(), shared);
+    CaddyUnavailablePage.addIfStopped(
+        steps.addObject().putArray("handle"), backend.address(), shared);
     ObjectNode waiting = proxy(newest, tasks(newest));
     CaddyReverseProxy.retries(waiting).put("try_duration", CaddyReverseProxy.TASK_WAIT);
     CaddyHandlers.addRoute(steps, waiting);

@@ -38,7 +38,9 @@ final class MaintenancePages {
   /** The proxy's configuration must fit into one Raft entry. */
   private static final int ALL_MESSAGES_KIB_MAX = 64;
 
-  /** A page outlives its domain, so that it is back after a project's {@code down} and {@code up}. */
+  /**
+   * A page outlives its domain, so that it is back after a project's {@code down} and {@code up}.
+   */
   static final Duration UNUSED_KEPT_FOR = Duration.ofDays(1);
 
   private static final int UNUSED_MAX = 100;
@@ -113,7 +115,8 @@ final class MaintenancePages {
       throw invalid("cannot set a message while turning the maintenance page off");
     }
     if (message.codePointCount(0, message.length()) > MESSAGE_CHARS_MAX) {
-      throw invalid("a maintenance message can have at most %d characters".formatted(MESSAGE_CHARS_MAX));
+      throw invalid(
+          "a maintenance message can have at most %d characters".formatted(MESSAGE_CHARS_MAX));
     }
     if (!Printable.lines(message).equals(message)) {
       throw invalid("a maintenance message can have no control characters but line feeds and tabs");

@@ -28,7 +28,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Handles the requests that enable and disable the proxy, and change a domain's certificate or page. */
+/**
+ * Handles the requests that enable and disable the proxy, and change a domain's certificate or
+ * page.
+ */
 public final class ProxyControl {
   private ProxyControl() {}
 

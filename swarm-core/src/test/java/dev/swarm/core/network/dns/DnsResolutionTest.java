@@ -331,6 +331,28 @@ class DnsResolutionTest {
         askAsProxy(proxy, BackendNames.tasksExcept(untagged, "10.0.1.100")));
   }
 
+  @Test
+  void proxyLearnsWhetherAServiceIsStopped() {
+    twoServices();
+    String proxy = "shop_store.1.c";
+    String name = BackendNames.ifStopped("10.0.1.200");
+    ServiceId id = new ServiceId("idle");
+    service(1, id, "idle", "10.0.1.200");
+    assertEquals(addresses("255.255.255.255"), askAsProxy(proxy, name));
+
+    edit(
+        1,
+        state -> {
+          Table.Builder<ServiceId, NetworkService> services = state.services().edit();
+          services.put(
+              id, new NetworkService(id, "idle", Ipv4.parse("10.0.1.200"), List.of(), true));
+          return new NetworkState(
+              state.shape(), state.endpoints(), services.build(), state.nodes());
+        });
+    assertEquals(addresses(BackendNames.STOPPED.toString()), askAsProxy(proxy, name));
+    assertEquals(addresses("255.255.255.255"), askAsProxy("on another network", name));
+  }
+
   private Answer askAsProxy(String task, String name) {
     return BackendNames.answer(
         new NetworkView(1, networks),

@@ -101,7 +101,7 @@ public final class RandomNetworkGenerator {
         network == 0 || random.nextInt(4) == 0
             ? Optional.empty()
             : Optional.of(address(network, 100 + number + random.nextInt(2) * 10));
-    return new NetworkService(new ServiceId("service" + number), "s" + number, virtualIp, ports, number % 3 == 0);
+    return new NetworkService(new ServiceId("service" + number), "s" + number, virtualIp, ports);
   }
 
   private NetworkEndpoint endpoint(int network, int number, int host) {

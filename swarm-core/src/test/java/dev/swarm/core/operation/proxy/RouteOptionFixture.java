@@ -18,6 +18,7 @@ import dev.swarm.core.stage.ServiceSpecFixtures;
 import dev.swarm.core.store.Change;
 import dev.swarm.v1.AcmeAccount;
 import dev.swarm.v1.DataKind;
+import dev.swarm.v1.MaintenancePageRequest;
 import dev.swarm.v1.ProxySettings;
 import dev.swarm.v1.RollbackAccess;
 import dev.swarm.v1.RotateDataRequest;
@@ -184,6 +185,15 @@ final class RouteOptionFixture {
   /** Returns the message with which the leader refuses a request. */
   static String refusal(Executable request) {
     return String.valueOf(assertThrows(AssertionError.class, request).getMessage());
+  }
+
+  void maintain(String domain, String message) {
+    switchPage(MaintenancePageRequest.newBuilder().setDomain(domain).setMessage(message));
+  }
+
+  void switchPage(MaintenancePageRequest.Builder request) {
+    cluster.accept(ProxyControl.updateMaintenancePage(request.build()));
+    settle();
   }
 
   void rotate(String users) {

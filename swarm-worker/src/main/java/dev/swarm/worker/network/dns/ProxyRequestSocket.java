@@ -47,7 +47,8 @@ final class ProxyRequestSocket implements AutoCloseable {
         channel.receive(buffer.clear());
         ProxyRequest.parse(buffer.array(), buffer.position())
             .ifPresent(request ->
-                listener.finished(request.domain(), request.status(), request.duration().toNanos()));
+                listener.finished(
+                    request.domain(), request.status(), request.duration().toNanos()));
       }
     } catch (IOException ended) {
       close();

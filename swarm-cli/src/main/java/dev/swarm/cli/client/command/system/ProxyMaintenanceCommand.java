@@ -37,9 +37,11 @@ public final class ProxyMaintenanceCommand {
             .setMessage(flags.text("message"))
             .setOff(flags.on("off"))
             .build();
-    var _ = ProxyCommands.post(context, "maintenance", ProxyJsonMappings.MAINTENANCE.write(request));
+    var _ =
+        ProxyCommands.post(context, "maintenance", ProxyJsonMappings.MAINTENANCE.write(request));
     DomainWaiter.awaitRoutes(context, domain);
-    context.line("The maintenance page of %s is %s.".formatted(domain, request.getOff() ? "off" : "on"));
+    context.line(
+        "The maintenance page of %s is %s.".formatted(domain, request.getOff() ? "off" : "on"));
     return 0;
   }
 }

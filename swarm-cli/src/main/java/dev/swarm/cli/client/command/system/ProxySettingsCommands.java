@@ -65,7 +65,7 @@ public final class ProxySettingsCommands {
                   context, "enable", ProxyJsonMappings.SETTINGS.write(settings(context, flags)));
           // The request cannot tell "false" from an omitted setting.
           List<String> off =
- turnedOff(flags).stream().filter(name -> isSet(status.getSettings(), name)).toList();
+              turnedOff(flags).stream().filter(name -> isSet(status.getSettings(), name)).toList();
           if (off.isEmpty()) {
             return await(context, status);
           }
@@ -110,7 +110,8 @@ public final class ProxySettingsCommands {
     return ProxyCommands.post(context, "update", ProxyJsonMappings.CHANGES.write(request.build()));
   }
 
-  private static ProxySettings settings(CommandContext context, ParsedFlags flags) throws IOException {
+  private static ProxySettings settings(CommandContext context, ParsedFlags flags)
+      throws IOException {
     if (flags.on("metrics")) {
       context.require(ClusterFeature.PROXY_METRICS);
     }
