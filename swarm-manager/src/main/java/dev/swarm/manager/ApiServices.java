@@ -189,6 +189,7 @@ record ApiServices(
                 "ContinueRestore"),
         GrpcService.of(proxy.newService(), MANAGER, OF_PEOPLE)
             .allow(VIEWER, "GetProxy")
+            .allowAudited(DEPLOYER, "UpdateMaintenancePage")
             .allowAudited(ADMIN, "EnableProxy", "UpdateProxy", "DisableProxy", "UpdateDomain"),
         GrpcService.of(new InvitationsService(control, secrets, clock), MANAGER, OF_NODES)
             .allow(ADMIN, "ListInvitations")

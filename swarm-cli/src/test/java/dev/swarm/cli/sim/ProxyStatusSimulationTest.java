@@ -141,6 +141,7 @@ class ProxyStatusSimulationTest {
       assertEquals(Progresses.done(), DomainProgress.ofRoutes(status(), "shop.test"));
       assertEquals(Progress.State.DONE, progress("shop.test").getState());
       assertEquals("visitors get the maintenance page", progress("shop.test").getMessage());
+      simulation.runFor(Duration.ofMinutes(3));
       assertTrue(simulation.isQuietFor(Duration.ofMinutes(3)));
 
       run("swarm proxy maintenance --off shop.test", 60);

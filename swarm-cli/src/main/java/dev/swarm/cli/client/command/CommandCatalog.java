@@ -90,6 +90,7 @@ import dev.swarm.cli.client.command.system.DoctorCommand;
 import dev.swarm.cli.client.command.system.HealthCommand;
 import dev.swarm.cli.client.command.system.InfoCommand;
 import dev.swarm.cli.client.command.system.ProxyCommands;
+import dev.swarm.cli.client.command.system.ProxyMaintenanceCommand;
 import dev.swarm.cli.client.command.system.ProxySettingsCommands;
 import dev.swarm.cli.client.command.system.StatsCommand;
 import dev.swarm.cli.client.command.system.VersionCommand;
@@ -256,6 +257,7 @@ final class CommandCatalog {
           "proxy ls",
           "proxy renew",
           "proxy certificate",
+          "proxy maintenance",
           "proxy disable",
           "context create",
           "context import",
@@ -346,6 +348,7 @@ final class CommandCatalog {
           case "proxy ls" -> ProxyCommands.ls();
           case "proxy renew" -> ProxyCommands.renew();
           case "proxy certificate" -> ProxyCommands.certificate();
+          case "proxy maintenance" -> ProxyMaintenanceCommand.command();
           case "proxy disable" -> ProxyCommands.disable();
           case "backup enable" -> BackupEnableCommand.command();
           case "backup update" -> BackupEnableCommand.update();

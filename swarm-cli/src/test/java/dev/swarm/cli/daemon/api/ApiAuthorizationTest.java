@@ -99,6 +99,7 @@ class ApiAuthorizationTest {
           POST /swarm/proxy/update
           POST /swarm/proxy/disable
           POST /swarm/proxy/certificate
+          POST /swarm/proxy/maintenance
           POST /swarm/exec
           POST /swarm/update
           GET /nodes
@@ -178,6 +179,7 @@ class ApiAuthorizationTest {
           POST /preview/swarm/backups/run
           POST /preview/swarm/backups/restore
           POST /preview/swarm/proxy/certificate
+          POST /preview/swarm/proxy/maintenance
           """);
 
   /** Local operations, which any authenticated client may call on any node. */

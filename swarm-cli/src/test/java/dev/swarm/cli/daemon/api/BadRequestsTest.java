@@ -71,6 +71,7 @@ class BadRequestsTest {
       POST /preview/swarm/backups/run | /preview/swarm/backups/run | {} | 400 | backups are not enabled
       POST /preview/swarm/backups/restore | /preview/swarm/backups/restore | {"Names":"data"} | 400 | Names
       POST /preview/swarm/proxy/certificate | /preview/swarm/proxy/certificate | {"Domain":"*.*.example.com"} | 400 | the domain must be a name like
+      POST /preview/swarm/proxy/maintenance | /preview/swarm/proxy/maintenance | {"Domain":"a.test","Message":"x","Off":true} | 400 | cannot set a message
       GET /swarm/volumes | /swarm/volumes?sizes=maybe | | 400 | invalid value for sizes
       DELETE /swarm/volumes/{name} | /swarm/volumes/pg?force=maybe | | 400 | invalid value for force
       POST /swarm/volumes/{name}/resolve | /swarm/volumes/pg/resolve | {"KeepNode":7} | 400 | KeepNode
@@ -119,6 +120,7 @@ class BadRequestsTest {
       POST /swarm/proxy/enable | /swarm/proxy/enable | {"Email":"ops"} | 400 | the email address must be like
       POST /swarm/proxy/disable | /v1.9/swarm/proxy/disable | | 400 | client version 1.9 is too old
       POST /swarm/proxy/certificate | /swarm/proxy/certificate | {"Domain":"*.*.example.com"} | 400 | the domain must be a name like
+      POST /swarm/proxy/maintenance | /swarm/proxy/maintenance | {"Domain":"a.test","Message":"x","Off":true} | 400 | cannot set a message
       GET /swarm/backups | /v1.9/swarm/backups | | 400 | client version 1.9 is too old
       POST /swarm/backups/enable | /swarm/backups/enable | {"Settings":{"Repository":"/srv"}} | 400 | the repository must be like
       POST /swarm/backups/disable | /v1.9/swarm/backups/disable | | 400 | client version 1.9 is too old

@@ -400,6 +400,7 @@ groups:
       - {command: proxy ls, api: GET /swarm/proxy, also: [dashboard]}
       - {command: proxy renew, arguments: a.example.com, exit: 1, slow: true}
       - {command: proxy certificate, arguments: a.example.com site.pem site.key, slow: true}
+      - {command: proxy maintenance, arguments: a.example.com --off, slow: true}
       - {command: proxy update, arguments: --email=other@example.com, slow: true}
       - {command: proxy disable, slow: true}
     teardown: [service rm site]

@@ -19,6 +19,8 @@ public enum ClusterFeature {
   SLOW_START(12, "keep a starting task that fails its health check"),
   /** Also daemons that forward a port to a task, and start debug containers. */
   TASK_ACCESS(12, "forward a port or start a debug container"),
+  MAINTENANCE_PAGES(12, "show a maintenance page"),
+  PROXY_METRICS(12, "turn on the proxy's metrics"),
   LARGE_PLANS(12, "plan a stack of more than 2000 objects");
 
   private final int level;

@@ -203,6 +203,7 @@ public final class RouteTable {
         Route.extension("POST", "/swarm/proxy/update", ADMIN, proxy::update),
         Route.extension("POST", "/swarm/proxy/disable", ADMIN, proxy::disable),
         Route.extension("POST", "/swarm/proxy/certificate", ADMIN, proxy::updateDomain),
+        Route.extension("POST", "/swarm/proxy/maintenance", DEPLOYER, proxy::updateMaintenance),
         Route.extension("POST", "/swarm/adopt/check", ADMIN, adoption::check),
         Route.extension(
             "POST", "/swarm/adopt", ADMIN, local(watched(adoption::adopt, swarmEventWatcher))),
@@ -305,6 +306,8 @@ public final class RouteTable {
         Route.extension("POST", "/preview/swarm/backups/run", ADMIN, backups::previewRun),
         Route.extension("POST", "/preview/swarm/backups/restore", ADMIN, backups::previewRestore),
         Route.extension("POST", "/preview/swarm/proxy/certificate", ADMIN, proxy::previewDomain),
+        Route.extension(
+            "POST", "/preview/swarm/proxy/maintenance", DEPLOYER, proxy::previewMaintenance),
         Route.of("GET", "/distribution/{image...}/json", DEPLOYER, registries::inspect),
         Route.of("POST", "/auth", DEPLOYER, RegistryLoginRoute::logIn),
         Route.of("GET", "/containers/json", ADMIN, containers::list),
