@@ -24,6 +24,7 @@ public final class UserJsonMappings {
           .field("Configs", "configs")
           .field("Volumes", "volumes")
           .field("Settings", "settings")
+          .field("DeleteVolumes", "delete_volumes")
           .build();
 
   public static final ProtobufJsonMapping USER =

@@ -52,6 +52,7 @@ public final class VolumeJsonMappings {
           .field("DataLeftOn", "data_left_on")
           .field("ConflictsWith", "conflicts_with")
           .field("UniqueWrites", "unique_writes")
+          .field("OtherOwner", "other_owner")
           .field("Move", "move", MOVE)
           .build();
 

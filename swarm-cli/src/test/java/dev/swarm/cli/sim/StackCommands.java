@@ -16,6 +16,7 @@ import dev.swarm.v1.DeployStatus;
 import dev.swarm.v1.DeploysGrpc;
 import dev.swarm.v1.FinishRevisionRequest;
 import dev.swarm.v1.GetDeployRequest;
+import dev.swarm.v1.ProjectVolume;
 import dev.swarm.v1.PromoteStackRequest;
 import dev.swarm.v1.RecordRevisionRequest;
 import dev.swarm.v1.RemoveRevisionsRequest;
@@ -131,6 +132,12 @@ record StackCommands(SimClient client) {
         .setService("web")
         .setName("definition")
         .setFingerprint(id);
+    request
+        .setForgetDeleted(id % 4 == 0)
+        .getVolumesBuilder()
+        .addEntriesBuilder()
+        .setName(stack + "_data")
+        .setKind(ProjectVolume.Kind.DECLARED);
     return request.build();
   }
 

@@ -1,6 +1,7 @@
 package dev.swarm.compose.mount;
 
 import dev.swarm.core.Sha256;
+import dev.swarm.core.data.volume.VolumeClaims;
 import dev.swarm.core.model.spec.ProjectLabels;
 import dev.swarm.core.model.spec.RescheduleDelay;
 import dev.swarm.core.operation.deploy.StackNamespace;
@@ -80,8 +81,7 @@ public final class AnonymousVolumes {
     return service.getTask().getContainer().getMountsList().stream()
         .filter(ProjectLabels::isAnonymous)
         .map(Mount::getSource)
-        .anyMatch(source ->
-            source.equals(volume) || source.equals(volume.replaceFirst("-[0-9]+\\z", SLOT)));
+        .anyMatch(VolumeClaims.sourcesOf(volume)::contains);
   }
 
   /** Whether the engine named a volume, or this class did. */

@@ -15,6 +15,7 @@ import dev.swarm.compose.sync.ProjectVolumes;
 import dev.swarm.compose.sync.SourceVolume;
 import dev.swarm.core.api.ResolveImage;
 import dev.swarm.core.base.docker.PushedReference;
+import dev.swarm.core.base.io.Reason;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.operation.deploy.StackNamespace;
 import dev.swarm.host.registry.ImageLookups;
@@ -27,6 +28,7 @@ import dev.swarm.v1.StackService;
 import dev.swarm.v1.StackSpec;
 import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -255,6 +257,17 @@ public final class ProjectDeploy {
         .checkout()
         .update(draft.request().getSpec(), volumes, parts.tags())
         .store(parts.origin().listing(), cluster);
+    recordVolumes();
+  }
+
+  private void recordVolumes() {
+    List<ServiceSpec> services = new ArrayList<>(parts.deployed().values());
+    draft.request().getSpec().getServicesList().forEach(each -> services.add(each.getSpec()));
+    try {
+      DeletedVolumes.record(project, services, binds(), parts.origin().listing().getProject(), cluster);
+    } catch (IOException | RuntimeException e) {
+      cluster.warn("cannot record the project's volumes, so deleting them needs its files: " + Reason.of(e));
+    }
   }
 
   public void prepareImages() throws IOException {

@@ -1,7 +1,6 @@
 package dev.swarm.compose.project;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.swarm.compose.file.ComposeClusterVolumes;
 import dev.swarm.compose.file.ComposeProfiles;
 import dev.swarm.compose.file.ComposeProject;
 import dev.swarm.compose.file.ServiceSelection;
@@ -86,13 +85,9 @@ public final class ProjectOutline {
     return volume -> named.contains(volume) || isAnonymousVolume(removed, volume);
   }
 
-  /** Whether the name of a declared volume means a cluster volume, and not a local one. */
-  public boolean isClusterVolume(String volume) {
-    return new ComposeClusterVolumes(project.whole()).declares(stack, volume);
-  }
 
   /** Whether a replica of one of the services keeps an anonymous volume in {@code volume}. */
-  public static boolean isAnonymousVolume(List<ServiceSpec> services, String volume) {
+  private static boolean isAnonymousVolume(List<ServiceSpec> services, String volume) {
     return services.stream().anyMatch(service -> AnonymousVolumes.isOf(service, volume));
   }
 

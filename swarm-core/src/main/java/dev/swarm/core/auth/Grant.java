@@ -16,7 +16,10 @@ public enum Grant {
   SECRET,
   CONFIG,
   VOLUME,
-  SETTING;
+  SETTING,
+
+  /** Has the patterns of the stacks whose volumes the deployer may delete. */
+  DELETE_VOLUMES;
 
   /** The Compose keys that a {@link #SETTING} can name, as {@code KEY} or {@code KEY=VALUE}. */
   public static final List<String> SETTING_KEYS =
@@ -44,7 +47,12 @@ public enum Grant {
           "volumes.bind");
 
   public String noun() {
-    return name().toLowerCase(Locale.ROOT);
+    return this == DELETE_VOLUMES ? flag() + " pattern" : flag();
+  }
+
+  /** Returns the name of the flag of {@code swarm user create}. */
+  public String flag() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
   public List<String> get(MessageOrBuilder message, String prefix) {
@@ -57,6 +65,7 @@ public enum Grant {
   }
 
   private FieldDescriptor field(MessageOrBuilder message, String prefix) {
-    return message.getDescriptorForType().findFieldByName(prefix + noun() + "s");
+    String name = this == DELETE_VOLUMES ? "delete_volumes" : noun() + "s";
+    return message.getDescriptorForType().findFieldByName(prefix + name);
   }
 }

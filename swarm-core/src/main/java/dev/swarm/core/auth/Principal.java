@@ -1,7 +1,9 @@
 package dev.swarm.core.auth;
 
+import dev.swarm.core.base.text.Glob;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /** An authenticated user, or a task with a read-only socket. Only a deployer has grants. */
@@ -30,5 +32,24 @@ public record Principal(String name, Role role, Map<Grant, List<String>> grants)
 
   public List<String> networks() {
     return granted(Grant.NETWORK);
+  }
+
+  /** Explains why this user may not delete a stack's volumes, with the remedy. */
+  public Optional<String> obstacleToDeletingVolumes(String stack) {
+    if (role == Role.ADMIN) {
+      return Optional.empty();
+    }
+    if (!matches(Grant.STACK, stack)) {
+      return Optional.of("the user does not operate stack " + stack);
+    }
+    return matches(Grant.DELETE_VOLUMES, stack)
+        ? Optional.empty()
+        : Optional.of(
+            "the user has no grant to delete the volumes of stack %s; an administrator can grant it with 'swarm user update %s --delete-volumes-add %1$s'"
+                .formatted(stack, name));
+  }
+
+  private boolean matches(Grant kind, String stack) {
+    return granted(kind).stream().anyMatch(pattern -> Glob.matches(pattern, stack));
   }
 }

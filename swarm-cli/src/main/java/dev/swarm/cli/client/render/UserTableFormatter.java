@@ -36,12 +36,18 @@ public final class UserTableFormatter {
     fields.put("Expires", JoinTokenTableFormatter.expires(user.path("ExpiresAt"), now));
     fields.put(
         "Grants",
-        Stream.of("Secret", "Config", "Volume", "Setting")
-            .flatMap(kind ->
-                user.path(kind + "s")
-                    .valueStream()
-                    .map(name -> kind.toLowerCase(Locale.ROOT) + ":" + name.asText()))
+        Stream.of(
+                grants("secret", user.path("Secrets")),
+                grants("config", user.path("Configs")),
+                grants("volume", user.path("Volumes")),
+                grants("setting", user.path("Settings")),
+                grants("delete-volumes", user.path("DeleteVolumes")))
+            .flatMap(kind -> kind)
             .collect(Collectors.joining(",")));
     return ListFormatter.row(fields);
+  }
+
+  private static Stream<String> grants(String flag, JsonNode names) {
+    return names.valueStream().map(name -> flag + ":" + name.asText());
   }
 }

@@ -367,7 +367,7 @@ class RouteRolesTest {
         List.of(
             request("GET /images/json"),
             request("GET /v1.41/volumes"),
-            request("DELETE /volumes/data"),
+            request("DELETE /v1.41/volumes/data"),
             request("GET /services/../containers/json"),
             request("POST /session", "Connection: Upgrade\r\nUpgrade: h2c\r\n", ""),
             request("POST /networks/create", "", "{\"Name\":\"n\",\"Driver\":\"bridge\"}"),
@@ -379,6 +379,7 @@ class RouteRolesTest {
     assertFalse(deployer.exchange(request("GET /info")).contains("secret"));
     assertEquals(200, status(deployer.exchange(request("GET /volumes"))));
     assertEquals(404, status(deployer.exchange(request("GET /volumes/data"))));
+    assertEquals(404, status(deployer.exchange(request("DELETE /volumes/data"))));
     assertEquals(List.of(), engineRequests());
 
     assertTrue(as(Role.ADMIN).exchange(request("GET /info")).contains("secret"));

@@ -113,6 +113,10 @@ public final class UserControl {
     if (access.isEmpty()) {
       return Verdict.reject(Refuse.precondition("cannot create a user while " + DISABLED));
     }
+    Optional<Rejection> wrong = UserSpecs.checkAdded(draft, user.spec(), "");
+    if (wrong.isPresent()) {
+      return Verdict.reject(wrong.get());
+    }
     Optional<User> existing = find(draft, user.id());
     if (existing.isPresent()
         && (user.requestId().isEmpty() || !user.requestId().equals(existing.get().requestId()))) {
@@ -222,7 +226,8 @@ public final class UserControl {
       Optional<Rejection> wrong =
           Checks.each(
                   List.of(Grant.values()), kind -> checkRemovals(kind, found.get().spec(), request))
-              .or(() -> UserSpecs.check(user.spec()));
+              .or(() -> UserSpecs.check(user.spec()))
+.or(() -> UserSpecs.checkAdded(draft, request, "add_"));
       return wrong.isPresent() ? Verdict.reject(wrong.get()) : put(user, info(user, context.now()));
     };
   }

@@ -1,10 +1,15 @@
 package dev.swarm.core.auth.user;
 
+import com.google.protobuf.MessageOrBuilder;
+import dev.swarm.core.auth.DomainGrants;
 import dev.swarm.core.auth.Grant;
 import dev.swarm.core.auth.Principal;
 import dev.swarm.core.auth.Role;
+import dev.swarm.core.base.level.ClusterFeature;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.NameRules;
+import dev.swarm.core.control.Refuse;
+import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.plan.Rejection;
 import dev.swarm.v1.UserRole;
 import dev.swarm.v1.UserSpec;
@@ -79,7 +84,7 @@ public final class UserSpecs {
 
   private static Optional<Rejection> checkGrant(Grant kind, String name) {
     return switch (kind) {
-      case STACK -> checkStack(name);
+      case STACK, DELETE_VOLUMES -> checkStack(name);
       case NETWORK -> NameRules.dnsLabel(kind.noun(), name);
       case SECRET, CONFIG -> NameRules.fileName(kind.noun(), name);
       case VOLUME ->
@@ -92,6 +97,20 @@ public final class UserSpecs {
               "cannot grant the setting '%s': use KEY or KEY=VALUE, such as ulimits=memlock, with one of the keys %s"
                   .formatted(name, String.join(", ", Grant.SETTING_KEYS)));
     };
+  }
+
+  /** Checks the grants that a request adds. An earlier version may have stored others. */
+  static Optional<Rejection> checkAdded(Snapshot state, MessageOrBuilder request, String prefix) {
+    if (!Grant.DELETE_VOLUMES.get(request, prefix).isEmpty()
+        && !state.has(ClusterFeature.VOLUME_DELETION)) {
+      return Optional.of(Refuse.precondition(ClusterFeature.VOLUME_DELETION.refusal()));
+    }
+    return Checks.each(
+        Grant.SETTING.get(request, prefix),
+        setting -> Checks.refuseIf(
+            DomainGrants.isMalformed(setting),
+            "cannot grant the setting '%s': use one domain in lower case, such as shop.example.com, or *.example.com for the names below a domain"
+                .formatted(setting)));
   }
 
   private static Optional<Rejection> checkStack(String pattern) {

@@ -2,6 +2,7 @@ package dev.swarm.core.control.service;
 
 import dev.swarm.core.base.docker.ImageReference;
 import dev.swarm.core.base.docker.PushedReference;
+import dev.swarm.core.base.level.ClusterFeature;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.model.HostPath;
@@ -31,7 +32,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Stores what a Compose project keeps without its services: its directory, images and checkouts.
+ * Stores what a Compose project keeps without its services: its directory, images, checkouts and volumes.
  */
 public final class ProjectControl {
   private static final int IMAGES_MAX = 200;
@@ -82,9 +83,10 @@ public final class ProjectControl {
     List<Change> changes = new ArrayList<>(List.of(new Change.RemoveService(service.id())));
     Annotations annotations = service.spec().getAnnotations();
     String stack = StackLabel.of(annotations);
+    ProjectState project = RecordedVolumes.withoutExternal(snapshot, find(snapshot, stack));
     if (ProjectLabels.isProject(annotations) && !stack.isEmpty()) {
       ProjectState.Builder next =
-          without(find(snapshot, stack), image -> image.getService().equals(service.name()));
+          without(project, image -> image.getService().equals(service.name()));
       imageOf(service.spec())
           .map(image ->
               annotations.containsLabels(ProjectLabels.PULLED)
@@ -93,6 +95,8 @@ public final class ProjectControl {
           .ifPresent(next::addImages);
       CheckoutRecords.removeService(next, service.name());
       changes.addAll(store(snapshot, next));
+    } else {
+      changes.addAll(store(snapshot, project.toBuilder()));
     }
     return changes;
   }
@@ -143,6 +147,9 @@ public final class ProjectControl {
       if (request.hasCheckout()) {
         CheckoutRecords.add(next, request.getCheckout(), context.now());
       }
+      if (draft.has(ClusterFeature.VOLUME_DELETION)) {
+        updateVolumes(draft, request, next);
+      }
       List<Change> changes = new ArrayList<>(store(draft, next));
       if (request.getForgetPaths()) {
         paths(draft, request.getStack())
@@ -154,6 +161,23 @@ public final class ProjectControl {
       }
       return Verdict.accept(changes, after -> UpdateProjectResponse.getDefaultInstance());
     };
+  }
+
+  private static void updateVolumes(
+      Snapshot snapshot, UpdateProjectRequest request, ProjectState.Builder project) {
+    if (request.hasVolumes()) {
+      project.setVolumes(
+          RecordedVolumes.add(project.getVolumes(), request.getVolumes().getEntriesList()));
+    }
+    boolean forgets = request.getForgetDeleted()
+        && snapshot.services().stream()
+            .noneMatch(each -> StackLabel.of(each.spec().getAnnotations()).equals(request.getStack()));
+    if (forgets) {
+      RecordedVolumes.forgetDeleted(snapshot, project);
+    }
+    if (forgets && !project.hasDirectory()) {
+      project.clearCheckouts();
+    }
   }
 
   public static HostPaths paths(Snapshot snapshot, String stack) {
@@ -216,7 +240,7 @@ public final class ProjectControl {
       return List.of();
     }
     return List.of(
-        next.hasDirectory() || next.getImagesCount() > 0 || next.getCheckoutsCount() > 0
+        next.hasDirectory() || next.getImagesCount() > 0 || next.getCheckoutsCount() > 0 || next.hasVolumes()
             ? new Change.Put<>(StoredKinds.PROJECTS, new Project(Meta.NONE, next))
             : new Change.Remove(StoredKinds.PROJECTS, next.getStack()));
   }

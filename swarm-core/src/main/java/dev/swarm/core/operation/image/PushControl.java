@@ -10,6 +10,7 @@ import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.PushedImage;
 import dev.swarm.core.model.spec.ImagePlatforms;
+import dev.swarm.core.model.spec.StackLabel;
 import dev.swarm.core.model.spec.TaskPolicy;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
@@ -147,7 +148,9 @@ public final class PushControl {
       }
       Map<String, String> needed = NeededImages.ofCluster(draft);
       List<PushedImage> unused =
-          versions.stream().filter(image -> !needed.containsKey(image.digest())).toList();
+          versions.stream()
+              .filter(image -> !needed.containsKey(image.digest()) || isLeftOver(draft, image))
+              .toList();
       if (unused.isEmpty()) {
         return Verdict.reject(
             Refuse.precondition(
@@ -163,6 +166,28 @@ public final class PushControl {
                   .addAllImages(unused.stream().map(image -> describe(image).build()).toList())
                   .build());
     };
+  }
+
+  /**
+   * Whether an image's stack was removed, so that only its last tasks name the image. A stack that
+   * has pushed the same content has its own record.
+   */
+  private static boolean isLeftOver(Snapshot state, PushedImage image) {
+    String stack = image.stack();
+    if (stack.isEmpty() || exists(state, stack)) {
+      return false;
+    }
+    return !NeededImages.specs(state).containsKey(image.digest())
+        || all(state)
+            .filter(other -> other.digest().equals(image.digest()))
+            .anyMatch(other -> other.stack().isEmpty() || exists(state, other.stack()));
+  }
+
+  private static boolean exists(Snapshot state, String stack) {
+    return !state.stackRevisions().getOrDefault(stack, List.of()).isEmpty()
+        || state.table(StoredKinds.DEPLOY_PARTS).stream().anyMatch(part -> part.stack().equals(stack))
+        || state.services().stream()
+            .anyMatch(service -> StackLabel.of(service.spec().getAnnotations()).equals(stack));
   }
 
   /**

@@ -131,9 +131,14 @@ public final class CertificateOrders {
   }
 
   static boolean isWorthKeeping(DomainRecord domain, Instant now) {
-    return (ProxyCatalog.isSupplied(domain) && !WildcardCertificates.isUsedBy(domain))
-        || Durations.toJava(domain.getNotAfter()).isAfter(now)
-        || !within(domain.getAttemptsList(), HOUR, now).isEmpty();
+    if (!within(domain.getAttemptsList(), HOUR, now).isEmpty()) {
+      return true;
+    }
+    // A name that returns gets its wildcard's certificate again, so only its orders still count.
+    if (WildcardCertificates.isUsedBy(domain)) {
+      return !within(domain.getIssuedList(), WEEK, now).isEmpty();
+    }
+    return ProxyCatalog.isSupplied(domain) || Durations.toJava(domain.getNotAfter()).isAfter(now);
   }
 
   private static List<Timestamp> within(List<Timestamp> times, Duration window, Instant now) {

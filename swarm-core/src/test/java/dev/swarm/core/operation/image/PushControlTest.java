@@ -4,6 +4,7 @@ import static dev.swarm.core.stage.ServiceSpecFixtures.image;
 import static dev.swarm.core.stage.ServiceSpecFixtures.replicated;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.base.docker.PushedReference;
@@ -12,6 +13,7 @@ import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.PushedImage;
 import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.model.spec.StackLabel;
 import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.plan.Plan;
@@ -19,6 +21,7 @@ import dev.swarm.v1.GetBlobRequest;
 import dev.swarm.v1.ImageBlob;
 import dev.swarm.v1.ImageContent;
 import dev.swarm.v1.NodeImage;
+import dev.swarm.v1.RemovePushedImageRequest;
 import docker.swarmkit.v1.Platform;
 import docker.swarmkit.v1.ServiceSpec;
 import java.time.Duration;
@@ -75,6 +78,25 @@ class PushControlTest {
     assertEquals(List.of(digest(3)), keptAfter(PushedImageCollector.INTERVAL));
     assertEquals(List.of(), keptAfter(PushedImageCollector.CURRENT_UNUSED_MAX));
     assertEquals(Plan.NOTHING, cluster.reconcileKey(new PushedImageCollector.AllImages()));
+  }
+
+  @Test
+  void removedStacksImageIsRemovableAlthoughAnotherStackRunsTheSameContent() {
+    ImageContent content =
+        ImageContent.newBuilder().setManifest(ImageBlob.newBuilder().setDigest(digest(1))).build();
+    cluster.accept(PushControl.store("pr-1", "web", content));
+    String reference = cluster.accept(PushControl.store("shop", "web", content)).getReference();
+    ServiceSpec.Builder web = image(replicated("shop_web", 1), reference).toBuilder();
+    web.getAnnotationsBuilder().putLabels(StackLabel.KEY, "shop");
+    cluster.service(web.build());
+    RemovePushedImageRequest.Builder removal = RemovePushedImageRequest.newBuilder().setName(reference);
+
+    cluster.accept(PushControl.remove(removal.setStack("pr-1").build()));
+
+    var ofShop = PushControl.remove(removal.setStack("shop").build());
+    String refusal = assertThrows(AssertionError.class, () -> cluster.accept(ofShop)).toString();
+    assertTrue(refusal.contains("kept for service shop_web"), refusal);
+    assertEquals(List.of(digest(1)), keptAfter(Duration.ofDays(2)));
   }
 
   @Test

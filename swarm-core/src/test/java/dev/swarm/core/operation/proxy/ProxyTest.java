@@ -585,6 +585,21 @@ class ProxyTest {
   }
 
   @Test
+  void nameBelowAWildcardCertificateIsForgottenWithItsService() throws Exception {
+    cluster.accept(supply(WILDCARD, 1, cluster.now()));
+    cluster.submit(site("shop", "web", SHOP));
+    cluster.accept(SuppliedCertificates.imported(SHOP));
+    settle();
+    assertEquals(secretOf(WILDCARD), secretOf(SHOP));
+
+    cluster.apply(new Change.RemoveService(cluster.snapshot().serviceNamed("shop_web").orElseThrow().id()));
+    settle();
+
+    assertEquals(
+        List.of(WILDCARD), ProxyCatalog.domains(cluster.snapshot()).map(domain -> domain.getName()).toList());
+  }
+
+  @Test
   void unreachableDomainAlwaysHasAnOrderLeftButARateLimitEndsTheProbes() {
     cluster.submit(site("shop", "web", SHOP));
     for (int minute = 0; minute < 300; minute++) {

@@ -3,7 +3,9 @@ package dev.swarm.manager.operation.volume;
 import dev.swarm.core.api.Clock;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.service.ProjectControl;
+import dev.swarm.core.control.service.RecordedVolumes;
 import dev.swarm.core.data.csi.ClusterVolumes;
+import dev.swarm.core.data.volume.VolumeClaims;
 import dev.swarm.core.data.volume.Volumes;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -83,8 +85,9 @@ record VolumeFinder(Requests state, AgentRequests agents, Clock clock) {
       }
     }
     permits.acquireUninterruptibly(CONCURRENT_REQUESTS_MAX);
+    List<VolumeCopy> copies = VolumeReport.copies(snapshot, request.getName(), selected, reports);
     return describeProject(snapshot, request.getComposeProject())
-        .addAllCopies(VolumeReport.copies(snapshot, request.getName(), selected, reports))
+        .addAllCopies(request.getOwners() ? withOwners(snapshot, request.getComposeProject(), copies) : copies)
         .putAllMachines(machines)
         .setHoldsNames(holdsNames.get())
         .addAllWarnings(warnings)
@@ -92,10 +95,19 @@ record VolumeFinder(Requests state, AgentRequests agents, Clock clock) {
         .build();
   }
 
+  private static List<VolumeCopy> withOwners(Snapshot snapshot, String project, List<VolumeCopy> copies) {
+    VolumeClaims claims = new VolumeClaims(snapshot);
+    return copies.stream()
+        .map(copy -> copy.toBuilder()
+            .setOtherOwner(claims.otherOwner(project, copy.getName()).orElse(""))
+            .build())
+        .toList();
+  }
+
   private ListVolumesResponse.Builder describeProject(Snapshot snapshot, String project) {
     ListVolumesResponse.Builder response = ListVolumesResponse.newBuilder();
     if (!project.isEmpty()) {
-      response.setProject(ProjectControl.find(snapshot, project));
+      response.setProject(RecordedVolumes.withoutExternal(snapshot, ProjectControl.find(snapshot, project)));
       response.setNow(Durations.toWire(clock.now()));
       ProjectControl.paths(snapshot, project)
           .all()

@@ -9,18 +9,20 @@ import dev.swarm.cli.client.command.framework.DataPrompt;
 import dev.swarm.cli.client.command.stack.StackRmCommand;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.compose.ComposeFile;
+import dev.swarm.compose.file.ComposeProject;
+import dev.swarm.compose.project.DeletedVolumes;
 import dev.swarm.compose.project.ProjectOutline;
 import dev.swarm.compose.sync.ProjectCopies;
 import dev.swarm.core.operation.deploy.StackNamespace;
 import dev.swarm.host.HeldNameRelease;
 import dev.swarm.v1.ProjectDirectory;
+import dev.swarm.v1.ProjectState;
 import dev.swarm.v1.UpdateProjectRequest;
 import docker.swarmkit.v1.Service;
 import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Implements {@code swarm compose down}. */
@@ -42,7 +44,9 @@ public final class ComposeDownCommand {
                 Flag.toggle(
                     "remove-orphans",
                     "With SERVICE, also remove services that are no longer in the Compose files"),
-                ComposeInvocation.timeoutFlag(),
+                Flag.value("rmi", "string", "Also remove the pushed images (\"local\"), and forget the other images' digests (\"all\")")
+ .withChoices("local", "all"),
+ ComposeInvocation.timeoutFlag(),
                 Flag.toggle(
                         "volumes",
                         "Also delete the declared and anonymous volumes, except external ones")
@@ -60,20 +64,25 @@ public final class ComposeDownCommand {
       }
       context.requireNativeManagers("use --forget");
     }
-    // The file says which volumes may be deleted.
+    if (flags.has("rmi")) {
+      if (!names.isEmpty()) {
+        throw UsageError.conflict("--rmi applies to the whole project; omit the services");
+      }
+      context.requireNativeManagers("use --rmi");
+    }
     DeployedProject project =
         DeployedProject.of(
             compose,
-            flags.has("file") || flags.on("volumes")
+            flags.has("file")
                 ? Optional.of(compose.read(_ -> {}))
                 : compose.readIfPresent());
 
     List<Service> services =
         project.select(flags.on("remove-orphans") ? withOrphans(project, names) : names);
     ComposeRemoval removal = new ComposeRemoval(project);
-    Predicate<String> owned = ownedVolumes(project, names);
+    DeletedVolumes owned = ownedVolumes(project, names, services);
     if (flags.on("volumes")) {
-      removal.requireAdmin();
+      removal.requireMayDeleteVolumes();
       DataPrompt prompt = DataPrompt.of(context, flags);
       Optional<String> loss = prompt.mayAsk() ? removal.loss(owned) : Optional.empty();
       if (loss.isPresent()) {
@@ -92,7 +101,7 @@ public final class ComposeDownCommand {
     boolean whole = services.size() == project.services().size();
     int code =
         whole
-            ? StackRmCommand.remove(context, List.of(new StackNamespace(project.stack())), true)
+            ? StackRmCommand.remove(context, List.of(new StackNamespace(project.stack())), StackRmCommand.Wait.EXCEPT_DOWN_NODES)
             : removal.removeServices(services);
     if (code != 0) {
       return code;
@@ -113,9 +122,30 @@ public final class ComposeDownCommand {
               .setForgetPaths(true)
               .build());
     }
-    return removal.removeVolumes(
-        owned.and(_ -> flags.on("volumes")),
-        owned.or(volume -> whole && volume.startsWith(project.stack() + "_")));
+    code =
+        removal.removeVolumes(
+            flags.on("volumes") ? owned : DeletedVolumes.NONE,
+            volume -> owned.has(volume) || (whole && volume.startsWith(project.stack() + "_")));
+    if (flags.has("rmi")) {
+      code |= removal.removeImages();
+    }
+    // After a failure, the record lets the command be repeated.
+    if (code == 0 && names.isEmpty()) {
+      forgetRemoved(project, flags);
+    }
+    return code;
+  }
+
+  private static void forgetRemoved(DeployedProject project, ParsedFlags flags) throws IOException {
+    UpdateProjectRequest request =
+        UpdateProjectRequest.newBuilder()
+            .setStack(project.stack())
+            .setForgetDeleted(flags.on("volumes"))
+            .setForgetImages(flags.text("rmi").equals("all"))
+            .build();
+    if (request.getForgetDeleted() || request.getForgetImages()) {
+      project.cluster().updateProject(request);
+    }
   }
 
   private static List<String> withOrphans(DeployedProject project, List<String> names) {
@@ -131,14 +161,31 @@ public final class ComposeDownCommand {
         .toList();
   }
 
-  private static Predicate<String> ownedVolumes(DeployedProject project, List<String> names) {
-    if (project.file().isEmpty()) {
-      return _ -> false;
+  private static DeletedVolumes ownedVolumes(
+      DeployedProject project, List<String> names, List<Service> removed) throws IOException {
+    ParsedFlags flags = project.compose().flags();
+    // Without --volumes, the selection only names the kept volumes, which is not worth a request.
+    ProjectState recorded =
+        flags.on("volumes") ? project.cluster().volumes().getProject() : ProjectState.getDefaultInstance();
+    List<ServiceSpec> deployed = specs(project.services().stream());
+    Optional<ComposeProject> files = project.file().map(ComposeFile::contents);
+    // As in Docker Compose, -p alone means the deployed project, whatever this directory has.
+    boolean byName = flags.has("project-name") && !flags.has("file") && recorded.hasVolumes();
+    if (files.isPresent() && !byName) {
+      DeletedVolumes all = DeletedVolumes.ofFiles(files.get(), recorded, deployed);
+      return names.isEmpty() ? all : all.filter(new ProjectOutline(files.get()).volumesOnlyOf(names, deployed));
     }
-    ComposeFile file = project.file().get();
-    List<ServiceSpec> deployed = project.services().stream().map(Service::getSpec).toList();
-    return names.isEmpty()
-        ? volume -> file.ownsVolume(project.stack(), deployed, volume)
-        : new ProjectOutline(file.contents()).volumesOnlyOf(names, deployed);
+    if (flags.on("volumes") && !recorded.hasVolumes() && !deployed.isEmpty()) {
+      throw new IOException(
+          "cannot remove the volumes of %s without its Compose files: no deploy has recorded them; name the files with -f, or omit --volumes"
+              .formatted(project.stack()));
+    }
+    DeletedVolumes all = DeletedVolumes.ofRecord(recorded, deployed, files);
+    Stream<Service> remaining = project.services().stream().filter(service -> !removed.contains(service));
+    return names.isEmpty() ? all : all.onlyOf(specs(removed.stream()), specs(remaining));
+  }
+
+  private static List<ServiceSpec> specs(Stream<Service> services) {
+    return services.map(Service::getSpec).toList();
   }
 }

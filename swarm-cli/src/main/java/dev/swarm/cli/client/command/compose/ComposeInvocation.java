@@ -209,12 +209,12 @@ public record ComposeInvocation(CommandContext context, ParsedFlags flags, Input
         .anyMatch(file -> !Files.isRegularFile(Path.of(file)));
   }
 
-  /** Reads the project for a command that, with {@code -p}, also works without its files. */
+  /** Reads the project for a command that, given its name, also works without its files. */
   Optional<ComposeFile> readIfPresent() throws IOException {
     try {
       return Optional.of(read(_ -> {}));
     } catch (IOException | ComposeError e) {
-      if (!flags.has("project-name")) {
+      if (givenName().isEmpty()) {
         throw e;
       }
       if (e instanceof ComposeError || flags.hasAny("file", "env-file")) {
@@ -235,11 +235,17 @@ public record ComposeInvocation(CommandContext context, ParsedFlags flags, Input
     return file.projectName().orElseThrow();
   }
 
-  /** Returns the project's name. With {@code -p}, that needs no file. */
+  /** Returns the project's name. With {@code -p} or its variable, that needs no file. */
   String stack() throws IOException {
+    String name = givenName();
+    return name.isEmpty() ? nameOf(read(_ -> {})) : StackResourceFetcher.named(name).name();
+  }
+
+  /** Returns the name from {@code -p} or from the environment; empty if the files must say it. */
+  private String givenName() {
     return flags.has("project-name")
-        ? StackResourceFetcher.named(flags.text("project-name")).name()
-        : nameOf(read(_ -> {}));
+        ? flags.text("project-name")
+        : context.clientEnvironment().environment().getOrDefault("COMPOSE_PROJECT_NAME", "");
   }
 
   StackResourceFetcher fetcher(String stack) {

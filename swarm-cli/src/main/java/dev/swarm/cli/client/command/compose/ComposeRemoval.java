@@ -5,10 +5,11 @@ import dev.swarm.cli.client.command.stack.StackRmCommand;
 import dev.swarm.cli.client.command.volume.ClusterVolumeRequests;
 import dev.swarm.cli.connection.RequestTarget;
 import dev.swarm.cli.json.UserJsonMappings;
+import dev.swarm.compose.project.DeletedVolumes;
+import dev.swarm.core.auth.user.UserSpecs;
 import dev.swarm.core.base.text.Printable;
 import dev.swarm.core.model.spec.StackLabel;
 import dev.swarm.v1.ListVolumesResponse;
-import dev.swarm.v1.UserRole;
 import dev.swarm.v1.UserSpec;
 import dev.swarm.v1.VolumeCopy;
 import docker.swarmkit.v1.Service;
@@ -19,30 +20,30 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Removes a project's services and volumes, for {@code down} and {@code rm}. */
+/** Removes a project's services, volumes and images, for {@code down} and {@code rm}. */
 record ComposeRemoval(DeployedProject project) {
   /** Checks, before anything is removed, that the user may delete volumes. */
-  void requireAdmin() throws IOException {
+  void requireMayDeleteVolumes() throws IOException {
     UserSpec user =
         UserJsonMappings.SPEC.readResponse(
             UserSpec.class, context().api().get(RequestTarget.of("swarm", "whoami")));
-    if (user.getRole() != UserRole.USER_ROLE_ADMIN) {
+    Optional<String> obstacle = UserSpecs.principal(user).obstacleToDeletingVolumes(project.stack());
+    if (obstacle.isPresent()) {
       throw new IOException(
-          "cannot remove the volumes of "
-              + project.stack()
-              + ": only an admin may; omit --volumes");
+          "cannot remove the volumes of %s: %s. To keep the volumes, omit --volumes"
+              .formatted(project.stack(), obstacle.get()));
     }
   }
 
   /** Describes the data that would be lost, if there is any. */
-  Optional<String> loss(Predicate<String> deleted) throws IOException {
+  Optional<String> loss(DeletedVolumes deleted) throws IOException {
     List<String> copies =
         Stream.concat(
-                project.cluster().volumes().getCopiesList().stream()
-                    .filter(copy -> local(deleted).test(copy.getName()))
+                project.volumesWithOwners().getCopiesList().stream()
+                    .filter(copy -> deleted.local().test(copy.getName()) && copy.getOtherOwner().isEmpty())
                     .map(ComposeRemoval::describe),
                 clusterVolumes().stream()
-                    .filter(volume -> inCluster(deleted).test(name(volume)))
+                    .filter(volume -> deleted.cluster().test(name(volume)))
                     .map(ComposeRemoval::describe))
             .toList();
     return copies.isEmpty()
@@ -64,38 +65,48 @@ record ComposeRemoval(DeployedProject project) {
   }
 
   /** Deletes volumes, and names the {@code related} volumes that remain. */
-  int removeVolumes(Predicate<String> deleted, Predicate<String> related) throws IOException {
+  int removeVolumes(DeletedVolumes deleted, Predicate<String> related) throws IOException {
     CommandContext context = context();
-    ListVolumesResponse listing = project.cluster().volumes();
+    ListVolumesResponse listing = project.volumesWithOwners();
     listing.getWarningsList().forEach(context::warn);
     int code = 0;
     for (VolumeCopy copy : listing.getCopiesList()) {
-      if (local(deleted).test(copy.getName())) {
-        context.line("Removing volume " + describe(copy));
-        code |=
-            context.forEach(
-                List.of(copy.getName()),
-                name ->
-                    context
-                        .api()
-                        .delete(
-                            RequestTarget.of("swarm", "volumes", name)
-                                .with("node", copy.getNodeId())));
+      boolean selected = deleted.local().test(copy.getName());
+      if (selected && !copy.getOtherOwner().isEmpty()) {
+        context.warn("Keeping volume %s, because %s".formatted(describe(copy), Printable.of(copy.getOtherOwner())));
+      } else if (selected) {
+        code |= removeCopy(copy);
       } else if (related.test(copy.getName())) {
         context.line("Keeping volume " + describe(copy));
       }
     }
-    return code | removeClusterVolumes(inCluster(deleted), related);
+    if (code != 0) {
+      context.warn("Some volumes remain. If a node is unreachable, repeat this command when it is back. If it is lost, forget its copies with 'swarm volume rm --force'.");
+    }
+    return code | removeClusterVolumes(deleted.cluster(), related);
   }
 
-  /** A local and a cluster volume can share a name. The file says which of them it declares. */
-  private Predicate<String> inCluster(Predicate<String> names) {
-    return names.and(
-        name -> project.outline().filter(outline -> outline.isClusterVolume(name)).isPresent());
+  private int removeCopy(VolumeCopy copy) throws IOException {
+    context().line("Removing volume " + describe(copy));
+    RequestTarget target = RequestTarget.of("swarm", "volumes", copy.getName()).with("node", copy.getNodeId());
+    return context().forEach(List.of(copy.getName()), _ -> context().api().delete(target));
   }
 
-  private Predicate<String> local(Predicate<String> names) {
-    return names.and(inCluster(names).negate());
+  /** Removes the images that were pushed for the project, which must have no services. */
+  int removeImages() throws IOException {
+    CommandContext context = context();
+    List<String> images =
+        context.api().get(RequestTarget.of("swarm", "images", "pushed")).path("Images").valueStream()
+            .filter(image -> image.path("Stack").asText().equals(project.stack()))
+            .map(image -> image.path("Reference").asText())
+            .toList();
+    RequestTarget removal = RequestTarget.of("swarm", "images", "pushed", "remove").with("stack", project.stack());
+    return context.forEach(
+        images,
+        image -> {
+          context.line("Removing image " + Printable.of(image));
+          var _ = context.api().post(removal.with("name", image), null);
+        });
   }
 
   private int removeClusterVolumes(Predicate<String> deleted, Predicate<String> related)

@@ -5,14 +5,13 @@ import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.ConfirmationPrompt;
 import dev.swarm.cli.terminal.Flag;
-import dev.swarm.compose.project.ProjectOutline;
+import dev.swarm.compose.project.DeletedVolumes;
 import dev.swarm.compose.project.ProjectStops;
 import docker.swarmkit.v1.Service;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.Task;
 import java.io.IOException;
 import java.util.List;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Implements {@code swarm compose rm}. */
@@ -50,11 +49,11 @@ public final class ComposeRmCommand {
     }
     ComposeRemoval removal = new ComposeRemoval(project);
     if (flags.on("volumes")) {
-      removal.requireAdmin();
+      removal.requireMayDeleteVolumes();
     }
     List<ServiceSpec> specs = services.stream().map(Service::getSpec).toList();
-    Predicate<String> anonymous = volume -> ProjectOutline.isAnonymousVolume(specs, volume);
-    Predicate<String> deleted = anonymous.and(_ -> flags.on("volumes"));
+    DeletedVolumes anonymous = DeletedVolumes.anonymousOf(specs);
+    DeletedVolumes deleted = flags.on("volumes") ? anonymous : DeletedVolumes.NONE;
     if (!flags.on("force")) {
       removal.loss(deleted).ifPresent(context::line);
       String listed = services.stream().map(project::shortName).collect(Collectors.joining(", "));
@@ -63,6 +62,6 @@ public final class ComposeRmCommand {
       }
     }
     int code = removal.removeServices(services);
-    return code != 0 ? code : removal.removeVolumes(deleted, anonymous);
+    return code != 0 ? code : removal.removeVolumes(deleted, anonymous::has);
   }
 }

@@ -2,11 +2,14 @@ package dev.swarm.cli.client.command.compose;
 
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.connection.RequestTarget;
 import dev.swarm.cli.json.TaskJsonMappings;
+import dev.swarm.cli.json.VolumeJsonMappings;
 import dev.swarm.compose.ComposeFile;
 import dev.swarm.compose.project.ProjectOutline;
 import dev.swarm.compose.project.ProjectStops;
 import dev.swarm.core.operation.deploy.StackNamespace;
+import dev.swarm.v1.ListVolumesResponse;
 import docker.swarmkit.v1.Service;
 import docker.swarmkit.v1.Task;
 import java.io.IOException;
@@ -68,5 +71,11 @@ record DeployedProject(
 
   void report(Service service, String state) {
     compose.context().line(shortName(service) + ": " + state);
+  }
+
+  /** Lists the volumes, and says which of them are not the project's alone. */
+  ListVolumesResponse volumesWithOwners() throws IOException {
+    RequestTarget target = RequestTarget.of("swarm", "volumes").with("composeProject", stack).with("owners", "1");
+    return VolumeJsonMappings.readList(compose.context().api().get(target));
   }
 }

@@ -9,11 +9,16 @@ import dev.swarm.cli.client.command.framework.ProgressDisplay;
 import dev.swarm.cli.connection.DaemonErrorException;
 import dev.swarm.cli.connection.RequestTarget;
 import dev.swarm.cli.json.ApiViews.Named;
+import dev.swarm.cli.json.NodeJsonMappings;
 import dev.swarm.cli.json.TaskJsonMappings;
 import dev.swarm.cli.terminal.Flag;
+import dev.swarm.core.base.text.Printable;
 import dev.swarm.core.model.WireMarker;
 import dev.swarm.core.operation.deploy.StackNamespace;
 import dev.swarm.core.progress.NodeProgress;
+import dev.swarm.v1.Progress;
+import docker.swarmkit.v1.Node;
+import docker.swarmkit.v1.NodeStatus;
 import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.TaskState;
 import java.io.IOException;
@@ -23,12 +28,22 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** Implements {@code swarm stack rm}. */
 public final class StackRmCommand {
   /** The removal order. Services go first, because they use the other objects. */
   private static final List<String> KINDS = List.of("services", "secrets", "configs", "networks");
+
+  /** The tasks whose end a removal waits for. */
+  public enum Wait {
+    NO_TASKS,
+    ALL_TASKS,
+
+    /** A node that is Down cannot report that its tasks have ended. */
+    EXCEPT_DOWN_NODES
+  }
 
   private StackRmCommand() {}
 
@@ -49,10 +64,11 @@ public final class StackRmCommand {
       CommandContext commandContext, ParsedFlags parsedFlags, List<String> operands)
       throws IOException {
     List<StackNamespace> stacks = operands.stream().map(StackResourceFetcher::named).toList();
-    return remove(commandContext, stacks, parsedFlags.has("detach") && !parsedFlags.on("detach"));
+    boolean waits = parsedFlags.has("detach") && !parsedFlags.on("detach");
+    return remove(commandContext, stacks, waits ? Wait.ALL_TASKS : Wait.NO_TASKS);
   }
 
-  public static int remove(CommandContext commandContext, List<StackNamespace> stacks, boolean wait)
+  public static int remove(CommandContext commandContext, List<StackNamespace> stacks, Wait wait)
       throws IOException {
     for (StackNamespace stackNamespace : stacks) {
       SystemServiceCheck.requireNone(
@@ -67,7 +83,7 @@ public final class StackRmCommand {
   }
 
   private static int remove(
-      CommandContext commandContext, StackNamespace stackNamespace, boolean wait)
+      CommandContext commandContext, StackNamespace stackNamespace, Wait wait)
       throws IOException {
     StackResourceFetcher selection = new StackResourceFetcher(commandContext, stackNamespace);
     // This also ends a running deploy, which could otherwise create objects after the listing.
@@ -100,8 +116,8 @@ public final class StackRmCommand {
           .print("failed to remove some resources from stack: " + stackNamespace.name() + "\n");
       return 1;
     }
-    if (wait) {
-      await(commandContext, selection, found.getOrDefault("services", List.of()));
+    if (wait != Wait.NO_TASKS) {
+      await(commandContext, selection, found.getOrDefault("services", List.of()), wait);
     }
     return 0;
   }
@@ -117,7 +133,7 @@ public final class StackRmCommand {
     if (!removeAll(context, "services", services)) {
       return 1;
     }
-    await(context, selection, services);
+    await(context, selection, services, Wait.EXCEPT_DOWN_NODES);
     return 0;
   }
 
@@ -161,21 +177,44 @@ public final class StackRmCommand {
   }
 
   private static void await(
-      CommandContext context, StackResourceFetcher selection, List<JsonNode> services)
+      CommandContext context, StackResourceFetcher selection, List<JsonNode> services, Wait wait)
       throws IOException {
     Set<String> removed =
         services.stream().map(service -> Named.of(service).id()).collect(Collectors.toSet());
     DaemonPoller poller = new DaemonPoller(context, "tasks to stop");
     ProgressDisplay display = ProgressDisplay.of(context, false);
+    Set<String> abandoned = new TreeSet<>();
     var _ =
         poller.await(
-            // The tasks of a later deploy of the stack do not stop.
-            () ->
-                TaskJsonMappings.TASK.readResponses(Task.class, selection.all("tasks")).stream()
-                    .filter(task ->
-                        removed.contains(task.getServiceId())
-                            || task.getDesiredState() == TaskState.REMOVE)
-                    .toList(),
+            () -> {
+              // The tasks of a later deploy of the stack do not stop.
+              List<Task> tasks =
+                  TaskJsonMappings.TASK.readResponses(Task.class, selection.all("tasks")).stream()
+                      .filter(task ->
+                          removed.contains(task.getServiceId())
+                              || task.getDesiredState() == TaskState.REMOVE)
+                      .toList();
+              return wait == Wait.ALL_TASKS ? tasks : exceptOnDownNodes(context, tasks, abandoned);
+            },
             tasks -> poller.explain(display, NodeProgress.stopped(tasks)));
+    abandoned.forEach(
+        node -> context.warn("node %s is Down; any task that still runs there stops when the node returns".formatted(Printable.of(node))));
+  }
+
+  /** Adds the names of the omitted tasks' nodes to {@code omitted}. */
+  private static List<Task> exceptOnDownNodes(CommandContext context, List<Task> tasks, Set<String> omitted)
+      throws IOException {
+    if (NodeProgress.stopped(tasks).getState() == Progress.State.DONE) {
+      return tasks;
+    }
+    List<Task> awaited = new ArrayList<>(tasks);
+    JsonNode nodes = context.api().get(RequestTarget.of("nodes"));
+    for (Node node : NodeJsonMappings.NODE.readResponses(Node.class, nodes)) {
+      if (node.getStatus().getState() == NodeStatus.State.DOWN
+          && awaited.removeIf(task -> task.getNodeId().equals(node.getId()))) {
+        omitted.add(node.getDescription().getHostname());
+      }
+    }
+    return awaited;
   }
 }

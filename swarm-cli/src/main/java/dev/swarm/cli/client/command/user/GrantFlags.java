@@ -2,8 +2,11 @@ package dev.swarm.cli.client.command.user;
 
 import com.google.protobuf.Message;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.auth.Grant;
+import dev.swarm.core.base.level.ClusterFeature;
+import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -16,12 +19,13 @@ final class GrantFlags {
     return Stream.of(Grant.values())
         .map(kind ->
             Flag.list(
-                kind.noun() + suffix,
+                kind.flag() + suffix,
                 "list",
                 switch (kind) {
                   case STACK -> "Let a deployer operate a stack; * matches any characters";
                   case SETTING -> "Allow a deployer a denied setting, such as ulimits=memlock";
-                  case VOLUME ->
+                  case DELETE_VOLUMES -> "Let a deployer delete the volumes of its stacks that match, such as pr-*";
+ case VOLUME ->
                       "Let a deployer use a volume, cluster:VOLUME or group:GROUP outside its"
                           + " stacks";
                   case NETWORK, SECRET, CONFIG ->
@@ -31,7 +35,7 @@ final class GrantFlags {
 
   static Stream<Flag> removing() {
     return Stream.of(Grant.values())
-        .map(kind -> Flag.list(kind.noun() + "-rm", "list", "Remove a granted " + kind.noun()));
+        .map(kind -> Flag.list(kind.flag() + "-rm", "list", "Remove a granted " + kind.noun()));
   }
 
   static List<Flag> sorted(Stream<Flag> some, Stream<Flag> others) {
@@ -41,7 +45,15 @@ final class GrantFlags {
   /** Copies the flags that end with {@code suffix} to the fields that begin with {@code prefix}. */
   static void copy(ParsedFlags flags, String suffix, Message.Builder request, String prefix) {
     for (Grant kind : Grant.values()) {
-      kind.set(request, prefix, flags.all(kind.noun() + suffix));
+      kind.set(request, prefix, flags.all(kind.flag() + suffix));
+    }
+  }
+
+  /** An older daemon would drop a grant that it does not know. */
+  static void requireSupported(CommandContext context, ParsedFlags flags, String suffix)
+      throws IOException {
+    if (flags.has(Grant.DELETE_VOLUMES.flag() + suffix)) {
+      context.require(ClusterFeature.VOLUME_DELETION);
     }
   }
 }

@@ -42,6 +42,7 @@ public final class UserCommands {
         GrantFlags.sorted(GrantFlags.granting("-add"), GrantFlags.removing()),
         (context, flags, operands) -> {
           UpdateUserRequest.Builder edit = UpdateUserRequest.newBuilder();
+          GrantFlags.requireSupported(context, flags, "-add");
           GrantFlags.copy(flags, "-add", edit, "add_");
           GrantFlags.copy(flags, "-rm", edit, "remove_");
           UpdateUserRequest request = edit.build();

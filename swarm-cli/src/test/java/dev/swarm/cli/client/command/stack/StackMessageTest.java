@@ -73,6 +73,7 @@ class StackMessageTest implements Terminal {
       case "cd" -> directory = words.get(1);
       case "move" -> move(words.get(1), words.get(2));
       case "rename" -> rename(words.get(1));
+      case "stop" -> stopWorker();
       case "outage" -> failCalls(words.get(1));
       case "recovery" -> cluster.beforeCall = _ -> {};
       default -> throw new IllegalArgumentException("unknown step: " + step);
@@ -99,6 +100,14 @@ class StackMessageTest implements Terminal {
   private void rename(String hostname) {
     try {
       cluster.renameWorker(hostname);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void stopWorker() {
+    try {
+      cluster.stopWorker();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -192,6 +192,14 @@ public final class StackTestCluster implements AutoCloseable {
     return new Outcome(code, out.toString(UTF_8), err.toString(UTF_8), List.of());
   }
 
+  void stopWorker() throws IOException {
+    worker.close();
+  }
+
+  void startWorker() throws IOException {
+    worker = workerOptions.start();
+  }
+
   void renameWorker(String hostname) throws IOException {
     worker.close();
     worker = workerOptions.hostname(hostname).start();

@@ -58,6 +58,7 @@ public final class VolumeRoutes extends LeaderRoutes<VolumesBlockingStub> {
             .setNode(exchange.parameter("node").orElse(""))
             .setSizes(exchange.strictFlag("sizes"))
             .setComposeProject(exchange.parameter("composeProject").orElse(""))
+            .setOwners(exchange.strictFlag("owners"))
             .build();
     exchange.reply(200, VolumeJsonMappings.LIST.write(slowVolumes().listVolumes(request)));
   }
