@@ -117,7 +117,8 @@ record ApiServices(
             .allowAudited(DEPLOYER, "CreateSecret", "UpdateSecret", "RemoveSecret")
             .allowAudited(DEPLOYER, "CreateConfig", "UpdateConfig", "RemoveConfig")
             .allow(VIEWER, "GetVolume", "ListVolumes")
-            .allowAudited(ADMIN, "CreateVolume", "UpdateVolume", "RemoveVolume")
+            .allowAudited(ADMIN, "CreateVolume", "UpdateVolume")
+            .allowAudited(DEPLOYER, "RemoveVolume")
             .allowAudited(ADMIN, "UpdateNode", "RemoveNode", "RemoveTask", "UpdateCluster"),
         GrpcService.of(watch, MANAGER, OF_PEOPLE).allow(VIEWER, "Watch"),
         GrpcService.of(new LogsService(broker, Replies::status), MANAGER, OF_PEOPLE)
@@ -133,8 +134,8 @@ record ApiServices(
         GrpcService.of(volumes.newService(), MANAGER, OF_NODES)
             .except(VolumesGrpc.getAttachVolumeMethod(), NODE)
             .allow(VIEWER, "ListVolumes", "GetVolumeMove")
-            .allowAudited(ADMIN, "RemoveVolume", "ResolveVolume", "MoveVolume", "CancelVolumeMove")
-            .allowAudited(DEPLOYER, "ExportVolume", "SyncVolume")
+            .allowAudited(ADMIN, "ResolveVolume", "MoveVolume", "CancelVolumeMove")
+            .allowAudited(DEPLOYER, "ExportVolume", "SyncVolume", "RemoveVolume")
             .allowAudited(ADMIN, "ImportVolume", "HandOverVolume"),
         GrpcService.of(
                 new StatsService(

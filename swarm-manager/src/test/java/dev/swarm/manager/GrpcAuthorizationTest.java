@@ -129,7 +129,7 @@ class GrpcAuthorizationTest {
           Updates/PromoteService Updates/PromoteStack Updates/PauseUpdate Updates/ResumeUpdate
           PushedImages/BeginPush PushedImages/WriteLayer PushedImages/FinishPush
           PushedImages/RemovePushedImage Volumes/ExportVolume Volumes/SyncVolume
-          Exec/SetStopTimeout Previews/GetPreview
+          Exec/SetStopTimeout Previews/GetPreview Control/RemoveVolume Volumes/RemoveVolume
           """);
 
   private static final Set<String> FOR_ADMINS =
@@ -137,8 +137,8 @@ class GrpcAuthorizationTest {
           """
           CA/GetUnlockKey Control/UpdateNode Control/RemoveNode Control/RemoveTask
           Applications/DeclareService
-          Control/CreateVolume Control/UpdateVolume Control/RemoveVolume
-          Control/UpdateCluster Volumes/RemoveVolume Volumes/ResolveVolume Volumes/MoveVolume
+          Control/CreateVolume Control/UpdateVolume
+          Control/UpdateCluster Volumes/ResolveVolume Volumes/MoveVolume
           Volumes/CancelVolumeMove Volumes/ImportVolume Volumes/HandOverVolume Images/PruneImages
           PushedImages/ExportBlob
           Maintenance/StartMaintenance Maintenance/AdvanceMaintenance Maintenance/ResumeMaintenance

@@ -264,9 +264,11 @@ public final class ProjectDeploy {
     List<ServiceSpec> services = new ArrayList<>(parts.deployed().values());
     draft.request().getSpec().getServicesList().forEach(each -> services.add(each.getSpec()));
     try {
-      DeletedVolumes.record(project, services, binds(), parts.origin().listing().getProject(), cluster);
+      DeletedVolumes.record(
+          project, services, binds(), parts.origin().listing().getProject(), cluster);
     } catch (IOException | RuntimeException e) {
-      cluster.warn("cannot record the project's volumes, so deleting them needs its files: " + Reason.of(e));
+      cluster.warn(
+          "cannot record the project's volumes, so deleting them needs its files: " + Reason.of(e));
     }
   }
 

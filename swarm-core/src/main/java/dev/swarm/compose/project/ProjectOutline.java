@@ -85,7 +85,6 @@ public final class ProjectOutline {
     return volume -> named.contains(volume) || isAnonymousVolume(removed, volume);
   }
 
-
   /** Whether a replica of one of the services keeps an anonymous volume in {@code volume}. */
   private static boolean isAnonymousVolume(List<ServiceSpec> services, String volume) {
     return services.stream().anyMatch(service -> AnonymousVolumes.isOf(service, volume));

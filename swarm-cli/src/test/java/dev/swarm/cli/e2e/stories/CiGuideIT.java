@@ -112,10 +112,13 @@ final class CiGuideIT {
     assertFails("cannot remove volume pr-7_db", ci("preview", "", "remove pr-7"));
     worker.heal();
     Poller.await(
-        "the removal succeeds", Duration.ofMinutes(2), () -> ci("preview", "", "remove pr-7").succeeded());
+        "the removal succeeds",
+        Duration.ofMinutes(2),
+        () -> ci("preview", "", "remove pr-7").succeeded());
     ci("preview", "", "remove pr-7").ok();
 
-    Poller.await("nothing names the preview", SwarmDriver.LIMIT, () -> !inventory().contains("pr-7"));
+    Poller.await(
+        "nothing names the preview", SwarmDriver.LIMIT, () -> !inventory().contains("pr-7"));
     assertEquals(production, inventory().lines().filter(line -> line.contains("shop")).toList());
     assertEquals("2 orders", ca.get(manager, SHOP).line());
     BackupStore.swarm(manager, "backup", "run").ok();
@@ -196,7 +199,8 @@ final class CiGuideIT {
                 "DOCKER_HOST=" + manager.engine().url()));
     command.addAll(List.of(variables.split(" ")));
     command.addAll(List.of("sh", "-ec", script));
-    CommandResult result = ExternalCommands.run(manager.inside(command), Map.of(), Duration.ofMinutes(3));
+    CommandResult result =
+        ExternalCommands.run(manager.inside(command), Map.of(), Duration.ofMinutes(3));
     lab.journal().ran(result);
     return result;
   }
@@ -212,7 +216,8 @@ final class CiGuideIT {
 
   /** Names the swarm's objects, and the worker's containers and volumes. */
   private String inventory() {
-    String objects = shell(
+    String objects =
+        shell(
                 bin,
                 "SWARM_HOST=" + manager.daemon().url(),
                 """

@@ -1,5 +1,6 @@
 package dev.swarm.core.auth.permission;
 
+import dev.swarm.core.data.csi.ClusterVolumes;
 import dev.swarm.core.model.ClusterVolume;
 import dev.swarm.core.model.Config;
 import dev.swarm.core.model.Deploy;
@@ -83,6 +84,9 @@ record ChangeRules(Scope scope) {
             spec.getAnnotations());
         scope.requireGranted("set", SpecRules.of(spec), "network " + network.name());
       }
+      case ClusterVolume volume when volume.state().getPendingDelete() ->
+          new VolumeDeletionRules(scope)
+              .requireCluster(stored(ClusterVolumes.named(scope.state(), volume.name())));
       case ClusterVolume volume -> new ClusterVolumeRules(scope).requireCreatable(volume);
       case RolloutHistory history -> requireOwnService(history.id());
       case ProxyObject proxy when proxy.data().hasMaintenancePage() ->

@@ -23,6 +23,7 @@ import dev.swarm.v1.PromoteStackRequest;
 import dev.swarm.v1.RecordRevisionRequest;
 import dev.swarm.v1.RemovePushedImageRequest;
 import dev.swarm.v1.RemoveRevisionsRequest;
+import dev.swarm.v1.RemoveVolumeRequest;
 import dev.swarm.v1.ResolveImageRequest;
 import dev.swarm.v1.RestartServiceRequest;
 import dev.swarm.v1.RollBackStackRequest;
@@ -110,6 +111,10 @@ record RequestRules(Scope scope) {
               .requireOwn("send files to", frame.getSyncRequest().getVolume().getName());
         }
       }
+      case RemoveVolumeRequest it ->
+          new VolumeDeletionRules(scope).requireLocal(it.getVolume().getName());
+      case docker.swarmkit.v1.RemoveVolumeRequest it when it.getForce() ->
+          throw scope.denial("forget a cluster volume without deleting its data");
       // Only a deploy's step gets here, because the method is for administrators.
       case CreateVolumeRequest it -> new ClusterVolumeRules(scope).requireDeclarable(it.getSpec());
       case PreviewRequest it -> {} // The preview admits each of its operations.
@@ -122,6 +127,7 @@ record RequestRules(Scope scope) {
       case RemoveSecretRequest it -> {}
       case CreateConfigRequest it -> {}
       case RemoveConfigRequest it -> {}
+      case docker.swarmkit.v1.RemoveVolumeRequest it -> {}
       case ExecInput it -> {} // The exec broker checks the task that it selects.
       case ResolveImageRequest it -> {} // An image belongs to no stack.
       default -> throw scope.denial("send " + request.getDescriptorForType().getName());

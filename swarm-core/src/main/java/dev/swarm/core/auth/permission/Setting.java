@@ -1,5 +1,6 @@
 package dev.swarm.core.auth.permission;
 
+import dev.swarm.core.auth.DomainGrants;
 import dev.swarm.core.auth.Grant;
 import dev.swarm.core.auth.Principal;
 import dev.swarm.core.base.text.Printable;
@@ -76,6 +77,9 @@ record Setting(
 
   boolean isGrantedTo(Principal user) {
     List<String> granted = grant.map(user::granted).orElse(List.of());
+    if (key.equals("domains") && grant.isPresent() && DomainGrants.coverParentOf(user, value)) {
+      return true;
+    }
     return granted.contains(grantText()) || (!isObject() && granted.contains(key));
   }
 

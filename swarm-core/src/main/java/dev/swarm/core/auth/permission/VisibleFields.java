@@ -159,12 +159,13 @@ final class VisibleFields {
           HostPathState: stack path uses contents stale_nodes groups former_node_ids;
           HostPathGroup: services node_ids;
           HostPathUse: service node_id constraints job converted;
-          ProjectState: stack directory images; KeptImage: service tag image platforms;
+          ProjectVolumeList: entries; ProjectVolume: name kind;
+          ProjectState: stack directory images volumes; KeptImage: service tag image platforms;
           ProjectDirectory: node_id path sources former_node_ids;
           ProjectDirectory.Source: name path file;
           ComposeContainer: name node_name service running binds networks id volumes never_started;
           VolumeCopy: name node_id node_name state driver services in_use size_bytes data_left_on conflicts_with
-            unique_writes move kind;
+            unique_writes move kind other_owner;
           VolumeMove: id name source_node_id source_node_name destination_node_id
             destination_node_name state ended message sent_bytes total_bytes started_at;
           BackupStatus: settings next_at backups volumes not_covered operation;
@@ -185,7 +186,8 @@ final class VisibleFields {
           ListStacksResponse: stacks;
           StackSummary: name state reasons sites deployed_at deploy_state rollback volumes
             backed_up_at backup_failed unsaved_data;
-          GetCallerResponse: user engine_api grpc; UserSpec: name role stacks networks secrets configs volumes settings;
+          GetCallerResponse: user engine_api grpc; UserSpec: name role stacks networks secrets configs volumes settings
+            delete_volumes;
           """);
 
   private VisibleFields() {}

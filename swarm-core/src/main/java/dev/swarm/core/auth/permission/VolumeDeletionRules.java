@@ -1,9 +1,9 @@
 package dev.swarm.core.auth.permission;
 
-import dev.swarm.core.store.plan.Rejection.RejectedException;
 import dev.swarm.core.data.volume.VolumeClaims;
 import dev.swarm.core.model.ClusterVolume;
 import dev.swarm.core.model.spec.StackLabel;
+import dev.swarm.core.store.plan.Rejection.RejectedException;
 import docker.swarmkit.v1.Annotations;
 import java.util.Optional;
 

@@ -227,7 +227,7 @@ public final class UserControl {
           Checks.each(
                   List.of(Grant.values()), kind -> checkRemovals(kind, found.get().spec(), request))
               .or(() -> UserSpecs.check(user.spec()))
-.or(() -> UserSpecs.checkAdded(draft, request, "add_"));
+              .or(() -> UserSpecs.checkAdded(draft, request, "add_"));
       return wrong.isPresent() ? Verdict.reject(wrong.get()) : put(user, info(user, context.now()));
     };
   }

@@ -107,10 +107,11 @@ public final class UserSpecs {
     }
     return Checks.each(
         Grant.SETTING.get(request, prefix),
-        setting -> Checks.refuseIf(
-            DomainGrants.isMalformed(setting),
-            "cannot grant the setting '%s': use one domain in lower case, such as shop.example.com, or *.example.com for the names below a domain"
-                .formatted(setting)));
+        setting ->
+            Checks.refuseIf(
+                DomainGrants.isMalformed(setting),
+                "cannot grant the setting '%s': use one domain in lower case, such as shop.example.com, or *.example.com for the names below a domain"
+                    .formatted(setting)));
   }
 
   private static Optional<Rejection> checkStack(String pattern) {

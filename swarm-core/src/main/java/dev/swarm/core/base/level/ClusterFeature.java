@@ -21,6 +21,9 @@ public enum ClusterFeature {
   TASK_ACCESS(12, "forward a port or start a debug container"),
   MAINTENANCE_PAGES(12, "show a maintenance page"),
   PROXY_METRICS(12, "turn on the proxy's metrics"),
+  /** Also the record of a project's volumes, with which they are deleted without its files. */
+  VOLUME_DELETION(12, "let a deployer delete volumes"),
+
   LARGE_PLANS(12, "plan a stack of more than 2000 objects");
 
   private final int level;

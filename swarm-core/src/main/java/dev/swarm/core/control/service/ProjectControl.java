@@ -32,7 +32,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Stores what a Compose project keeps without its services: its directory, images, checkouts and volumes.
+ * Stores what a Compose project keeps without its services: its directory, images, checkouts and
+ * volumes.
  */
 public final class ProjectControl {
   private static final int IMAGES_MAX = 200;
@@ -169,9 +170,11 @@ public final class ProjectControl {
       project.setVolumes(
           RecordedVolumes.add(project.getVolumes(), request.getVolumes().getEntriesList()));
     }
-    boolean forgets = request.getForgetDeleted()
-        && snapshot.services().stream()
-            .noneMatch(each -> StackLabel.of(each.spec().getAnnotations()).equals(request.getStack()));
+    boolean forgets =
+        request.getForgetDeleted()
+            && snapshot.services().stream()
+                .noneMatch(
+                    each -> StackLabel.of(each.spec().getAnnotations()).equals(request.getStack()));
     if (forgets) {
       RecordedVolumes.forgetDeleted(snapshot, project);
     }
@@ -240,7 +243,10 @@ public final class ProjectControl {
       return List.of();
     }
     return List.of(
-        next.hasDirectory() || next.getImagesCount() > 0 || next.getCheckoutsCount() > 0 || next.hasVolumes()
+        next.hasDirectory()
+                || next.getImagesCount() > 0
+                || next.getCheckoutsCount() > 0
+                || next.hasVolumes()
             ? new Change.Put<>(StoredKinds.PROJECTS, new Project(Meta.NONE, next))
             : new Change.Remove(StoredKinds.PROJECTS, next.getStack()));
   }

@@ -79,11 +79,10 @@ public final class RecordedVolumes {
             .collect(Collectors.toSet());
     List<ProjectVolume> kept =
         project.getVolumes().getEntriesList().stream()
-            .filter(
-                volume ->
-                    volume.getKind() == ProjectVolume.Kind.DECLARED_CLUSTER
-                        ? ClusterVolumes.named(state, volume.getName()).isPresent()
-                        : remaining.contains(volume.getName()))
+            .filter(volume ->
+                volume.getKind() == ProjectVolume.Kind.DECLARED_CLUSTER
+                    ? ClusterVolumes.named(state, volume.getName()).isPresent()
+                    : remaining.contains(volume.getName()))
             .toList();
     project.clearVolumes();
     if (!kept.isEmpty()) {

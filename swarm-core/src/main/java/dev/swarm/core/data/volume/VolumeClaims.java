@@ -125,9 +125,8 @@ public final class VolumeClaims {
   private Optional<String> otherWriter(String stack, String volume) {
     return Volumes.named(state, volume).stream()
         .flatMap(copy -> copy.services().stream())
-        .filter(
-            service ->
-                !service.startsWith(stack + "_") || stackOf(service).length() > stack.length())
+        .filter(service ->
+            !service.startsWith(stack + "_") || stackOf(service).length() > stack.length())
         .findFirst()
         .map(service -> "service " + service + " has written it");
   }

@@ -185,7 +185,8 @@ public final class PushControl {
 
   private static boolean exists(Snapshot state, String stack) {
     return !state.stackRevisions().getOrDefault(stack, List.of()).isEmpty()
-        || state.table(StoredKinds.DEPLOY_PARTS).stream().anyMatch(part -> part.stack().equals(stack))
+        || state.table(StoredKinds.DEPLOY_PARTS).stream()
+            .anyMatch(part -> part.stack().equals(stack))
         || state.services().stream()
             .anyMatch(service -> StackLabel.of(service.spec().getAnnotations()).equals(stack));
   }

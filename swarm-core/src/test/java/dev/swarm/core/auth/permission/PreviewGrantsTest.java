@@ -1,6 +1,5 @@
 package dev.swarm.core.auth.permission;
 
-import static dev.swarm.core.auth.permission.DeployerFixture.create;
 import static dev.swarm.core.auth.permission.DeployerFixture.deniedCheck;
 import static dev.swarm.core.auth.permission.DeployerFixture.mount;
 import static dev.swarm.core.auth.permission.DeployerFixture.service;
@@ -14,15 +13,15 @@ import dev.swarm.core.auth.Role;
 import dev.swarm.core.auth.user.UserControl;
 import dev.swarm.core.base.level.ClusterFeature;
 import dev.swarm.core.base.level.FeatureLevel;
+import dev.swarm.core.control.csi.ClusterVolumeControl;
 import dev.swarm.core.control.service.ProjectControl;
+import dev.swarm.core.data.csi.ClusterVolumes;
 import dev.swarm.core.model.Cluster;
+import dev.swarm.core.model.spec.DomainRoute;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.StoredKinds;
-import dev.swarm.core.store.plan.Rejection.RejectedException;
-import dev.swarm.core.control.csi.ClusterVolumeControl;
-import dev.swarm.core.data.csi.ClusterVolumes;
-import dev.swarm.core.model.spec.DomainRoute;
 import dev.swarm.core.store.plan.Rejection;
+import dev.swarm.core.store.plan.Rejection.RejectedException;
 import dev.swarm.v1.ClusterVolumeState;
 import dev.swarm.v1.ProjectVolume;
 import dev.swarm.v1.RemoveVolumeRequest;
@@ -42,8 +41,7 @@ final class PreviewGrantsTest {
   private final DeployerFixture swarm = new DeployerFixture();
 
   private Permissions ci(List<String> stacks, String deletable) {
-    return swarm.user(
-        "ci", Map.of(Grant.STACK, stacks, Grant.DELETE_VOLUMES, List.of(deletable)));
+    return swarm.user("ci", Map.of(Grant.STACK, stacks, Grant.DELETE_VOLUMES, List.of(deletable)));
   }
 
   private void delete(Permissions user, String volume) throws RejectedException {
@@ -54,8 +52,9 @@ final class PreviewGrantsTest {
 
   private void run(String stack, String name, String volume) {
     swarm.api.accept(
-        create(
-            service(stack, name, spec -> mount(spec, Mount.Type.VOLUME, volume).setReadonly(true))));
+        DeployerFixture.create(
+            service(
+                stack, name, spec -> mount(spec, Mount.Type.VOLUME, volume).setReadonly(true))));
   }
 
   private void route(String domain) throws RejectedException {
@@ -115,7 +114,11 @@ final class PreviewGrantsTest {
                 cluster.object().toBuilder().setFeatureLevel(FeatureLevel.MINIMUM).build())));
     var grant = UpdateUserRequest.newBuilder().setName("teamshop").addAddDeleteVolumes("shop");
     UpdateProjectRequest.Builder record = UpdateProjectRequest.newBuilder().setStack("shop");
-    record.getVolumesBuilder().addEntriesBuilder().setName("a").setKind(ProjectVolume.Kind.DECLARED);
+    record
+        .getVolumesBuilder()
+        .addEntriesBuilder()
+        .setName("a")
+        .setKind(ProjectVolume.Kind.DECLARED);
 
     String message = swarm.api.reject(UserControl.update(grant.build())).message();
     swarm.api.accept(ProjectControl.update(record.build()));
@@ -172,10 +175,15 @@ final class PreviewGrantsTest {
         swarm.api.reject(ci.guard(ClusterVolumeControl.remove(production))).kind());
     deniedCheck(
         "forget a cluster volume",
-        () -> ci.admit(Role.DEPLOYER, preview.toBuilder().setForce(true).build(), swarm.api.snapshot));
+        () ->
+            ci.admit(
+                Role.DEPLOYER, preview.toBuilder().setForce(true).build(), swarm.api.snapshot));
     swarm.api.accept(ci.guard(ClusterVolumeControl.remove(preview)));
     assertTrue(
-        ClusterVolumes.named(swarm.api.snapshot, "pr-1_data").orElseThrow().state().getPendingDelete());
+        ClusterVolumes.named(swarm.api.snapshot, "pr-1_data")
+            .orElseThrow()
+            .state()
+            .getPendingDelete());
   }
 
   private docker.swarmkit.v1.RemoveVolumeRequest clusterVolume(String stack) {

@@ -89,7 +89,8 @@ class PushControlTest {
     ServiceSpec.Builder web = image(replicated("shop_web", 1), reference).toBuilder();
     web.getAnnotationsBuilder().putLabels(StackLabel.KEY, "shop");
     cluster.service(web.build());
-    RemovePushedImageRequest.Builder removal = RemovePushedImageRequest.newBuilder().setName(reference);
+    RemovePushedImageRequest.Builder removal =
+        RemovePushedImageRequest.newBuilder().setName(reference);
 
     cluster.accept(PushControl.remove(removal.setStack("pr-1").build()));
 

@@ -592,11 +592,13 @@ class ProxyTest {
     settle();
     assertEquals(secretOf(WILDCARD), secretOf(SHOP));
 
-    cluster.apply(new Change.RemoveService(cluster.snapshot().serviceNamed("shop_web").orElseThrow().id()));
+    cluster.apply(
+        new Change.RemoveService(cluster.snapshot().serviceNamed("shop_web").orElseThrow().id()));
     settle();
 
     assertEquals(
-        List.of(WILDCARD), ProxyCatalog.domains(cluster.snapshot()).map(domain -> domain.getName()).toList());
+        List.of(WILDCARD),
+        ProxyCatalog.domains(cluster.snapshot()).map(domain -> domain.getName()).toList());
   }
 
   @Test

@@ -87,7 +87,10 @@ record VolumeFinder(Requests state, AgentRequests agents, Clock clock) {
     permits.acquireUninterruptibly(CONCURRENT_REQUESTS_MAX);
     List<VolumeCopy> copies = VolumeReport.copies(snapshot, request.getName(), selected, reports);
     return describeProject(snapshot, request.getComposeProject())
-        .addAllCopies(request.getOwners() ? withOwners(snapshot, request.getComposeProject(), copies) : copies)
+        .addAllCopies(
+            request.getOwners()
+                ? withOwners(snapshot, request.getComposeProject(), copies)
+                : copies)
         .putAllMachines(machines)
         .setHoldsNames(holdsNames.get())
         .addAllWarnings(warnings)
@@ -95,19 +98,22 @@ record VolumeFinder(Requests state, AgentRequests agents, Clock clock) {
         .build();
   }
 
-  private static List<VolumeCopy> withOwners(Snapshot snapshot, String project, List<VolumeCopy> copies) {
+  private static List<VolumeCopy> withOwners(
+      Snapshot snapshot, String project, List<VolumeCopy> copies) {
     VolumeClaims claims = new VolumeClaims(snapshot);
     return copies.stream()
-        .map(copy -> copy.toBuilder()
-            .setOtherOwner(claims.otherOwner(project, copy.getName()).orElse(""))
-            .build())
+        .map(copy ->
+            copy.toBuilder()
+                .setOtherOwner(claims.otherOwner(project, copy.getName()).orElse(""))
+                .build())
         .toList();
   }
 
   private ListVolumesResponse.Builder describeProject(Snapshot snapshot, String project) {
     ListVolumesResponse.Builder response = ListVolumesResponse.newBuilder();
     if (!project.isEmpty()) {
-      response.setProject(RecordedVolumes.withoutExternal(snapshot, ProjectControl.find(snapshot, project)));
+      response.setProject(
+          RecordedVolumes.withoutExternal(snapshot, ProjectControl.find(snapshot, project)));
       response.setNow(Durations.toWire(clock.now()));
       ProjectControl.paths(snapshot, project)
           .all()

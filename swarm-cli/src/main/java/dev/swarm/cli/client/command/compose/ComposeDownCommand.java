@@ -44,9 +44,12 @@ public final class ComposeDownCommand {
                 Flag.toggle(
                     "remove-orphans",
                     "With SERVICE, also remove services that are no longer in the Compose files"),
-                Flag.value("rmi", "string", "Also remove the pushed images (\"local\"), and forget the other images' digests (\"all\")")
- .withChoices("local", "all"),
- ComposeInvocation.timeoutFlag(),
+                Flag.value(
+                        "rmi",
+                        "string",
+                        "Also remove the pushed images (\"local\"), and forget the other images' digests (\"all\")")
+                    .withChoices("local", "all"),
+                ComposeInvocation.timeoutFlag(),
                 Flag.toggle(
                         "volumes",
                         "Also delete the declared and anonymous volumes, except external ones")
@@ -73,9 +76,7 @@ public final class ComposeDownCommand {
     DeployedProject project =
         DeployedProject.of(
             compose,
-            flags.has("file")
-                ? Optional.of(compose.read(_ -> {}))
-                : compose.readIfPresent());
+            flags.has("file") ? Optional.of(compose.read(_ -> {})) : compose.readIfPresent());
 
     List<Service> services =
         project.select(flags.on("remove-orphans") ? withOrphans(project, names) : names);
@@ -101,7 +102,10 @@ public final class ComposeDownCommand {
     boolean whole = services.size() == project.services().size();
     int code =
         whole
-            ? StackRmCommand.remove(context, List.of(new StackNamespace(project.stack())), StackRmCommand.Wait.EXCEPT_DOWN_NODES)
+            ? StackRmCommand.remove(
+                context,
+                List.of(new StackNamespace(project.stack())),
+                StackRmCommand.Wait.EXCEPT_DOWN_NODES)
             : removal.removeServices(services);
     if (code != 0) {
       return code;
@@ -166,14 +170,18 @@ public final class ComposeDownCommand {
     ParsedFlags flags = project.compose().flags();
     // Without --volumes, the selection only names the kept volumes, which is not worth a request.
     ProjectState recorded =
-        flags.on("volumes") ? project.cluster().volumes().getProject() : ProjectState.getDefaultInstance();
+        flags.on("volumes")
+            ? project.cluster().volumes().getProject()
+            : ProjectState.getDefaultInstance();
     List<ServiceSpec> deployed = specs(project.services().stream());
     Optional<ComposeProject> files = project.file().map(ComposeFile::contents);
     // As in Docker Compose, -p alone means the deployed project, whatever this directory has.
     boolean byName = flags.has("project-name") && !flags.has("file") && recorded.hasVolumes();
     if (files.isPresent() && !byName) {
       DeletedVolumes all = DeletedVolumes.ofFiles(files.get(), recorded, deployed);
-      return names.isEmpty() ? all : all.filter(new ProjectOutline(files.get()).volumesOnlyOf(names, deployed));
+      return names.isEmpty()
+          ? all
+          : all.filter(new ProjectOutline(files.get()).volumesOnlyOf(names, deployed));
     }
     if (flags.on("volumes") && !recorded.hasVolumes() && !deployed.isEmpty()) {
       throw new IOException(
@@ -181,7 +189,8 @@ public final class ComposeDownCommand {
               .formatted(project.stack()));
     }
     DeletedVolumes all = DeletedVolumes.ofRecord(recorded, deployed, files);
-    Stream<Service> remaining = project.services().stream().filter(service -> !removed.contains(service));
+    Stream<Service> remaining =
+        project.services().stream().filter(service -> !removed.contains(service));
     return names.isEmpty() ? all : all.onlyOf(specs(removed.stream()), specs(remaining));
   }
 

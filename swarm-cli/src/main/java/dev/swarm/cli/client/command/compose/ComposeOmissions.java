@@ -114,7 +114,6 @@ final class ComposeOmissions {
               refused("L/follow-link", "give the path of the link's target"));
       case "create" ->
           List.of(ignored("quiet-pull"), alias("y/yes", "yes=true"), refused("no-build", NO_BUILD));
-      case "down" -> List.of(refused("rmi=", "omit it, and run 'swarm image prune' afterwards"));
       case "exec" ->
           List.of(refused("privileged", "set \"privileged:\" or \"cap_add:\" in the Compose file"));
       case "kill" ->

@@ -27,7 +27,8 @@ record ComposeRemoval(DeployedProject project) {
     UserSpec user =
         UserJsonMappings.SPEC.readResponse(
             UserSpec.class, context().api().get(RequestTarget.of("swarm", "whoami")));
-    Optional<String> obstacle = UserSpecs.principal(user).obstacleToDeletingVolumes(project.stack());
+    Optional<String> obstacle =
+        UserSpecs.principal(user).obstacleToDeletingVolumes(project.stack());
     if (obstacle.isPresent()) {
       throw new IOException(
           "cannot remove the volumes of %s: %s. To keep the volumes, omit --volumes"
@@ -40,7 +41,8 @@ record ComposeRemoval(DeployedProject project) {
     List<String> copies =
         Stream.concat(
                 project.volumesWithOwners().getCopiesList().stream()
-                    .filter(copy -> deleted.local().test(copy.getName()) && copy.getOtherOwner().isEmpty())
+                    .filter(copy ->
+                        deleted.local().test(copy.getName()) && copy.getOtherOwner().isEmpty())
                     .map(ComposeRemoval::describe),
                 clusterVolumes().stream()
                     .filter(volume -> deleted.cluster().test(name(volume)))
@@ -73,7 +75,9 @@ record ComposeRemoval(DeployedProject project) {
     for (VolumeCopy copy : listing.getCopiesList()) {
       boolean selected = deleted.local().test(copy.getName());
       if (selected && !copy.getOtherOwner().isEmpty()) {
-        context.warn("Keeping volume %s, because %s".formatted(describe(copy), Printable.of(copy.getOtherOwner())));
+        context.warn(
+            "Keeping volume %s, because %s"
+                .formatted(describe(copy), Printable.of(copy.getOtherOwner())));
       } else if (selected) {
         code |= removeCopy(copy);
       } else if (related.test(copy.getName())) {
@@ -81,14 +85,16 @@ record ComposeRemoval(DeployedProject project) {
       }
     }
     if (code != 0) {
-      context.warn("Some volumes remain. If a node is unreachable, repeat this command when it is back. If it is lost, forget its copies with 'swarm volume rm --force'.");
+      context.warn(
+          "Some volumes remain. If a node is unreachable, repeat this command when it is back. If it is lost, forget its copies with 'swarm volume rm --force'.");
     }
     return code | removeClusterVolumes(deleted.cluster(), related);
   }
 
   private int removeCopy(VolumeCopy copy) throws IOException {
     context().line("Removing volume " + describe(copy));
-    RequestTarget target = RequestTarget.of("swarm", "volumes", copy.getName()).with("node", copy.getNodeId());
+    RequestTarget target =
+        RequestTarget.of("swarm", "volumes", copy.getName()).with("node", copy.getNodeId());
     return context().forEach(List.of(copy.getName()), _ -> context().api().delete(target));
   }
 
@@ -96,11 +102,16 @@ record ComposeRemoval(DeployedProject project) {
   int removeImages() throws IOException {
     CommandContext context = context();
     List<String> images =
-        context.api().get(RequestTarget.of("swarm", "images", "pushed")).path("Images").valueStream()
+        context
+            .api()
+            .get(RequestTarget.of("swarm", "images", "pushed"))
+            .path("Images")
+            .valueStream()
             .filter(image -> image.path("Stack").asText().equals(project.stack()))
             .map(image -> image.path("Reference").asText())
             .toList();
-    RequestTarget removal = RequestTarget.of("swarm", "images", "pushed", "remove").with("stack", project.stack());
+    RequestTarget removal =
+        RequestTarget.of("swarm", "images", "pushed", "remove").with("stack", project.stack());
     return context.forEach(
         images,
         image -> {

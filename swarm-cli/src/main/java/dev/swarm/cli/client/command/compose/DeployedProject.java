@@ -75,7 +75,8 @@ record DeployedProject(
 
   /** Lists the volumes, and says which of them are not the project's alone. */
   ListVolumesResponse volumesWithOwners() throws IOException {
-    RequestTarget target = RequestTarget.of("swarm", "volumes").with("composeProject", stack).with("owners", "1");
+    RequestTarget target =
+        RequestTarget.of("swarm", "volumes").with("composeProject", stack).with("owners", "1");
     return VolumeJsonMappings.readList(compose.context().api().get(target));
   }
 }

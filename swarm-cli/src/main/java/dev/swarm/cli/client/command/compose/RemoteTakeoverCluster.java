@@ -109,7 +109,9 @@ final class RemoteTakeoverCluster extends RemoteProjectCluster implements Takeov
   @Override
   public void removeStack() throws IOException {
     if (StackRmCommand.remove(
-            compose.context(), List.of(new StackNamespace(requests.stack())), StackRmCommand.Wait.ALL_TASKS)
+            compose.context(),
+            List.of(new StackNamespace(requests.stack())),
+            StackRmCommand.Wait.ALL_TASKS)
         != 0) {
       throw new IOException("cannot remove stack " + requests.stack());
     }

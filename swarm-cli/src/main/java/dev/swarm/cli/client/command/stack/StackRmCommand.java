@@ -82,8 +82,7 @@ public final class StackRmCommand {
     return code;
   }
 
-  private static int remove(
-      CommandContext commandContext, StackNamespace stackNamespace, Wait wait)
+  private static int remove(CommandContext commandContext, StackNamespace stackNamespace, Wait wait)
       throws IOException {
     StackResourceFetcher selection = new StackResourceFetcher(commandContext, stackNamespace);
     // This also ends a running deploy, which could otherwise create objects after the listing.
@@ -197,13 +196,15 @@ public final class StackRmCommand {
               return wait == Wait.ALL_TASKS ? tasks : exceptOnDownNodes(context, tasks, abandoned);
             },
             tasks -> poller.explain(display, NodeProgress.stopped(tasks)));
-    abandoned.forEach(
-        node -> context.warn("node %s is Down; any task that still runs there stops when the node returns".formatted(Printable.of(node))));
+    abandoned.forEach(node ->
+        context.warn(
+            "node %s is Down; any task that still runs there stops when the node returns"
+                .formatted(Printable.of(node))));
   }
 
   /** Adds the names of the omitted tasks' nodes to {@code omitted}. */
-  private static List<Task> exceptOnDownNodes(CommandContext context, List<Task> tasks, Set<String> omitted)
-      throws IOException {
+  private static List<Task> exceptOnDownNodes(
+      CommandContext context, List<Task> tasks, Set<String> omitted) throws IOException {
     if (NodeProgress.stopped(tasks).getState() == Progress.State.DONE) {
       return tasks;
     }

@@ -24,8 +24,9 @@ final class GrantFlags {
                 switch (kind) {
                   case STACK -> "Let a deployer operate a stack; * matches any characters";
                   case SETTING -> "Allow a deployer a denied setting, such as ulimits=memlock";
-                  case DELETE_VOLUMES -> "Let a deployer delete the volumes of its stacks that match, such as pr-*";
- case VOLUME ->
+                  case DELETE_VOLUMES ->
+                      "Let a deployer delete the volumes of its stacks that match, such as pr-*";
+                  case VOLUME ->
                       "Let a deployer use a volume, cluster:VOLUME or group:GROUP outside its"
                           + " stacks";
                   case NETWORK, SECRET, CONFIG ->

@@ -77,6 +77,7 @@ public final class UserCredentialCommands {
       throws IOException {
     String name = operands.getFirst();
     CreateUserRequest request = request(name, flags);
+    GrantFlags.requireSupported(context, flags, "");
     Path file = reserve(name, flags);
     CreateUserResponse created =
         issue(

@@ -157,7 +157,7 @@ public final class RouteTable {
         Route.extension("POST", "/swarm/users/{name}/renew", ADMIN, users::renew),
         Route.extension("DELETE", "/swarm/users/{name}", ADMIN, users::remove),
         Route.extension("GET", "/swarm/volumes", VIEWER, volumes::list),
-        Route.extension("DELETE", "/swarm/volumes/{name}", ADMIN, volumes::remove),
+        Route.extension("DELETE", "/swarm/volumes/{name}", DEPLOYER, volumes::remove),
         Route.extension("POST", "/swarm/volumes/{name}/resolve", ADMIN, volumes::resolve),
         Route.extension("POST", "/swarm/volumes/{name}/hand-over", ADMIN, volumes::handOver),
         Route.extension("POST", "/swarm/volumes/{name}/move", ADMIN, volumes::move),
@@ -298,7 +298,8 @@ public final class RouteTable {
         Route.extension("POST", "/preview/swarm/volumes/{name}/move", ADMIN, volumes::previewMove),
         Route.extension(
             "POST", "/preview/swarm/volumes/{name}/cancel-move", ADMIN, volumes::previewCancelMove),
-        Route.extension("DELETE", "/preview/swarm/volumes/{name}", ADMIN, volumes::previewRemove),
+        Route.extension(
+            "DELETE", "/preview/swarm/volumes/{name}", DEPLOYER, volumes::previewRemove),
         Route.extension(
             "POST", "/preview/swarm/volumes/{name}/resolve", ADMIN, volumes::previewResolve),
         Route.extension("POST", "/preview/nodes/{id}/update", ADMIN, nodes::previewUpdate),
@@ -320,7 +321,7 @@ public final class RouteTable {
         Route.of("GET", "/volumes/{name}", VIEWER, clusterVolumes::inspect),
         Route.of("PUT", "/volumes/{name}", ADMIN, clusterVolumes::update)
             .since(ClusterVolumeRoutes.SINCE),
-        Route.of("DELETE", "/volumes/{name}", ADMIN, clusterVolumes::remove),
+        Route.of("DELETE", "/volumes/{name}", DEPLOYER, clusterVolumes::remove),
         Route.of("GET", "/networks", VIEWER, networks::list),
         Route.of("GET", "/networks/", VIEWER, networks::list),
         Route.of("POST", "/networks/create", DEPLOYER, networks::create),

@@ -56,8 +56,9 @@ final class ComposeDownTest {
   }
 
   private Outcome compose(String directory, String name, String words) {
-    String line = "compose -p %s --project-directory=%s %s";
-    return cluster.run("", line.formatted(name, folder.resolve(directory), words).split(" "));
+    String line =
+        "compose -p %s --project-directory=%s %s".formatted(name, folder.resolve(directory), words);
+    return cluster.run("", line.split(" "));
   }
 
   private Outcome down(String name, String words) {
@@ -105,8 +106,11 @@ final class ComposeDownTest {
 
   @Test
   void deletesTheAnonymousVolumeOfAJob() throws IOException {
-    up("pr-1", "services: {migrate: {image: job, volumes: [/tmp], deploy: {mode: replicated-job}}}");
-    InProcessNodes.await("the job has run", () -> cluster.events.contains("pr-1_migrate completed"));
+    up(
+        "pr-1",
+        "services: {migrate: {image: job, volumes: [/tmp], deploy: {mode: replicated-job}}}");
+    InProcessNodes.await(
+        "the job has run", () -> cluster.events.contains("pr-1_migrate completed"));
     assertEquals(List.of("pr-1_anon"), volumes());
 
     succeeds(down("pr-1", "-v"));
@@ -197,7 +201,8 @@ final class ComposeDownTest {
   }
 
   @Test
-  void volumesOfAnUnreachableNodeFailTheCommandUntilItIsRepeatedAfterTheNodesReturn() throws IOException {
+  void volumesOfAnUnreachableNodeFailTheCommandUntilItIsRepeatedAfterTheNodesReturn()
+      throws IOException {
     up("pr-1", project("'data:/data', /cache", "data: {}"));
     succeeds(down("pr-1", ""));
     cluster.stopWorker();
@@ -205,7 +210,8 @@ final class ComposeDownTest {
     Outcome failed = down("pr-1", "-v");
 
     assertEquals(1, failed.code(), failed.out());
-    assertTrue(failed.err().contains("cannot remove volume pr-1_data on node worker"), failed.err());
+    assertTrue(
+        failed.err().contains("cannot remove volume pr-1_data on node worker"), failed.err());
     cluster.startWorker();
     InProcessNodes.await("the volumes are deleted", () -> down("pr-1", "-v").code() == 0);
     assertEquals(List.of(), volumes());
