@@ -23,6 +23,8 @@ export interface LogSource {
 export interface Origin {
   task: string;
   service: string;
+  /** The slot of a task that has left the history, or else 0. */
+  slot: number;
 }
 
 /** The fields of a line of the proxy's access log. */
@@ -60,7 +62,7 @@ export function logOfService(service: Service): LogSource {
     },
     origin: (line) => {
       const task = swarm.tasks.get(line.task);
-      return task ? replicaOf(task) : line.task.slice(0, 4);
+      return task ? replicaOf(task) : String(line.slot || line.task.slice(0, 4));
     },
   };
 }
@@ -79,7 +81,7 @@ export function logOfProject(stack: string, services: Service[]): LogSource {
     },
     origin: (line) => {
       const task = swarm.tasks.get(line.task);
-      return short(line.service) + (task ? `.${replicaOf(task)}` : "");
+      return short(line.service) + (task ? `.${replicaOf(task)}` : line.slot ? `.${line.slot}` : "");
     },
   };
 }

@@ -13,6 +13,7 @@ interface Line {
   number: number;
   task: string;
   service: string;
+  slot: number;
   time: string;
   text: string;
   stream: number;
@@ -49,11 +50,12 @@ export async function* logLines(pieces: AsyncGenerator<Uint8Array>): AsyncGenera
 function parse(text: string, from: number, number: number): Line {
   const parts = /^(\S+) (\S*) ([^]*)$/.exec(text.replace(/\r?\n$/, ""));
   if (from > 2 || !parts) {
-    return { number, task: "", service: "", time: "", text: text.trimEnd(), stream: from };
+    return { number, task: "", service: "", slot: 0, time: "", text: text.trimEnd(), stream: from };
   }
   const task = /com\.docker\.swarm\.task\.id=([a-z0-9]+)/.exec(parts[2]!)?.[1] ?? "";
   const service = /com\.docker\.swarm\.service\.id=([a-z0-9]+)/.exec(parts[2]!)?.[1] ?? "";
-  return { number, task, service, time: parts[1]!, text: parts[3]!.replace(CONTROL, ""), stream: from };
+  const slot = Number(/dev\.swarm\.task\.slot=(\d+)/.exec(parts[2]!)?.[1] ?? 0);
+  return { number, task, service, slot, time: parts[1]!, text: parts[3]!.replace(CONTROL, ""), stream: from };
 }
 
 /** Each node tells its past at once, so they come one after the other. */
@@ -83,7 +85,7 @@ export function Logs({ source }: { source: LogSource }) {
     };
     const read = async (): Promise<void> => {
       const query = {
-        ...{ follow: true, stdout: true, stderr: true, timestamps: true, details: true },
+        ...{ follow: true, stdout: true, stderr: true, timestamps: true, details: true, kept: true },
         ...source.query(),
       };
       for await (const lines of logLines(

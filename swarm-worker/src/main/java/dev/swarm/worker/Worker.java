@@ -11,6 +11,7 @@ import dev.swarm.host.SystemClock;
 import dev.swarm.host.ThreadEventLoop;
 import dev.swarm.v1.HostMemory;
 import dev.swarm.v1.PathReport;
+import dev.swarm.worker.agent.logs.LogArchive;
 import dev.swarm.worker.agent.session.AgentListener;
 import dev.swarm.worker.agent.session.LinkFactory;
 import dev.swarm.worker.agent.task.KillTimer;
@@ -263,6 +264,7 @@ public final class Worker implements AutoCloseable {
     String softwareVersion = "";
     boolean exec = true;
     KillTimer killTimer = KillTimer.NONE;
+    Optional<LogArchive> logArchive = Optional.empty();
     Optional<NodeMarks> marks = Optional.empty();
     // File system calls would block the few carrier threads that all virtual threads share.
     Executor volumeThreads = work -> Thread.ofPlatform().daemon().name("swarm-volume").start(work);
@@ -313,6 +315,12 @@ public final class Worker implements AutoCloseable {
      */
     public Builder disk(Disk disk) {
       this.disk = disk;
+      return this;
+    }
+
+    /** Sets where the worker keeps the logs of removed tasks. By default it keeps none. */
+    public Builder logArchive(LogArchive archive) {
+      logArchive = Optional.of(archive);
       return this;
     }
 

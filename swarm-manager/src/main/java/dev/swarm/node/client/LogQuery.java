@@ -11,6 +11,9 @@ import java.time.Instant;
  * Selects the service or task log lines to read. Instances are immutable: {@code
  * LogQuery.tail(100).follow()}.
  *
+ * <p>A service's lines include those of the last 48 hours whose tasks have left the task history.
+ * If a node has lost some, a line that starts with "(some output is missing" says so.
+ *
  * <p>Without {@link #follow}, the stream ends after the existing lines. If some nodes could not
  * deliver their logs, it then throws a {@link SwarmException} that names them.
  */
@@ -19,7 +22,7 @@ public final class LogQuery {
   private final LogSubscriptionOptions options;
 
   private LogQuery(LogSubscriptionOptions.Builder options) {
-    this.options = options.build();
+    this.options = options.setKept(true).build();
   }
 
   /** Selects all existing lines. */
@@ -28,7 +31,8 @@ public final class LogQuery {
   }
 
   /**
-   * Selects the last lines of each task.
+   * Selects the last lines of each task. A service's tasks that have left the history count as one
+   * task on each node.
    *
    * @throws IllegalArgumentException if the number is negative
    */
@@ -46,6 +50,15 @@ public final class LogQuery {
   public LogQuery since(Instant time) {
     Arguments.notNull("time", time);
     return new LogQuery(options.toBuilder().setSince(Durations.toWire(time)));
+  }
+
+  /**
+   * Returns a query that omits lines from after {@code time}, by the clock of each task's node. The
+   * managers reject such a query if it has a {@link #tail} or {@linkplain #follow follows}.
+   */
+  public LogQuery until(Instant time) {
+    Arguments.notNull("time", time);
+    return new LogQuery(options.toBuilder().setUntil(Durations.toWire(time)));
   }
 
   /** Returns a query that keeps streaming new lines, including those of new tasks. */

@@ -125,6 +125,11 @@ public final class NodeDirectory {
     return root.resolve("worker");
   }
 
+  /** The directory in which the agent keeps the logs of removed tasks. */
+  public Path taskLogs() {
+    return root.resolve("task-logs");
+  }
+
   public Path root() {
     return root;
   }

@@ -15,6 +15,7 @@ import dev.swarm.host.SystemClock;
 import dev.swarm.host.ThreadEventLoop;
 import dev.swarm.host.tls.BorrowedThread;
 import dev.swarm.worker.Worker;
+import dev.swarm.worker.agent.logs.LogArchive;
 import dev.swarm.worker.agent.session.AgentListener;
 import dev.swarm.worker.agent.session.GrpcAgentLink;
 import dev.swarm.worker.agent.stats.HostMemoryReader;
@@ -164,6 +165,7 @@ public final class Membership implements AutoCloseable {
             .killTimer(ShellKillTimer.ofThisMachine())
             .engine(engines.all())
             .disk(disk)
+            .logArchive(new LogArchive(directory.taskLogs(), clock))
             .eventLoop(loop)
             .clock(clock)
             .random(random)

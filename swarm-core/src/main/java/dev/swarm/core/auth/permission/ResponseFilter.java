@@ -1,6 +1,8 @@
 package dev.swarm.core.auth.permission;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import dev.swarm.core.auth.Principal;
 import dev.swarm.core.auth.Role;
@@ -8,6 +10,7 @@ import dev.swarm.core.base.docker.PushedReference;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.spec.AccessLogLine;
+import dev.swarm.core.model.wire.LogCursor;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.plan.Rejection.RejectedException;
 import dev.swarm.v1.DeployStatus;
@@ -16,6 +19,7 @@ import dev.swarm.v1.ProjectState;
 import dev.swarm.v1.ServiceProgress;
 import docker.swarmkit.v1.Config;
 import docker.swarmkit.v1.ContainerSpec;
+import docker.swarmkit.v1.LogContext;
 import docker.swarmkit.v1.LogMessage;
 import docker.swarmkit.v1.Network;
 import docker.swarmkit.v1.Service;
@@ -91,9 +95,13 @@ public final class ResponseFilter {
   /** A service's logs include its earlier and later tasks, which may have other specs. */
   private SubscribeLogsMessage readable(SubscribeLogsMessage logs) {
     Map<String, Boolean> tasks = new HashMap<>();
+    Map<String, ByteString> specs = new HashMap<>();
+    logs.getTasksList().forEach(task -> specs.put(task.getId(), task.getSpec()));
     SubscribeLogsMessage.Builder kept = SubscribeLogsMessage.newBuilder();
     for (LogMessage line : logs.getMessagesList()) {
-      if (tasks.computeIfAbsent(line.getContext().getTaskId(), this::isReadable)
+      LogContext origin = line.getContext();
+      if (tasks.computeIfAbsent(origin.getTaskId(), id -> isReadable(origin, specs.getOrDefault(id, ByteString.EMPTY)))
+          || isOwnNotice(line)
           || isOwnAccessLog(line)) {
         kept.addMessages(line);
       }
@@ -102,20 +110,39 @@ public final class ResponseFilter {
   }
 
   private boolean isOwnAccessLog(LogMessage line) {
-    return AccessLogLine.serviceId(line)
-        .flatMap(id -> scope.state().services().find(new ServiceId(id)))
+    return AccessLogLine.serviceId(line).filter(this::isOwnService).isPresent();
+  }
+
+  /** A notice about a whole service has no task. */
+  private boolean isOwnNotice(LogMessage line) {
+    return line.getContext().getTaskId().isEmpty()
+        && LogCursor.isGap(line)
+        && isOwnService(line.getContext().getServiceId());
+  }
+
+  private boolean isOwnService(String id) {
+    return scope.state().services().find(new ServiceId(id))
         .filter(service -> scope.ownership().ownsService(service.spec().getAnnotations()))
         .isPresent();
   }
 
-  private boolean isReadable(String taskId) {
-    var task = scope.state().tasks().get(new TaskId(taskId));
+  /**
+   * A task that has left the history is judged by the spec that its node has kept. A node that lies
+   * about the spec reveals only lines that it could also forge.
+   */
+  private boolean isReadable(LogContext origin, ByteString keptSpec) {
+    var task = scope.state().tasks().get(new TaskId(origin.getTaskId()));
     try {
       if (task != null) {
         new RequestRules(scope).inside(task);
+        return true;
       }
-      return task != null;
-    } catch (RejectedException e) {
+      if (keptSpec.isEmpty() || !isOwnService(origin.getServiceId())) {
+        return false;
+      }
+      new RequestRules(scope).inside(ServiceSpec.parseFrom(keptSpec));
+      return true;
+    } catch (RejectedException | InvalidProtocolBufferException e) {
       return false;
     }
   }

@@ -2,7 +2,10 @@ package dev.swarm.core.base.text;
 
 import java.math.BigInteger;
 
-/** Parses durations in Go's syntax: {@code 1h30m}, {@code 1.5s}, {@code 300ms}, {@code 0}. */
+/**
+ * Parses durations in Go's syntax: {@code 1h30m}, {@code 1.5s}, {@code 300ms}, {@code 0}. Unlike Go,
+ * it also accepts days of 24 hours: {@code 2d12h}.
+ */
 public final class DurationParser {
   private static final int LENGTH_MAX = 64;
 
@@ -78,12 +81,13 @@ public final class DurationParser {
       case "s" -> BigInteger.valueOf(1_000_000_000);
       case "m" -> BigInteger.valueOf(60_000_000_000L);
       case "h" -> BigInteger.valueOf(3_600_000_000_000L);
+      case "d" -> BigInteger.valueOf(86_400_000_000_000L);
       default -> throw invalid(text);
     };
   }
 
   private static InvalidValueException invalid(String text) {
     return new InvalidValueException(
-        "a duration such as 1h30m, 10s or 300ms (ns, us, ms, s, m, h)", text);
+        "a duration such as 1h30m, 10s or 300ms (ns, us, ms, s, m, h, d)", text);
   }
 }

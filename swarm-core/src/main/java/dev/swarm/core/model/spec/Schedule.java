@@ -96,6 +96,10 @@ public record Schedule(
   }
 
   private static Duration duration(String text, Duration min) {
+    // The label stores the text, and a manager of feature level 11 cannot read days.
+    if (text.contains("d")) {
+      throw new InvalidValueException("a duration in hours or less, such as 48h or 30m", text);
+    }
     Duration duration = Duration.ofNanos(DurationParser.parseNanos(text));
     if (duration.compareTo(min) < 0) {
       throw new InvalidValueException("at least " + min.toSeconds() + "s", text);

@@ -44,6 +44,11 @@ public final class LogCursor {
     this.openedAt = openedAt;
   }
 
+  /** Whether the line stands for missing output. */
+  public static boolean isGap(LogMessage line) {
+    return line.getData().startsWith(GAP);
+  }
+
   /** Whether no line has been delivered. */
   public boolean isAtStart() {
     return delivered.isEmpty();
@@ -68,11 +73,14 @@ public final class LogCursor {
     return resumed.build();
   }
 
-  /** Records a line, and returns false if it has been delivered before. */
+  /** Records a line, and returns false if it has been delivered before or is after the period. */
   public boolean advance(LogMessage line) {
     // A gap is no line of the log, and has the timestamp of an earlier line.
-    if (line.getData().startsWith(GAP)) {
+    if (isGap(line)) {
       return true;
+    }
+    if (KeptLogs.isTooLate(line, options)) {
+      return false;
     }
     Origin origin =
         new Origin(Excerpt.of(line.getContext().getTaskId(), ID_BYTES_MAX), line.getStreamValue());

@@ -1,6 +1,8 @@
 package dev.swarm.manager.operation.logs;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Timestamp;
+import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
@@ -8,15 +10,20 @@ import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.WireMarker;
 import dev.swarm.core.model.spec.AccessLogLine;
+import dev.swarm.core.model.spec.Durations;
+import dev.swarm.core.model.wire.KeptLogs;
 import dev.swarm.core.model.wire.LogCursor;
 import dev.swarm.core.store.Snapshot;
+import docker.swarmkit.v1.LogContext;
 import docker.swarmkit.v1.LogMessage;
 import docker.swarmkit.v1.LogSelector;
+import docker.swarmkit.v1.LogStream;
 import docker.swarmkit.v1.LogSubscriptionOptions;
 import docker.swarmkit.v1.SubscribeLogsMessage;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -45,7 +52,7 @@ final class ClientLogSubscription {
    */
   static final int NODE_BYTES_MAX = 4 << 20;
 
-  private static final ByteString GAP = ByteString.copyFromUtf8(LogCursor.GAP_PREFIX);
+  private static final long TAIL_NONE = -1;
   private static final int REASONS_MAX = 20;
   private static final String INCOMPLETE =
       WireMarker.INCOMPLETE_LOGS.text()
@@ -89,6 +96,61 @@ final class ClientLogSubscription {
     return options.getFollow();
   }
 
+  boolean wantsKeptLines() {
+    return options.getKept() && options.getTail() != TAIL_NONE;
+  }
+
+  /** Tells the client of the missing lines that neither a node nor the stream's end will report. */
+  void noticeKnownGaps(Snapshot state, Set<NodeId> nodes) {
+    if (requestedServices.isEmpty()) {
+      return;
+    }
+    String anyService = Collections.min(requestedServices);
+    if (isFollowing()) {
+      nodes.stream()
+          .flatMap(id -> state.nodes().find(id).stream())
+          .filter(Node::isDown)
+          .limit(REASONS_MAX)
+          .forEach(node -> notice(anyService, node.id(), "the node is down"));
+      return;
+    }
+    Instant oldest = openedAt.minus(KeptLogs.RETENTION);
+    if (options.hasSince() ? isBefore(options.getSince(), oldest) : endsBefore(oldest)) {
+      String why = "the logs of old tasks are kept for " + KeptLogs.RETENTION.toHours() + " hours";
+      requestedServices.stream()
+          .sorted()
+          .flatMap(id -> state.services().find(new ServiceId(id)).stream())
+          .filter(service -> service.meta().createdAt().isBefore(oldest))
+          .findFirst()
+          .ifPresent(service -> notice(service.id().value(), NodeId.NONE, why));
+    }
+  }
+
+  private boolean endsBefore(Instant time) {
+    return options.hasUntil() && isBefore(options.getUntil(), time);
+  }
+
+  private static boolean isBefore(Timestamp given, Instant time) {
+    // The client has computed "48h" a moment earlier.
+    return Durations.toJava(given).isBefore(time.minusSeconds(60));
+  }
+
+  private void notice(String serviceId, NodeId node, String why) {
+    boolean stderr =
+        options.getStreamsCount() == 0
+            || options.getStreamsList().contains(LogStream.LOG_STREAM_STDERR);
+    LogMessage.Builder line =
+        LogMessage.newBuilder()
+            .setContext(LogContext.newBuilder().setServiceId(serviceId).setNodeId(node.value()))
+            .setTimestamp(Durations.toWire(KeptLogs.periodStart(options, openedAt)))
+            .setStream(stderr ? LogStream.LOG_STREAM_STDERR : LogStream.LOG_STREAM_STDOUT)
+            .setData(ByteString.copyFromUtf8(LogCursor.GAP_PREFIX + why + ")\n"));
+    var _ =
+        offer(
+            new NodeLogRequest(this, node),
+            SubscribeLogsMessage.newBuilder().addMessages(line).build());
+  }
+
   /** Whether the subscription needs no more logs from agents. */
   boolean isOver() {
     return ending.isPresent();
@@ -99,7 +161,7 @@ final class ClientLogSubscription {
     if (!options.getAccessLog()) {
       return true;
     }
-    if (line.getData().startsWith(GAP)) {
+    if (LogCursor.isGap(line)) {
       problem("node " + line.getContext().getNodeId() + " could not read all of the proxy's log");
     }
     return AccessLogLine.serviceId(line).filter(requestedServices::contains).isPresent();

@@ -5,15 +5,20 @@ import dev.swarm.core.api.Clock;
 import dev.swarm.core.api.EventLoop;
 import dev.swarm.core.api.IdSource;
 import dev.swarm.core.base.io.StreamReceiver;
+import dev.swarm.core.base.level.ClusterFeature;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.wire.KeptLogs;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.plan.Rejection;
 import dev.swarm.host.Timeouts;
+import dev.swarm.manager.dispatcher.AgentRequests;
 import dev.swarm.manager.loop.CommitListener;
+import dev.swarm.v1.SyncKeptLogsResponse;
 import docker.swarmkit.v1.LogSelector;
 import docker.swarmkit.v1.LogSubscriptionOptions;
 import docker.swarmkit.v1.SubscriptionMessage;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -27,17 +32,49 @@ import java.util.function.Supplier;
  */
 public final class LogBroker implements CommitListener, AutoCloseable {
   private static final int SUBSCRIPTIONS_MAX = 256;
+  private static final Duration SYNC_TIMEOUT = Duration.ofMinutes(1);
 
   private final EventLoop loop;
   private final Clock clock;
   private final Supplier<Snapshot> snapshots;
+  private final KeptLogHolders holders;
   private final SubscriptionRegistry registry;
 
+  /** Creates a broker whose nodes keep no logs of removed tasks. */
   public LogBroker(EventLoop loop, Clock clock, IdSource ids, Supplier<Snapshot> snapshots) {
+    this(
+        loop,
+        clock,
+        ids,
+        snapshots,
+        (_, _) -> CompletableFuture.completedStage(SyncKeptLogsResponse.getDefaultInstance()));
+  }
+
+  public LogBroker(
+      EventLoop loop,
+      Clock clock,
+      IdSource ids,
+      Supplier<Snapshot> snapshots,
+      AgentRequests agents) {
+    this(
+        loop,
+        clock,
+        ids,
+        snapshots,
+        (node, request) -> agents.ask(node, KeptLogs.SYNC, request, SYNC_TIMEOUT));
+  }
+
+  LogBroker(
+      EventLoop loop,
+      Clock clock,
+      IdSource ids,
+      Supplier<Snapshot> snapshots,
+      KeptLogHolders.Agents agents) {
     this.loop = loop;
     this.clock = clock;
     this.snapshots = snapshots;
-    registry = new SubscriptionRegistry(ids, snapshots);
+    holders = new KeptLogHolders(loop, clock, snapshots, agents);
+    registry = new SubscriptionRegistry(ids, snapshots, holders);
   }
 
   /**
@@ -68,7 +105,7 @@ public final class LogBroker implements CommitListener, AutoCloseable {
   public LogSubscription subscribe(
       LogSelector selector, LogSubscriptionOptions options, ServiceLogReader reader)
       throws Rejection.RejectedException {
-    Optional<Rejection> wrong = LogSelectorValidator.check(selector, snapshots.get());
+    Optional<Rejection> wrong = LogSelectorValidator.check(options).or(() -> LogSelectorValidator.check(selector, snapshots.get()));
     if (wrong.isPresent()) {
       throw new Rejection.RejectedException(wrong.get());
     }
@@ -82,8 +119,12 @@ public final class LogBroker implements CommitListener, AutoCloseable {
               "this manager has reached its limit of %d open service log streams: close a stream and try again"
                   .formatted(SUBSCRIPTIONS_MAX)));
     }
-    ClientLogSubscription clientLogSubscription =
-        new ClientLogSubscription(selector, source, options, clock.now(), reader);
+    // An older manager that forwards a node's calls would reject the kept lines.
+    LogSubscriptionOptions supported =
+        snapshots.get().has(ClusterFeature.KEPT_LOGS)
+            ? options
+            : options.toBuilder().clearKept().build();
+    ClientLogSubscription clientLogSubscription = new ClientLogSubscription(selector, source, supported, clock.now(), reader);
     loop.execute(() -> registry.open(clientLogSubscription));
     return new Handle(clientLogSubscription);
   }
@@ -125,7 +166,15 @@ public final class LogBroker implements CommitListener, AutoCloseable {
     }
   }
 
+  @Override
+  public void restored(Snapshot snapshot) {
+    loop.execute(holders::restored);
+  }
+
   public void committed(Delta delta) {
+    if (KeptLogHolders.concerns(delta)) {
+      loop.execute(() -> holders.committed(delta));
+    }
     if (registry.subscribed.get() > 0 && !(delta.tasks().isEmpty() && delta.nodes().isEmpty())) {
       loop.execute(() -> registry.committed(delta));
     }

@@ -3,14 +3,16 @@ package dev.swarm.manager.operation.logs;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.TaskId;
+import dev.swarm.core.model.spec.Durations;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.plan.Rejection;
 import docker.swarmkit.v1.LogSelector;
+import docker.swarmkit.v1.LogSubscriptionOptions;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Validates the services, tasks and nodes that a log request selects. */
+/** Validates the period of a log request, and the services, tasks and nodes that it selects. */
 final class LogSelectorValidator {
   private static final int IDS_MAX = 1000;
 
@@ -41,6 +43,28 @@ final class LogSelectorValidator {
                 "node",
                 selector.getNodeIdsList(),
                 id -> snapshot.nodes().contains(new NodeId(id))));
+  }
+
+  static Optional<Rejection> check(LogSubscriptionOptions options) {
+    if (!options.hasUntil()) {
+      return Optional.empty();
+    }
+    if (options.getFollow()) {
+      return Optional.of(
+          Rejection.invalid("cannot follow logs that have an end time: omit --until or --follow"));
+    }
+    // An engine takes the tail of the whole log, which may have no line of the period.
+    if (options.getTail() < 0) {
+      return Optional.of(
+          Rejection.invalid(
+              "cannot select the last lines before an end time: give a start time with --since"
+                  + " instead of --tail"));
+    }
+    if (Durations.toJava(options.getUntil()).isBefore(Durations.toJava(options.getSince()))) {
+      return Optional.of(
+          Rejection.invalid("the end time of the logs (--until) is before their start (--since)"));
+    }
+    return Optional.empty();
   }
 
   /** Whether the service exists, or was removed but still has tasks. */

@@ -38,7 +38,7 @@ final class NodeLogRequest {
     LogSubscriptionOptions options = id.isEmpty() ? subscription.options : cursor.resume();
     id = newId;
     state = State.ASKED;
-    return message(options).build();
+    return message(options).setKept(options.getKept()).build();
   }
 
   SubscriptionMessage close() {

@@ -128,7 +128,8 @@ public final class Publication implements AgentLink.LogPublication {
             new Rejection(Kind.PERMISSION_DENIED, "a node cannot publish logs of another node"));
       }
     }
-    SubscribeLogsMessage.Builder fresh = SubscribeLogsMessage.newBuilder();
+    SubscribeLogsMessage.Builder fresh =
+        SubscribeLogsMessage.newBuilder().addAllTasks(message.getTasksList());
     for (LogMessage line : message.getMessagesList()) {
       if (nodeRequest.cursor.advance(line) && nodeRequest.subscription.accept(line)) {
         fresh.addMessages(line);

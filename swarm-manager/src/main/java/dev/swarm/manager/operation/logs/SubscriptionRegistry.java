@@ -5,6 +5,7 @@ import dev.swarm.core.base.io.StreamReceiver;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Task;
+import dev.swarm.core.model.wire.KeptLogs;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.SubscriptionMessage;
@@ -23,6 +24,7 @@ import java.util.stream.Stream;
  * needs. Confined to the log broker's event loop.
  */
 final class SubscriptionRegistry {
+  private final KeptLogHolders holders;
   private final IdSource ids;
   private final Supplier<Snapshot> snapshots;
   private final Set<ClientLogSubscription> subscriptions = new LinkedHashSet<>();
@@ -31,7 +33,8 @@ final class SubscriptionRegistry {
 
   final AtomicInteger subscribed = new AtomicInteger();
 
-  SubscriptionRegistry(IdSource ids, Supplier<Snapshot> snapshots) {
+  SubscriptionRegistry(IdSource ids, Supplier<Snapshot> snapshots, KeptLogHolders holders) {
+    this.holders = holders;
     this.ids = ids;
     this.snapshots = snapshots;
   }
@@ -43,7 +46,16 @@ final class SubscriptionRegistry {
       subscribed.decrementAndGet(); // cancelled before it was opened
       return;
     }
-    for (NodeId node : clientLogSubscription.match(snapshots.get())) {
+    Snapshot state = snapshots.get();
+    Set<NodeId> nodes = clientLogSubscription.match(state);
+    if (clientLogSubscription.wantsKeptLines()) {
+      nodes.addAll(
+          holders.of(
+              clientLogSubscription.selector.getServiceIdsList(),
+              KeptLogs.periodStart(clientLogSubscription.options, clientLogSubscription.openedAt)));
+      clientLogSubscription.noticeKnownGaps(state, nodes);
+    }
+    for (NodeId node : nodes) {
       join(clientLogSubscription, node);
     }
     subscriptions.add(clientLogSubscription);
@@ -69,6 +81,7 @@ final class SubscriptionRegistry {
       clientLogSubscription.abort(cause);
     }
     List<StreamReceiver<SubscriptionMessage>> open = List.copyOf(listeners.values());
+    listeners.keySet().forEach(holders::disconnected);
     listeners.clear();
     open.forEach(listener -> listener.closed(cause));
   }
@@ -98,10 +111,12 @@ final class SubscriptionRegistry {
               + " opened a newer stream for service log requests, which replaces this stream");
     }
     partsOf(node).filter(part -> part.subscription.isFollowing()).forEach(this::ask);
+    holders.connected(node);
   }
 
   void unlisten(NodeId node, StreamReceiver<SubscriptionMessage> receiver) {
     if (listeners.remove(node, receiver)) {
+      holders.disconnected(node);
       lost(node);
     }
   }

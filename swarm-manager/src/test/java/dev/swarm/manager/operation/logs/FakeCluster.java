@@ -1,5 +1,6 @@
 package dev.swarm.manager.operation.logs;
 
+import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -80,7 +81,12 @@ final class FakeCluster {
             Optional.of(TaskStatus.of(TaskState.ASSIGNED, Instant.EPOCH, ""))));
   }
 
-  private void apply(Change change) {
+  void featureLevel(int level) {
+    var object = docker.swarmkit.v1.Cluster.newBuilder().setFeatureLevel(level).build();
+    apply(new Change.PutCluster(new Cluster("cluster1", Meta.NONE, object)));
+  }
+
+  void apply(Change change) {
     Snapshot.Step step = snapshot.apply(snapshot.index() + 1, Instant.EPOCH, List.of(change));
     snapshot = step.snapshot();
     commits.accept(step.delta());

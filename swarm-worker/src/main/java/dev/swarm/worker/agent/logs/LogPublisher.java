@@ -11,6 +11,7 @@ import docker.swarmkit.v1.TaskStatus;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -27,6 +28,7 @@ public final class LogPublisher {
   private static final Logger LOG = LoggerFactory.getLogger(LogPublisher.class);
 
   private final Engine engine;
+  private final Optional<LogKeepingEngine> keeping;
   private final EventLoop loop;
   private final Supplier<String> nodeId;
   private final Supplier<Collection<Task>> tasks;
@@ -36,11 +38,13 @@ public final class LogPublisher {
 
   public LogPublisher(
       Engine engine,
+      Optional<LogKeepingEngine> keeping,
       EventLoop loop,
       Supplier<String> nodeId,
       Supplier<Collection<Task>> tasks,
       Function<String, TaskState> state) {
     this.engine = engine;
+    this.keeping = keeping;
     this.loop = loop;
     this.nodeId = nodeId;
     this.tasks = tasks;
@@ -85,15 +89,43 @@ public final class LogPublisher {
       tasks.get().stream()
           .filter(task -> selects(message.getSelector(), task))
           .findFirst()
+          .or(() -> withoutTask(message))
           .ifPresent(task -> subscription.explain(task, why));
       subscription.finish();
       return;
     }
     subscriptions.put(message.getId(), subscription);
+    if (subscription.wantsKept() && keeping.isPresent()) {
+      offerKept(subscription, keeping.get());
+    }
     for (Task task : tasks.get()) {
       offer(subscription, task, state.apply(task.getId()));
     }
     subscription.offered();
+  }
+
+  /** Stands for the service in a notice, if the node may have only kept lines of it. */
+  private Optional<Task> withoutTask(SubscriptionMessage message) {
+    if (!message.getKept()) {
+      return Optional.empty();
+    }
+    return message.getSelector().getServiceIdsList().stream()
+        .findFirst()
+        .map(id -> Task.newBuilder().setServiceId(id).setNodeId(nodeId.get()).build());
+  }
+
+  /** Adds the archive, and the tasks that have left the history but are still stopping. */
+  private void offerKept(LogSubscriptionStream subscription, LogKeepingEngine logs) {
+    List<Task> selected =
+        logs.keeper().tasks().stream()
+            .filter(task -> selects(subscription.selector(), task))
+            .toList();
+    subscription.addKept(logs.keeper(), nodeId.get(), selected);
+    for (Task task : selected) {
+      if (!logs.isRemoving(task.getId())) {
+        offer(subscription, task, task.getStatus().getState());
+      }
+    }
   }
 
   /** Adds the task to matching {@code logs --follow} subscriptions once it has a log. */

@@ -5,9 +5,14 @@ import dev.swarm.core.api.Cancellable;
 import dev.swarm.core.api.EventLoop;
 import dev.swarm.core.base.io.AgentLink.LogPublication;
 import dev.swarm.core.base.io.Reason;
+import dev.swarm.core.model.spec.Durations;
+import dev.swarm.core.model.wire.KeptLogs;
+import dev.swarm.core.model.wire.LogCursor;
+import dev.swarm.v1.LoggedTask;
 import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.LogGap;
 import dev.swarm.worker.engine.LogOptions;
+import dev.swarm.worker.engine.support.Permits;
 import docker.swarmkit.v1.LogContext;
 import docker.swarmkit.v1.LogMessage;
 import docker.swarmkit.v1.LogSelector;
@@ -51,7 +56,7 @@ final class LogSubscriptionStream {
   private final Engine engine;
   private final EventLoop loop;
   private final Runnable done;
-  private final LinkedHashMap<String, Source> sources = new LinkedHashMap<>();
+  private final LinkedHashMap<String, TaskSource> sources = new LinkedHashMap<>();
   private final Queue<Line> queue = new ConcurrentLinkedQueue<>();
 
   /**
@@ -59,12 +64,16 @@ final class LogSubscriptionStream {
    */
   private final Set<String> awaited = new HashSet<>();
 
+  /** Up to when the archive has sent each task's lines. Absent while the archive is being read. */
+  private Optional<Map<String, Instant>> keptUntil = Optional.of(Map.of());
+
+  private Optional<KeptSource> kept = Optional.empty();
   private boolean offered;
   private boolean over;
   private final AtomicBoolean flushing = new AtomicBoolean();
   private Cancellable timer = () -> {};
 
-  private record Line(Source source, LogMessage message) {}
+  private record Line(Source source, LogMessage message, Optional<LoggedTask> task) {}
 
   LogSubscriptionStream(
       SubscriptionMessage message,
@@ -87,11 +96,23 @@ final class LogSubscriptionStream {
     return message.getOptions().getFollow();
   }
 
+  boolean wantsKept() {
+    return message.getKept();
+  }
+
+  /** Sends the archive's lines first. The logs of the node's tasks are opened meanwhile, and wait. */
+  void addKept(LogKeeper keeper, String nodeId, List<Task> tasks) {
+    kept = Optional.of(new KeptSource());
+    keptUntil = Optional.empty();
+    keeper.read(
+        new KeptLogReader.Request(selector(), message.getOptions(), nodeId, tasks), kept.get());
+  }
+
   void add(Task task) {
     if (over || sources.containsKey(task.getId())) {
       return;
     }
-    Source source = new Source(task);
+    TaskSource source = new TaskSource(task);
     sources.put(task.getId(), source);
     LogSubscriptionOptions wanted = message.getOptions();
     boolean allNew = awaited.remove(task.getId());
@@ -113,7 +134,7 @@ final class LogSubscriptionStream {
     publication.send(
         PublishLogsMessage.newBuilder()
             .setSubscriptionId(message.getId())
-            .addMessages(new Source(task).notice(why))
+            .addMessages(new TaskSource(task).notice(why))
             .build());
   }
 
@@ -145,7 +166,8 @@ final class LogSubscriptionStream {
     over = true;
     timer.cancel();
     queue.clear();
-    sources.values().forEach(Source::cancel);
+    sources.values().forEach(TaskSource::cancel);
+    kept.ifPresent(source -> source.permits.cancel());
     done.run();
   }
 
@@ -167,11 +189,14 @@ final class LogSubscriptionStream {
       return;
     }
     if (!queue.isEmpty() && publication.ready()) {
-      publication.send(batch());
+      PublishLogsMessage batch = batch();
+      if (batch.getMessagesCount() > 0) {
+        publication.send(batch);
+      }
       wake(); // one batch at a time, so that heartbeats are not delayed
       return;
     }
-    boolean allRead = sources.values().stream().allMatch(source -> source.ended);
+    boolean allRead = keptUntil.isPresent() && sources.values().stream().allMatch(source -> source.ended);
     if (queue.isEmpty() && offered && allRead && !follows()) {
       finish();
     } else if (!queue.isEmpty()) {
@@ -184,19 +209,27 @@ final class LogSubscriptionStream {
         PublishLogsMessage.newBuilder().setSubscriptionId(message.getId());
     int bytes = 0;
     Map<Source, Integer> taken = new LinkedHashMap<>();
-    while (!queue.isEmpty()
-        && batch.getMessagesCount() < BATCH_MESSAGES_MAX
-        && bytes < BATCH_BYTES_MAX) {
+    Set<String> described = new HashSet<>();
+    for (int lines = 0;
+        !queue.isEmpty() && lines < BATCH_MESSAGES_MAX && bytes < BATCH_BYTES_MAX;
+        lines++) {
       Line line = queue.remove();
+      taken.merge(line.source(), 1, Integer::sum);
+      if (!line.source().sends(line.message())) {
+        continue;
+      }
       bytes += line.message().getData().size();
       batch.addMessages(line.message());
-      taken.merge(line.source(), 1, Integer::sum);
+      if (line.task().isPresent() && described.add(line.task().get().getId())) {
+        bytes += line.task().get().getSerializedSize();
+        batch.addTasks(line.task().get());
+      }
     }
     taken.forEach(Source::taken);
     return batch.build();
   }
 
-  private static LogOptions options(LogSubscriptionOptions wanted) {
+  static LogOptions options(LogSubscriptionOptions wanted) {
     List<LogStream> streams = new ArrayList<>(wanted.getStreamsList());
     boolean all = streams.isEmpty();
     // On the wire −1 − n means the last n lines; 0 and above mean all.
@@ -212,14 +245,65 @@ final class LogSubscriptionStream {
             : Optional.empty());
   }
 
+  /** Called on the event loop. */
+  private interface Source {
+    boolean sends(LogMessage line);
+
+    void taken(int lines);
+  }
+
+  /** Receives the archive's lines, on the reader's thread. */
+  private final class KeptSource implements Source, KeptLogReader.Receiver {
+    private final Permits permits = new Permits(() -> {});
+
+    KeptSource() {
+      permits.request(WINDOW);
+    }
+
+    @Override
+    public boolean isCancelled() {
+      return permits.isCancelled();
+    }
+
+    @Override
+    public void send(LogMessage line, Optional<LoggedTask> task) throws InterruptedException {
+      if (!permits.isCancelled() && permits.take()) {
+        queue.add(new Line(this, line, task));
+        wake();
+      }
+    }
+
+    @Override
+    public void done(Map<String, Instant> until) {
+      loop.execute(() -> {
+        keptUntil = Optional.of(until);
+        sources.values().forEach(source -> source.taken(WINDOW));
+        wake();
+      });
+    }
+
+    @Override
+    public boolean sends(LogMessage line) {
+      return true;
+    }
+
+    @Override
+    public void taken(int lines) {
+      permits.request(lines);
+    }
+  }
+
   /** Receives one task's log. The engine calls it on the engine's own threads. */
-  private final class Source implements Flow.Subscriber<LogMessage> {
+  private final class TaskSource implements Source, Flow.Subscriber<LogMessage> {
     private final LogContext context;
+    private final Optional<LoggedTask> described;
     private Flow.@Nullable Subscription upstream;
     private boolean ended;
     private volatile Timestamp newest;
 
-    Source(Task task) {
+    TaskSource(Task task) {
+      // The task may leave the history before its lines reach the leader.
+      described = wantsKept() ? Optional.of(KeptLogs.describe(task)) : Optional.empty();
       newest = task.getMeta().getCreatedAt();
       context =
           LogContext.newBuilder()
@@ -235,7 +319,7 @@ final class LogSubscriptionStream {
         upstream = subscription;
         if (over) {
           subscription.cancel();
-        } else {
+        } else if (keptUntil.isPresent()) {
           subscription.request(WINDOW);
         }
       });
@@ -244,7 +328,7 @@ final class LogSubscriptionStream {
     @Override
     public void onNext(LogMessage line) {
       newest = line.getTimestamp();
-      queue.add(new Line(this, line.toBuilder().setContext(context).build()));
+      queue.add(new Line(this, line.toBuilder().setContext(context).build(), described));
       wake();
     }
 
@@ -268,7 +352,19 @@ final class LogSubscriptionStream {
       });
     }
 
-    void taken(int lines) {
+    /** A copy to the archive may have ended before the engine removed the log. */
+    @Override
+    public boolean sends(LogMessage line) {
+      if (LogCursor.isGap(line)) {
+        return true;
+      }
+      Instant kept = keptUntil.orElse(Map.of()).get(context.getTaskId());
+      return (kept == null || Durations.toJava(line.getTimestamp()).isAfter(kept))
+          && !KeptLogs.isTooLate(line, message.getOptions());
+    }
+
+    @Override
+    public void taken(int lines) {
       if (upstream != null) {
         upstream.request(lines);
       }

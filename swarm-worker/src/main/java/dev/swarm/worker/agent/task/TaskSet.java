@@ -283,6 +283,13 @@ public final class TaskSet {
     }
   }
 
+  /** New tasks need not wait while a stopped task's log is saved and its container is removed. */
+  private void releaseStopped() {
+    if (stale.removeIf(id -> runners.containsKey(id) && !runners.get(id).isStopping())) {
+      releaseUnlessStale();
+    }
+  }
+
   private void releaseUnlessStale() {
     if (stale.isEmpty() && !restored) {
       List.copyOf(runners.values()).forEach(TaskRunner::release);
@@ -408,6 +415,12 @@ public final class TaskSet {
     return runners.values().stream().filter(r -> !r.removed()).map(TaskRunner::task).toList();
   }
 
+  /** Returns a task with its current status, also if the task is being removed. */
+  public Optional<Task> current(String taskId) {
+    return Optional.ofNullable(runners.get(taskId))
+        .map(runner -> runner.task().toBuilder().setStatus(runner.status()).build());
+  }
+
   /** Returns the sorted IDs of all tasks, including those being removed. */
   public List<String> ids() {
     return List.copyOf(runners.keySet());
@@ -504,6 +517,7 @@ public final class TaskSet {
           @Override
           public void stopped() {
             retryWaiting();
+            releaseStopped();
           }
 
           @Override

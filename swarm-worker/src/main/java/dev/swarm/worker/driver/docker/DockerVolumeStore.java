@@ -24,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /** Manages volumes through the Docker Engine API. */
@@ -33,13 +34,24 @@ record DockerVolumeStore(
     Optional<BackupTools> backupTools,
     Optional<NameHolder> nameHolder,
     Optional<VolumeHolder> volumeHolder,
-    Optional<AnonymousVolumeFinder> anonymousVolumes)
+    Optional<AnonymousVolumeFinder> anonymousVolumes,
+    AtomicReference<Consumer<String>> taskRemovalListener)
     implements ExtendedVolumeStore {
   /** Selects the events after which the node may have other volumes or other data. */
   static final String EVENTS =
       "{\"type\":[\"volume\",\"plugin\"],\"event\":[\"create\",\"unmount\",\"destroy\",\"prune\",\"enable\",\"disable\"]}";
 
   static final String TASK_LABEL = ContainerCreateRequest.LABEL + "task.id";
+
+  DockerVolumeStore(
+      EngineApi api,
+      Consumer<Runnable> listeners,
+      Optional<BackupTools> backupTools,
+      Optional<NameHolder> nameHolder,
+      Optional<VolumeHolder> volumeHolder,
+      Optional<AnonymousVolumeFinder> anonymousVolumes) {
+    this(api, listeners, backupTools, nameHolder, volumeHolder, anonymousVolumes, new AtomicReference<>(_ -> {}));
+  }
 
   @Override
   public List<Volume> list() {
@@ -188,6 +200,11 @@ record DockerVolumeStore(
     volumeHolder.ifPresentOrElse(holder -> holder.remove(name, removal), removal);
   }
 
+  @Override
+  public void beforeTaskRemoval(Consumer<String> listener) {
+    taskRemovalListener.set(listener);
+  }
+
   /** The containers in the task history would keep the engine from removing their volume. */
   private void removeEndedTasks(String volume) {
     ObjectNode filters = EngineApi.JSON.createObjectNode();
@@ -196,6 +213,7 @@ record DockerVolumeStore(
     filters.putArray("status").add("exited").add("dead").add("created"); // a failed start
     String query = "/containers/json?all=1&filters=" + EngineApi.escape(filters.toString());
     for (JsonNode container : api.get(query)) {
+      taskRemovalListener.get().accept(container.path("Labels").path(TASK_LABEL).asText());
       new ContainerRemover(api).remove(container, /* force= */ false);
     }
   }

@@ -6,7 +6,6 @@ import dev.swarm.core.model.spec.SecretVariables;
 import dev.swarm.host.NodeThreads;
 import dev.swarm.worker.driver.secret.SecretEnvironment;
 import dev.swarm.worker.engine.Dependencies;
-import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.EngineException;
 import dev.swarm.worker.engine.EngineOffer;
 import dev.swarm.worker.engine.Exit;
@@ -14,6 +13,8 @@ import dev.swarm.worker.engine.LogOptions;
 import dev.swarm.worker.engine.Machine;
 import dev.swarm.worker.engine.Unit;
 import dev.swarm.worker.engine.UsageReading;
+import dev.swarm.worker.engine.support.ExtendedEngine;
+import dev.swarm.worker.engine.support.LogCondition;
 import docker.swarmkit.v1.ContainerStatus;
 import docker.swarmkit.v1.EngineDescription;
 import docker.swarmkit.v1.LogMessage;
@@ -43,7 +44,7 @@ import org.slf4j.LoggerFactory;
  * a container engine. Tasks are isolated only by their user. A process survives a daemon restart
  * and is adopted afterwards. Thread-safe.
  */
-public final class ProcessEngine implements Engine {
+public final class ProcessEngine implements ExtendedEngine {
   private static final Logger LOG = LoggerFactory.getLogger(ProcessEngine.class);
   private static final long POLL_MILLIS = 200;
   private static final long POLL_BUSY_MILLIS = 50;
@@ -194,6 +195,18 @@ public final class ProcessEngine implements Engine {
         Thread.currentThread().interrupt();
       }
     });
+  }
+
+  @Override
+  public CompletionStage<LogCondition> logCondition(Task task) {
+    return CompletableFuture.supplyAsync(
+        () -> {
+          TaskProcessController process = processes.get(task.getId());
+          return process != null && process.log().mayHaveDroppedLines()
+              ? LogCondition.ROTATED
+              : LogCondition.COMPLETE;
+        },
+        executor);
   }
 
   @Override

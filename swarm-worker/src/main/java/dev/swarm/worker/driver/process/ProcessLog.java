@@ -77,6 +77,11 @@ final class ProcessLog {
     err.finish();
   }
 
+  /** The second rotation drops the first file. Those of an earlier daemon are not counted. */
+  synchronized boolean mayHaveDroppedLines() {
+    return generation != 2 && Files.exists(older());
+  }
+
   /** Opens the files that are newer than file {@code number}, oldest first. */
   synchronized void openAfter(long number, Collection<Generation> opened) throws IOException {
     for (long next = Math.max(number + 1, generation - 1); next <= generation; next++) {

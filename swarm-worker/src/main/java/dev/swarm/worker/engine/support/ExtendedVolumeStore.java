@@ -2,6 +2,7 @@ package dev.swarm.worker.engine.support;
 
 import dev.swarm.worker.engine.VolumeStore;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** A volume store with operations that only the agent uses, and that are not part of the API. */
 public interface ExtendedVolumeStore extends VolumeStore {
@@ -29,4 +30,10 @@ public interface ExtendedVolumeStore extends VolumeStore {
   static Optional<ExtendedVolumeStore> of(VolumeStore store) {
     return store instanceof ExtendedVolumeStore extended ? Optional.of(extended) : Optional.empty();
   }
+
+  /**
+   * Sets a listener that gets a task's ID before the removal of a volume removes the ended task's
+   * container. The listener may block.
+   */
+  default void beforeTaskRemoval(Consumer<String> listener) {}
 }

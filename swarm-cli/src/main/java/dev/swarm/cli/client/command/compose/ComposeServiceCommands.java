@@ -179,7 +179,9 @@ public final class ComposeServiceCommands {
           JsonNode all = compose.fetcher(stack).all("services");
           Set<String> ids = ids(ComposeInvocation.servicesIn(all, stack, names));
           if (!ids.isEmpty()) {
-            new ServiceLogPrinter(compose.context(), compose.flags()).printStack(stack, all, ids);
+            new ServiceLogPrinter(compose.context(), compose.flags())
+                .mergingStreams()
+                .printStack(stack, all, ids);
           }
           return 0;
         });

@@ -10,6 +10,7 @@ import dev.swarm.core.base.text.DurationParser;
 import dev.swarm.core.base.text.InvalidValueException;
 import dev.swarm.core.base.text.Printable;
 import dev.swarm.core.base.text.TextSplitter;
+import dev.swarm.core.model.wire.KeptLogs;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.URLDecoder;
@@ -20,6 +21,7 @@ import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -30,6 +32,7 @@ public final class ServiceLogFormatter {
   private static final String NODE = "com.docker.swarm.node.id";
   private static final String SERVICE = "com.docker.swarm.service.id";
   private static final String TASK = "com.docker.swarm.task.id";
+  private static final Set<String> ORIGIN = Set.of(NODE, SERVICE, TASK, KeptLogs.SLOT_DETAIL);
   private static final int SHORT_ID = 12;
 
   private final CommandContext commandContext;
@@ -98,13 +101,17 @@ public final class ServiceLogFormatter {
 
   private String taskPrefix(Map<String, String> details) throws IOException {
     String task = details.getOrDefault(TASK, "");
+    if (task.isEmpty()) {
+      return noticePrefix(details);
+    }
     String known = taskPrefixes.get(task);
     if (known != null) {
       return known;
     }
     String node = objectNameCache.node(details.getOrDefault(NODE, ""));
     String service = objectNameCache.service(details.getOrDefault(SERVICE, ""));
-    String slot = slot(task);
+    String keptSlot = details.getOrDefault(KeptLogs.SLOT_DETAIL, "");
+    String slot = keptSlot.matches("\\d{1,19}") ? keptSlot : slot(task);
     StringBuilder source = new StringBuilder(Printable.of(service)).append('.').append(slot);
     if (!parsedFlags.on("no-task-ids")) {
       boolean whole = parsedFlags.on("no-trunc") || task.length() <= SHORT_ID;
@@ -115,6 +122,13 @@ public final class ServiceLogFormatter {
     source.repeat(' ', Math.max(0, nameWidth - service.length()));
     taskPrefixes.put(task, source.toString());
     return source.toString();
+  }
+
+  /** A notice of missing lines belongs to a service, and mostly to a node. */
+  private String noticePrefix(Map<String, String> details) {
+    String service = objectNameCache.service(details.getOrDefault(SERVICE, ""));
+    String node = objectNameCache.node(details.getOrDefault(NODE, ""));
+    return Printable.of(node.isEmpty() ? service : service + "@" + node);
   }
 
   /** Returns "?" for a task that was deleted from the history while its lines were on their way. */
@@ -133,7 +147,7 @@ public final class ServiceLogFormatter {
   private static String extra(Map<String, String> details) {
     StringBuilder extra = new StringBuilder();
     details.forEach((key, value) -> {
-      if (!key.equals(NODE) && !key.equals(SERVICE) && !key.equals(TASK) && !key.isEmpty()) {
+      if (!ORIGIN.contains(key) && !key.isEmpty()) {
         extra
             .append(extra.isEmpty() ? "" : ",")
             .append(Printable.of(key))
@@ -145,7 +159,7 @@ public final class ServiceLogFormatter {
   }
 
   /**
-   * Converts a {@code --since} value to the API's Unix time in seconds.
+   * Converts a {@code --since} or {@code --until} value to the API's Unix time in seconds.
    *
    * @param text a timestamp, a date, a Unix time, or a duration before {@code now}
    */

@@ -9,9 +9,12 @@ import dev.swarm.cli.json.ApiViews.TaskView;
 import dev.swarm.cli.json.RecordJson;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.base.docker.LogFrame;
+import dev.swarm.core.base.level.ClusterFeature;
+import dev.swarm.core.model.wire.LogCursor;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -24,11 +27,18 @@ public final class ServiceLogPrinter {
   private final CommandContext commandContext;
   private final ParsedFlags parsedFlags;
   private Set<String> selected = Set.of();
+  private boolean mergesStreams;
 
   /** Creates a printer for a command that declares {@link #flags}. */
   public ServiceLogPrinter(CommandContext commandContext, ParsedFlags parsedFlags) {
     this.commandContext = commandContext;
     this.parsedFlags = parsedFlags;
+  }
+
+  /** Writes the tasks' standard error to standard output, as Docker Compose does. */
+  public ServiceLogPrinter mergingStreams() {
+    mergesStreams = true;
+    return this;
   }
 
   public static List<Flag> flags() {
@@ -44,11 +54,12 @@ public final class ServiceLogPrinter {
             "since",
             "string",
             "Show logs since a timestamp or a relative time (\"2026-01-02T13:23:37Z\","
-                + " \"42m\")"),
+                + " \"42m\", \"2d\")"),
         Flag.value(
                 "tail", "string", "Number of lines to show from the end of the logs (default all)")
             .withLetter('n'),
-        Flag.toggle("timestamps", "Show timestamps").withLetter('t'));
+        Flag.toggle("timestamps", "Show timestamps").withLetter('t'),
+        Flag.value("until", "string", "Show logs before a timestamp or a relative time"));
   }
 
   /** Prints the lines of a service or task as they arrive. */
@@ -124,7 +135,8 @@ public final class ServiceLogPrinter {
             line = Arrays.copyOfRange(line, end + 1, line.length);
           }
         }
-        boolean error = frame.get().stream() == LogFrame.Stream.ERR;
+        boolean error =
+            frame.get().stream() == LogFrame.Stream.ERR && (!mergesStreams || isNotice(line));
         lines.add(
             timestamp,
             error ? commandContext.err() : commandContext.out(),
@@ -136,11 +148,26 @@ public final class ServiceLogPrinter {
     }
   }
 
+  /** A notice of missing lines must not vanish in a pipe to {@code grep}. */
+  private boolean isNotice(byte[] line) throws IOException {
+    int from = parsedFlags.on("timestamps") ? ServiceLogFormatter.space(line, 0) + 1 : 0;
+    if (requestsDetails()) {
+      from = ServiceLogFormatter.space(line, from) + 1;
+    }
+    int length = Math.min(line.length - from, LogCursor.GAP_PREFIX.length());
+    return new String(line, from, length, StandardCharsets.US_ASCII).equals(LogCursor.GAP_PREFIX);
+  }
+
+  private boolean requestsDetails() {
+    return parsedFlags.on("details") || !parsedFlags.on("raw");
+  }
+
   private InputStream open(String kind, String reference, boolean timestamps) throws IOException {
     RequestTarget requestTarget =
         RequestTarget.of(kind, reference, "logs")
             .with("stdout", "1")
             .with("stderr", "1")
+            .with("kept", "1")
             .with("tail", parsedFlags.text("tail").isEmpty() ? "all" : parsedFlags.text("tail"));
     if (parsedFlags.on("follow")) {
       requestTarget = requestTarget.with("follow", "1");
@@ -155,16 +182,19 @@ public final class ServiceLogPrinter {
     if (timestamps) {
       requestTarget = requestTarget.with("timestamps", "1");
     }
-    if (parsedFlags.on("details") || !parsedFlags.on("raw")) {
+    if (requestsDetails()) {
       requestTarget = requestTarget.with("details", "1");
     }
-    Optional<String> since =
-        parsedFlags.value(
-            "since",
-            text ->
-                ServiceLogFormatter.since(
-                    text, commandContext.clientEnvironment().clock().instant()));
-    return commandContext.api().stream(
-        since.isPresent() ? requestTarget.with("since", since.get()) : requestTarget);
+    Instant now = commandContext.clientEnvironment().clock().instant();
+    for (String flag : List.of("since", "until")) {
+      Optional<String> time = parsedFlags.value(flag, text -> ServiceLogFormatter.since(text, now));
+      if (time.isPresent()) {
+        requestTarget = requestTarget.with(flag, time.get());
+      }
+    }
+    if (parsedFlags.has("until")) {
+      commandContext.require(ClusterFeature.KEPT_LOGS);
+    }
+    return commandContext.api().stream(requestTarget);
   }
 }

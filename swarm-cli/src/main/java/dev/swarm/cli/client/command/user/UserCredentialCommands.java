@@ -170,10 +170,7 @@ public final class UserCredentialCommands {
   }
 
   private static long lifetimeSeconds(String text) {
-    Duration lifetime =
-        text.matches("[0-9]{1,5}d")
-            ? Duration.ofDays(Long.parseLong(text.substring(0, text.length() - 1)))
-            : Duration.ofNanos(text.endsWith("d") ? 0 : DurationParser.parseNanos(text));
+    Duration lifetime = Duration.ofNanos(DurationParser.parseNanos(text));
     if (lifetime.toSeconds() == 0) {
       throw new InvalidValueException("a lifetime such as 12h or 30d", text);
     }

@@ -101,7 +101,8 @@ class FlagParsingTest {
   @ParameterizedTest
   @CsvSource({
     "0, 0", "1s, 1000000000", "1h30m, 5400000000000", "1.5s, 1500000000", "300ms, 300000000",
-    "2us, 2000", "7ns, 7", "-0s, 0", ".5s, 500000000", "1m0.5s, 60500000000"
+    "2us, 2000", "7ns, 7", "-0s, 0", ".5s, 500000000", "1m0.5s, 60500000000",
+    "2d, 172800000000000", "1d12h, 129600000000000"
   })
   void validDurationsAreParsed(String text, long nanos) {
     assertEquals(nanos, DurationParser.parseNanos(text));
@@ -154,7 +155,7 @@ class FlagParsingTest {
       delimiter = '|',
       value = {
         "5 | a duration with its unit, such as 5s or 5m, not \"5\"",
-        "soon | a duration such as 1h30m, 10s or 300ms (ns, us, ms, s, m, h), not \"soon\"",
+        "soon | a duration such as 1h30m, 10s or 300ms (ns, us, ms, s, m, h, d), not \"soon\"",
         "-5s | a duration of 0 or more, not \"-5s\""
       })
   void invalidDurationErrorDescribesTheExpectedValue(String text, String message) {

@@ -7,11 +7,14 @@ import dev.swarm.cli.FakeDaemon;
 import dev.swarm.cli.client.command.CommandRunner;
 import dev.swarm.cli.client.command.CommandRunner.Outcome;
 import dev.swarm.core.base.docker.LogFrame;
+import dev.swarm.core.model.wire.LogCursor;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class StackLogsCommandTest {
   @TempDir Path folder;
@@ -81,5 +84,38 @@ final class StackLogsCommandTest {
     services = "[]";
 
     assertEquals("nothing found in stack: s\n", run("s").err());
+  }
+
+  @Test
+  void keptLineAndNoticeNeedNoTask() throws IOException {
+    String service = "T3 com.docker.swarm.node.id=n,com.docker.swarm.service.id=s_web,";
+    ending =
+        frame(
+                LogFrame.Stream.OUT,
+                service + "com.docker.swarm.task.id=gone,dev.swarm.task.slot=2 z\n")
+            + frame(LogFrame.Stream.ERR, service + "com.docker.swarm.task.id= (why)\n");
+    Outcome outcome = run("--since 2d s");
+    assertTrue(outcome.out().endsWith("s_web.2@n    | z\n"), outcome.out());
+    assertEquals("s_web@n    | (why)\n", outcome.err());
+    assertTrue(outcome.requests().toString().contains("kept=1"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "-t ", "-f "})
+  void composeWritesBothStreamsToStandardOutputButNoNotice(String flags) throws IOException {
+    services = "[{'ID':'s_web','Spec':{'Name':'s_web'}}]";
+    String origin = "T3 com.docker.swarm.service.id=s_web,com.docker.swarm.task.id=t ";
+    if (flags.equals("-f ")) {
+      origin = origin.substring("T3 ".length());
+    }
+    ending =
+        frame(LogFrame.Stream.ERR, origin + "ERROR\n")
+            + frame(LogFrame.Stream.ERR, origin + LogCursor.GAP_PREFIX + "why)\n");
+    Outcome outcome =
+        new CommandRunner(folder, this::answer)
+            .run(("compose -p s logs " + flags + "--no-resolve").split(" "));
+    assertTrue(outcome.out().endsWith("| ERROR\n"), outcome.out() + outcome.err());
+    assertEquals(1, outcome.err().lines().count());
+    assertTrue(outcome.err().endsWith(LogCursor.GAP_PREFIX + "why)\n"), outcome.err());
   }
 }

@@ -108,7 +108,7 @@ public final class LogRoutes {
   /** The response begins before the leader's first message, so a denial must be known earlier. */
   private void requirePermission(SubscribeLogsRequest request) {
     SubscribeLogsRequest.Builder noLines = request.toBuilder();
-    noLines.getOptionsBuilder().setFollow(false).setTail(tail("0"));
+    noLines.getOptionsBuilder().setFollow(false).setTail(tail("0")).clearUntil();
     try {
       swarm
           .stub(LogsGrpc::newBlockingStub)
@@ -135,6 +135,12 @@ public final class LogRoutes {
       throw ApiErrorException.badRequest("must specify at least one of 'stdout' or 'stderr'");
     }
     options.setAccessLog(apiExchange.flag("access"));
+    options.setKept(apiExchange.flag("kept"));
+    if (options.getKept()) { // Docker ignores the parameter
+      apiExchange
+          .parameter("until")
+          .ifPresent(until -> options.setUntil(timestamp(UnixTimestampCodec.parse("until", until))));
+    }
     options.setTail(tail(apiExchange.parameter("tail").orElse("all")));
     apiExchange
         .parameter("since")

@@ -3,6 +3,7 @@ package dev.swarm.cli.daemon.api.routes.task;
 import com.google.protobuf.ByteString;
 import dev.swarm.cli.json.ApiTimeFormatter;
 import dev.swarm.core.base.docker.LogFrame;
+import dev.swarm.core.model.wire.KeptLogs;
 import docker.swarmkit.v1.LogAttr;
 import docker.swarmkit.v1.LogContext;
 import docker.swarmkit.v1.LogMessage;
@@ -92,6 +93,9 @@ record ServiceLogEncoder(Style style) {
     attributes.put(CONTEXT + ".node.id", context.getNodeId());
     attributes.put(CONTEXT + ".service.id", context.getServiceId());
     attributes.put(CONTEXT + ".task.id", context.getTaskId());
+    if (context.hasSlot()) {
+      attributes.put(KeptLogs.SLOT_DETAIL, Long.toString(context.getSlot()));
+    }
     return attributes.entrySet().stream()
         .map(e -> escaped(e.getKey()) + "=" + escaped(e.getValue()))
         .collect(Collectors.joining(","));
