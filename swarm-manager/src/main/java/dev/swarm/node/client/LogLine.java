@@ -7,8 +7,7 @@ import java.time.Instant;
 /**
  * One line of a task's output.
  *
- * @param taskId the task that wrote the line; empty in a notice that lines of a service are
- *     missing
+ * @param taskId the task that wrote the line; empty in a notice that lines of a service are missing
  * @param nodeId the task's node
  * @param time when the engine received the line, by the node's clock
  * @param stderr whether the task wrote to standard error instead of standard output

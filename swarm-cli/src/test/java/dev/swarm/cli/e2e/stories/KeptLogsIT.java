@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.e2e.lab.CommandResult;
+import dev.swarm.cli.e2e.lab.EngineKind;
 import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
@@ -15,7 +16,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Reads the logs of tasks whose containers a real engine has removed. */
 @NeedsHosts
@@ -24,14 +26,21 @@ final class KeptLogsIT {
   private final Host manager = lab.host("manager0");
   private final Host worker = lab.host("worker0");
 
-  @Test
+  @ParameterizedTest
+  @EnumSource(names = {"STOCK", "NEWER"})
   @FullSuiteOnly
-  void logsOutliveTheirTasksButNotTheirService() {
+  void logsOutliveTheirTasksButNotTheirService(EngineKind engine) {
+    worker.engine().of(engine);
     SwarmDriver swarm = SwarmDriver.init(manager);
     swarm.join(worker);
     swarm.availability(manager, "drain");
     create("web", "echo out; echo err >&2", "--log-driver=local");
-    create("noisy", "seq 20000", "--log-driver=json-file", "--log-opt=max-size=100k", "--log-opt=max-file=2");
+    create(
+        "noisy",
+        "seq 20000",
+        "--log-driver=json-file",
+        "--log-opt=max-size=100k",
+        "--log-opt=max-file=2");
     create("silent", "echo nothing", "--log-driver=none");
     List.of("web", "noisy", "silent").forEach(name -> swarm.awaitReplicas(name, 1));
     Poller.await(
@@ -42,7 +51,10 @@ final class KeptLogsIT {
 
     lab.journal().step("the tasks leave the history");
     manager.swarm("service", "scale", "-d", "web=0", "noisy=0", "silent=0").ok();
-    Poller.await("no container", SwarmDriver.LIMIT, () -> worker.docker("ps", "-aq", "--filter=label=com.docker.swarm.task.id").ok().isBlank());
+    Poller.await(
+        "no container",
+        SwarmDriver.LIMIT,
+        () -> worker.docker("ps", "-aq", "--filter=label=com.docker.swarm.task.id").ok().isBlank());
 
     CommandResult web = manager.swarm("service", "logs", "--no-task-ids", "--since=1d", "web");
     assertEquals("web.1@worker0    | out\n", web.ok());
@@ -67,7 +79,8 @@ final class KeptLogsIT {
   private void create(String name, String script, String... flags) {
     List<String> command = new ArrayList<>(List.of("service", "create", "-d", "--name", name));
     command.addAll(List.of(flags));
-    command.addAll(List.of("--stop-grace-period=0s", "busybox", "sh", "-c", script + "; sleep 600"));
+    command.addAll(
+        List.of("--stop-grace-period=0s", "busybox", "sh", "-c", script + "; sleep 600"));
     manager.swarm(command.toArray(String[]::new)).ok();
   }
 

@@ -100,7 +100,9 @@ public final class ResponseFilter {
     SubscribeLogsMessage.Builder kept = SubscribeLogsMessage.newBuilder();
     for (LogMessage line : logs.getMessagesList()) {
       LogContext origin = line.getContext();
-      if (tasks.computeIfAbsent(origin.getTaskId(), id -> isReadable(origin, specs.getOrDefault(id, ByteString.EMPTY)))
+      if (tasks.computeIfAbsent(
+              origin.getTaskId(),
+              id -> isReadable(origin, specs.getOrDefault(id, ByteString.EMPTY)))
           || isOwnNotice(line)
           || isOwnAccessLog(line)) {
         kept.addMessages(line);
@@ -121,7 +123,10 @@ public final class ResponseFilter {
   }
 
   private boolean isOwnService(String id) {
-    return scope.state().services().find(new ServiceId(id))
+    return scope
+        .state()
+        .services()
+        .find(new ServiceId(id))
         .filter(service -> scope.ownership().ownsService(service.spec().getAnnotations()))
         .isPresent();
   }

@@ -3,8 +3,8 @@ package dev.swarm.core.base.text;
 import java.math.BigInteger;
 
 /**
- * Parses durations in Go's syntax: {@code 1h30m}, {@code 1.5s}, {@code 300ms}, {@code 0}. Unlike Go,
- * it also accepts days of 24 hours: {@code 2d12h}.
+ * Parses durations in Go's syntax: {@code 1h30m}, {@code 1.5s}, {@code 300ms}, {@code 0}. Unlike
+ * Go, it also accepts days of 24 hours: {@code 2d12h}.
  */
 public final class DurationParser {
   private static final int LENGTH_MAX = 64;

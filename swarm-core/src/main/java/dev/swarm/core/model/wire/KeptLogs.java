@@ -13,7 +13,7 @@ import java.time.Instant;
 
 /** What managers and nodes agree on about the logs of tasks that a node has removed. */
 public final class KeptLogs {
-  public static final Duration RETENTION = Duration.ofHours(48);
+  public static final Duration RETENTION = Duration.ofDays(2);
 
   public static final AgentMethod<SyncKeptLogsRequest, SyncKeptLogsResponse> SYNC =
       new AgentMethod<>("kept-logs", SyncKeptLogsRequest.parser(), SyncKeptLogsResponse.parser());

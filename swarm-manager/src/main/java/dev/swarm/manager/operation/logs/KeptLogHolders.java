@@ -66,11 +66,7 @@ final class KeptLogHolders {
   /** This manager has seen every commit since then. */
   private Instant watchedSince;
 
-  KeptLogHolders(
-      EventLoop loop,
-      Clock clock,
-      Supplier<Snapshot> snapshots,
-      Agents agents) {
+  KeptLogHolders(EventLoop loop, Clock clock, Supplier<Snapshot> snapshots, Agents agents) {
     this.loop = loop;
     this.clock = clock;
     this.snapshots = snapshots;

@@ -105,7 +105,9 @@ public final class LogBroker implements CommitListener, AutoCloseable {
   public LogSubscription subscribe(
       LogSelector selector, LogSubscriptionOptions options, ServiceLogReader reader)
       throws Rejection.RejectedException {
-    Optional<Rejection> wrong = LogSelectorValidator.check(options).or(() -> LogSelectorValidator.check(selector, snapshots.get()));
+    Optional<Rejection> wrong =
+        LogSelectorValidator.check(options)
+            .or(() -> LogSelectorValidator.check(selector, snapshots.get()));
     if (wrong.isPresent()) {
       throw new Rejection.RejectedException(wrong.get());
     }
@@ -124,7 +126,8 @@ public final class LogBroker implements CommitListener, AutoCloseable {
         snapshots.get().has(ClusterFeature.KEPT_LOGS)
             ? options
             : options.toBuilder().clearKept().build();
-    ClientLogSubscription clientLogSubscription = new ClientLogSubscription(selector, source, supported, clock.now(), reader);
+    ClientLogSubscription clientLogSubscription =
+        new ClientLogSubscription(selector, source, supported, clock.now(), reader);
     loop.execute(() -> registry.open(clientLogSubscription));
     return new Handle(clientLogSubscription);
   }

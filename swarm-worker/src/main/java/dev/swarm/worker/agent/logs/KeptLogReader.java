@@ -207,7 +207,9 @@ final class KeptLogReader {
     }
   }
 
-  /** Returns the index of the first segment that the tail needs, and counts the lines from there. */
+  /**
+   * Returns the index of the first segment that the tail needs, and counts the lines from there.
+   */
   private int startOfTail(String serviceId, List<LogSegment> segments) throws InterruptedException {
     counted = 0;
     int first = segments.size();

@@ -98,7 +98,9 @@ public final class LogKeeper {
     return response;
   }
 
-  /** Saves an ended task's log. The stage never fails, and yields why the copy failed, if it did. */
+  /**
+   * Saves an ended task's log. The stage never fails, and yields why the copy failed, if it did.
+   */
   CompletionStage<Optional<String>> save(Task task) {
     if (leaving) {
       return CompletableFuture.completedStage(Optional.empty());

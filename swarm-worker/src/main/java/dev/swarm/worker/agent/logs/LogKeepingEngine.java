@@ -63,7 +63,8 @@ public final class LogKeepingEngine extends ForwardingEngine {
     var _ =
         save(task)
             .thenComposeAsync(
-                failure -> removal.isDone() ? removal : removeNow(taskId, task, failure), loop::execute)
+                failure -> removal.isDone() ? removal : removeNow(taskId, task, failure),
+                loop::execute)
             .whenComplete((_, failure) -> {
               if (failure == null) {
                 removal.complete(null);
@@ -103,11 +104,14 @@ public final class LogKeepingEngine extends ForwardingEngine {
     CompletableFuture<Optional<String>> saved =
         CompletableFuture.completedFuture(taskId)
             .thenComposeAsync(id -> save(started(id)), loop::execute);
-    Timeouts.completeAfter(saved, Optional.empty(), VOLUME_REMOVAL_DELAY_SECONDS_MAX, TimeUnit.SECONDS).join();
+    Timeouts.completeAfter(
+            saved, Optional.empty(), VOLUME_REMOVAL_DELAY_SECONDS_MAX, TimeUnit.SECONDS)
+        .join();
   }
 
   private CompletionStage<Optional<String>> save(Optional<Task> task) {
-    return task.map(keeper::save).orElseGet(() -> CompletableFuture.completedStage(Optional.empty()));
+    return task.map(keeper::save)
+        .orElseGet(() -> CompletableFuture.completedStage(Optional.empty()));
   }
 
   private Optional<Task> started(String taskId) {

@@ -100,7 +100,9 @@ final class LogSubscriptionStream {
     return message.getKept();
   }
 
-  /** Sends the archive's lines first. The logs of the node's tasks are opened meanwhile, and wait. */
+  /**
+   * Sends the archive's lines first. The logs of the node's tasks are opened meanwhile, and wait.
+   */
   void addKept(LogKeeper keeper, String nodeId, List<Task> tasks) {
     kept = Optional.of(new KeptSource());
     keptUntil = Optional.empty();
@@ -196,7 +198,8 @@ final class LogSubscriptionStream {
       wake(); // one batch at a time, so that heartbeats are not delayed
       return;
     }
-    boolean allRead = keptUntil.isPresent() && sources.values().stream().allMatch(source -> source.ended);
+    boolean allRead =
+        keptUntil.isPresent() && sources.values().stream().allMatch(source -> source.ended);
     if (queue.isEmpty() && offered && allRead && !follows()) {
       finish();
     } else if (!queue.isEmpty()) {

@@ -151,7 +151,9 @@ final class ServiceLogDirectory {
     return path.resolve("lost." + loss.name() + "." + LogSegment.nanos(until));
   }
 
-  /** Deletes the segments that end before {@code time}, and returns whether anything newer remains. */
+  /**
+   * Deletes the segments that end before {@code time}, and returns whether anything newer remains.
+   */
   boolean expire(Instant time) throws IOException {
     while (!segments.isEmpty() && segments.getFirst().newest().isBefore(time)) {
       deleteOldest();

@@ -50,7 +50,14 @@ record DockerVolumeStore(
       Optional<NameHolder> nameHolder,
       Optional<VolumeHolder> volumeHolder,
       Optional<AnonymousVolumeFinder> anonymousVolumes) {
-    this(api, listeners, backupTools, nameHolder, volumeHolder, anonymousVolumes, new AtomicReference<>(_ -> {}));
+    this(
+        api,
+        listeners,
+        backupTools,
+        nameHolder,
+        volumeHolder,
+        anonymousVolumes,
+        new AtomicReference<>(_ -> {}));
   }
 
   @Override

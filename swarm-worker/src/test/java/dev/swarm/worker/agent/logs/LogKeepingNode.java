@@ -1,6 +1,7 @@
 package dev.swarm.worker.agent.logs;
 
 import com.google.protobuf.ByteString;
+import dev.swarm.core.base.io.AgentLink;
 import dev.swarm.core.model.spec.Durations;
 import dev.swarm.core.sim.VirtualTime;
 import dev.swarm.host.ThreadEventLoop;
@@ -27,7 +28,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Supplier;
-import dev.swarm.core.base.io.AgentLink;
 
 /** The parts of an agent that keep and send logs, on real threads and files and a virtual clock. */
 final class LogKeepingNode implements AutoCloseable {
@@ -89,7 +89,8 @@ final class LogKeepingNode implements AutoCloseable {
               .build());
     }
     engine.logs.put(id, lines);
-    Task.Builder task = Task.newBuilder().setId(id).setServiceId(service).setNodeId("n1").setSlot(3);
+    Task.Builder task =
+        Task.newBuilder().setId(id).setServiceId(service).setNodeId("n1").setSlot(3);
     task.getSpecBuilder().getContainerBuilder().setImage("app").addEnv("PASSWORD=hunter2");
     task.getStatusBuilder().setState(TaskState.FAILED).setTimestamp(Durations.toWire(clock.now()));
     Task failed = task.build();

@@ -139,7 +139,8 @@ public final class LogRoutes {
     if (options.getKept()) { // Docker ignores the parameter
       apiExchange
           .parameter("until")
-          .ifPresent(until -> options.setUntil(timestamp(UnixTimestampCodec.parse("until", until))));
+          .ifPresent(
+              until -> options.setUntil(timestamp(UnixTimestampCodec.parse("until", until))));
     }
     options.setTail(tail(apiExchange.parameter("tail").orElse("all")));
     apiExchange
