@@ -137,7 +137,7 @@ final class ManagerComponents {
             caughtUp,
             new PluginSecretProvider(plugins, threads.blocking));
 
-    broker = new LogBroker(threads.logEvents, clock, ids, control::snapshot);
+    broker = new LogBroker(threads.logEvents, clock, ids, control::snapshot, dispatcher.requests());
     control.listen(dispatcher);
     if (measured.isOn()) {
       control.listen(new Failovers(measures, clock, dispatcher.heard()::silence));

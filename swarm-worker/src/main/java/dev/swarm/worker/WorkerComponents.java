@@ -6,9 +6,12 @@ import dev.swarm.core.api.EventLoop;
 import dev.swarm.core.base.io.Reason;
 import dev.swarm.core.data.csi.DriverCalls;
 import dev.swarm.core.model.wire.ExecProtocol;
+import dev.swarm.core.model.wire.KeptLogs;
 import dev.swarm.core.model.wire.UsageSampling;
 import dev.swarm.host.NodeThreads;
 import dev.swarm.worker.agent.exec.ExecHandler;
+import dev.swarm.worker.agent.logs.LogKeeper;
+import dev.swarm.worker.agent.logs.LogKeepingEngine;
 import dev.swarm.worker.agent.logs.LogPublisher;
 import dev.swarm.worker.agent.session.Agent;
 import dev.swarm.worker.agent.session.CarefulListener;
@@ -28,6 +31,7 @@ import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.EngineOffer;
 import dev.swarm.worker.engine.support.ExtendedEngine;
 import dev.swarm.worker.engine.support.ExtendedImageStore;
+import dev.swarm.worker.engine.support.ExtendedVolumeStore;
 import dev.swarm.worker.engine.support.GuardedEngine;
 import dev.swarm.worker.engine.support.MountWaits;
 import dev.swarm.worker.network.DataPlane;
@@ -71,6 +75,7 @@ final class WorkerComponents {
   private final TaskSet tasks;
   private final Generation generation;
   private final Optional<GossipedNetworks> gossiped;
+  private final Optional<LogKeeper> logKeeper;
   private final LogPublisher logs;
   private final SessionHandler session;
   private final Agent agent;
@@ -110,10 +115,14 @@ final class WorkerComponents {
         networks
             .map(follower -> withNetworks(plain, requireNonNull(options.dataPlane), follower))
             .orElse(plain);
+    logKeeper =
+        options.logArchive.map(archive ->
+            new LogKeeper(archive, given, loop, NodeThreads::start, options.clock, this::allTasks));
+    Optional<LogKeepingEngine> keepingLogs = logKeeper.map(keeper -> keepingLogs(keeper, given));
     managers = new Managers(options.managers);
     tasks =
         new TaskSet(
-            engine,
+            keepingLogs.isPresent() ? keepingLogs.get() : engine,
             options.disk,
             loop,
             options.clock,
@@ -126,7 +135,7 @@ final class WorkerComponents {
             hearsay.map(gossip ->
                 new GossipedNetworks(
                     follower, gossip, loop, options.reachedAt, this::tasksWithCurrentStatus)));
-    logs = new LogPublisher(engine, loop, nodeId, tasks::tasks, this::stateOf);
+    logs = new LogPublisher(engine, keepingLogs, loop, nodeId, tasks::tasks, this::stateOf);
     session =
         new SessionHandler(
             options,
@@ -171,6 +180,20 @@ final class WorkerComponents {
         loop);
   }
 
+  private LogKeepingEngine keepingLogs(LogKeeper keeper, Engine given) {
+    LogKeepingEngine keeping = new LogKeepingEngine(engine, keeper, loop, id -> tasks.current(id));
+    requests.register(KeptLogs.SYNC, keeper::sync);
+    given
+        .volumes()
+        .flatMap(ExtendedVolumeStore::of)
+        .ifPresent(store -> store.beforeTaskRemoval(keeping::saveForVolumeRemoval));
+    return keeping;
+  }
+
+  private Collection<Task> allTasks() {
+    return tasks.ids().stream().flatMap(id -> tasks.current(id).stream()).toList();
+  }
+
   private void registerRequests(Engine given, boolean allowsExec) {
     requests.register(UsageSampling.METHOD, new UsageSampler(given, loop, tasks::tasks)::sample);
     ImageHandlers.register(requests, given);
@@ -205,6 +228,7 @@ final class WorkerComponents {
             .forEach(present::remember));
     engine.whenOfferChanges(() -> loop.execute(agent::describeAgain));
     volumes.start();
+    logKeeper.ifPresent(LogKeeper::start);
     agent.start();
   }
 
@@ -220,9 +244,10 @@ final class WorkerComponents {
     networks.ifPresent(NetworkFollower::close);
   }
 
-  /** Removes the tasks, releases their volumes and names, and runs {@code done} on the loop. */
+  /** Removes the tasks and logs, releases volumes and names, and runs {@code done} on the loop. */
   void removeTasks(Runnable done) {
-    tasks.removeAll(() -> releaseVolumes(done));
+    Runnable remove = () -> tasks.removeAll(() -> releaseVolumes(done));
+    logKeeper.ifPresentOrElse(keeper -> keeper.leave().thenRunAsync(remove, loop::execute), remove);
   }
 
   private void releaseVolumes(Runnable done) {
@@ -247,6 +272,7 @@ final class WorkerComponents {
   /** Stops the components. Tasks keep running. */
   void close() {
     tasks.close();
+    logKeeper.ifPresent(LogKeeper::close);
     volumes.close();
     disconnect();
   }

@@ -566,7 +566,7 @@ class ClientCommandsTest {
             .anyMatch(r ->
                 r.path()
                     .equals(
-                        "/services/web/logs?stdout=1&stderr=1&tail=5&follow=1&details=1&since=1772366340.000000000")));
+                        "/services/web/logs?stdout=1&stderr=1&kept=1&tail=5&follow=1&details=1&since=1772366340.000000000")));
     assertEquals(line, run(logging, "service", "logs", "--raw", "web").out());
     Outcome none = run(cluster(), "service", "logs", "nope");
     assertEquals("no such task or service: nope\n", none.err());

@@ -202,7 +202,7 @@ record RequestRules(Scope scope) {
             .build());
   }
 
-  private void inside(ServiceSpec spec) throws RejectedException {
+  void inside(ServiceSpec spec) throws RejectedException {
     scope.requireOwn(Scope.SERVICE, spec.getAnnotations());
     scope.requireGranted(
         "exec or read logs, because of",

@@ -24,6 +24,8 @@ public enum ClusterFeature {
   /** Also the record of a project's volumes, with which they are deleted without its files. */
   VOLUME_DELETION(12, "let a deployer delete volumes"),
 
+  /** Nodes keep and send the logs of removed tasks, and a log request can have an end time. */
+  KEPT_LOGS(12, "use --until"),
   LARGE_PLANS(12, "plan a stack of more than 2000 objects");
 
   private final int level;

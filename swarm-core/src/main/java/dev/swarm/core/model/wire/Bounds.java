@@ -70,6 +70,8 @@ public final class Bounds {
               // With --log-opt env, a value can be as long as Linux allows for an environment
               // variable.
               text("LogAttr.value", 128 << 10),
+              list("PublishLogsMessage.tasks", KeptLogs.SPEC_BYTES_MAX + (1 << 10), 1_000),
+              Map.entry("dev.swarm.v1.LoggedTask.spec", new Limit(KeptLogs.SPEC_BYTES_MAX, 1)),
               list("PublishLogsMessage.messages", 4 << 20, 10_000)));
 
   /**

@@ -20,6 +20,7 @@ import dev.swarm.worker.engine.Unit;
 import dev.swarm.worker.engine.UsageReading;
 import dev.swarm.worker.engine.VolumeStore;
 import dev.swarm.worker.engine.support.ExtendedEngine;
+import dev.swarm.worker.engine.support.LogCondition;
 import dev.swarm.worker.engine.support.MountWaits;
 import dev.swarm.worker.network.EngineSwarmMode;
 import dev.swarm.worker.network.Latecomers;
@@ -276,6 +277,13 @@ public final class DockerEngine implements ExtendedEngine {
         subscriber.onError(e);
       }
     });
+  }
+
+  @Override
+  public CompletionStage<LogCondition> logCondition(Task task) {
+    return calls.run(() ->
+        ContainerLogInspector.condition(
+            task, handles.findContainer(task.getId()).flatMap(containers::inspectIfExists)));
   }
 
   @Override

@@ -178,6 +178,11 @@ public final class Engines implements ExtendedEngine {
   }
 
   @Override
+  public CompletionStage<LogCondition> logCondition(Task task) {
+    return on(task, engine -> ExtendedEngine.logConditionOf(engine, task));
+  }
+
+  @Override
   public Optional<CsiHost> csi() {
     return engines.stream().flatMap(engine -> ExtendedEngine.csiOf(engine).stream()).findFirst();
   }

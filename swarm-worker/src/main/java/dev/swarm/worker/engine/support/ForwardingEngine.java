@@ -123,6 +123,11 @@ public abstract class ForwardingEngine implements ExtendedEngine, TaskThreads.De
   }
 
   @Override
+  public CompletionStage<LogCondition> logCondition(Task task) {
+    return ExtendedEngine.logConditionOf(engine, task);
+  }
+
+  @Override
   public Optional<CsiHost> csi() {
     return ExtendedEngine.csiOf(engine);
   }
