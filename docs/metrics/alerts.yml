@@ -98,6 +98,13 @@ groups:
         annotations:
           summary: "{{ $value }} container engines are low on disk space"
           description: "'swarm health' names the nodes. Run 'swarm image prune', or enlarge the filesystem."
+      - alert: SwarmTaskOutOfMemory
+        expr: max(swarm_health_problem{job="swarm", kind="TaskOutOfMemory"}) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} services had a task killed for lack of memory"
+          description: "'swarm events' names the tasks and their memory limits."
       - alert: SwarmHostMemoryLow
         expr: max(swarm_health_problem{job="swarm", kind="HostMemoryLow"}) > 0
         for: 5m

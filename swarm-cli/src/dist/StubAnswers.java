@@ -128,6 +128,10 @@ final class StubAnswers {
         "{'Settings':{},'NextAt':%1$s,'Backups':[{'TakenAt':%1$s,'Volumes':[{'Name':'a'}]}]}"
             .formatted(time));
     answers.put("/swarm/proxy", "{'Domains':[{'Name':'a','Backends':[{'Allow':['a']}]}]}");
+    answers.put(
+        "/swarm/events",
+        "{'Events':[{'Time':%1$s,'FirstTime':%1$s,'Count':2,'Kind':'a','Object':'a','User':'a','TaskID':'t1'}]}"
+            .formatted(time));
     String usage = "[{'Name':'a','Usage':{'NanoCPUs':1,'MemoryBytes':1},'Reserved':{}}]";
     answers.put("/swarm/stats", "{'Services':%1$s,'Nodes':%1$s}".formatted(usage));
     answers.put(

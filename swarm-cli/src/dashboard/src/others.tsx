@@ -1,10 +1,10 @@
 import { useState } from "preact/hooks";
-import { Empty, Labels, Link, Search, useClock, useSwarm } from "./parts";
+import { Empty, Labels, Link, useClock, useSwarm } from "./parts";
 import { belongsToProxy } from "./sites";
-import { nodeName, serviceName, swarm } from "./swarm";
+import { serviceName, swarm } from "./swarm";
 import { Table } from "./table";
-import type { Network, Service, Stored, SwarmEvent } from "./types";
-import { ago, alphabetic, byName, clock, count, isOver } from "./words";
+import type { Network, Service, Stored } from "./types";
+import { ago, alphabetic, byName, count, isOver } from "./words";
 
 function users(network: Network): Service[] {
   return [...swarm.services.values()]
@@ -146,70 +146,6 @@ export function StoredObjects({ kind }: { kind: "secrets" | "configs" }) {
           );
         }}
       />
-    </>
-  );
-}
-
-/** Events run such words together. */
-const WORDS: Record<string, string> = { desiredstate: "desired state", updatestate: "update" };
-
-/** What an event changed, and else what it says of the object. */
-function described({ Actor: { Attributes: said } }: SwarmEvent): string {
-  const changed = Object.keys(said)
-    .filter((key) => key.endsWith(".new"))
-    .map((key) => {
-      const what = key.slice(0, -".new".length);
-      const [before, after] = [said[`${what}.old`], said[key]].map((value) =>
-        !value ? "none" : what === "node" ? nodeName(value) : value,
-      );
-      return `${WORDS[what] ?? what}: ${before} → ${after}`;
-    });
-  return changed.length > 0 ? changed.join(", ") : said.state ? `state: ${said.state}` : "";
-}
-
-/** Of a task without its id, which says nothing to people. */
-const nameOf = ({ Type, Actor: { ID, Attributes } }: SwarmEvent): string =>
-  (Attributes.name || (Type === "node" ? nodeName(ID) : ID)).replace(`.${ID}`, "");
-
-export function Events() {
-  const { events } = useSwarm();
-  const [text, setText] = useState("");
-  const found = events.filter((event) => JSON.stringify(event).includes(text));
-  return (
-    <>
-      <header class="head">
-        <h1>Events</h1>
-        <Search label="Filter by type, name or id" value={text} set={setText} />
-      </header>
-      {found.length === 0 ? (
-        <Empty title={events.length === 0 ? "No recent events." : "No matching events."} />
-      ) : (
-        <Table
-          label="Events"
-          layout="event-row"
-          columns={[
-            ["Time", (event) => event.timeNano],
-            ["Event", (event) => `${event.Type} ${event.Action}`],
-            ["Object", nameOf],
-            ["Change", described],
-          ]}
-          of={found}
-          heights={[32, 52]}
-          id={(event) => `${event.timeNano}${event.Actor.ID}${described(event)}`}
-          row={(event) => (
-            <div class="row event-row">
-              <time class="dim">{clock(event.time * 1000)}</time>
-              <span>
-                {event.Type} {event.Action}
-              </span>
-              <span class="clip" title={event.Actor.ID}>
-                {nameOf(event)}
-              </span>
-              <code class="dim clip">{described(event)}</code>
-            </div>
-          )}
-        />
-      )}
     </>
   );
 }

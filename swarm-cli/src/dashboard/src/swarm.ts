@@ -18,7 +18,6 @@ import type {
  * says what to read again. Nothing is asked for while nothing happens.
  */
 
-const EVENTS_MAX = 2000;
 const CHANGES_MAX = 60;
 const HISTORY_SECONDS = 15 * 60;
 
@@ -53,7 +52,6 @@ export interface Swarm {
   /** Their lists are replaced when one of theirs changes, so that views see what to draw again. */
   tasksOf: Map<string, Task[]>;
   tasksOn: Map<string, Task[]>;
-  events: SwarmEvent[];
   changes: Change[];
 }
 
@@ -70,7 +68,6 @@ export const swarm: Swarm = {
   configs: [],
   tasksOf: new Map(),
   tasksOn: new Map(),
-  events: [],
   changes: [],
 };
 
@@ -332,10 +329,11 @@ const isGap = (event: SwarmEvent): boolean => event.Type === "daemon" && event.A
 let attempt = new AbortController();
 let retryMs = 500;
 let retryTimer = 0;
+let lastEventNanos: number | undefined;
 
 async function follow(signal: AbortSignal): Promise<void> {
   // The past is asked for on the first connection only: after that, from where we were.
-  const last = swarm.events[0]?.timeNano;
+  const last = lastEventNanos;
   const since = last
     ? (last / 1e9).toFixed(3)
     : (Date.now() / 1000 - HISTORY_SECONDS).toFixed(0);
@@ -349,11 +347,10 @@ async function follow(signal: AbortSignal): Promise<void> {
     if (signal.aborted) return;
     for (const event of events) {
       if (event.timeNano <= (last ?? 0)) continue;
-      swarm.events.unshift(event);
+      lastEventNanos = event.timeNano;
       noteChange(swarm.changes, event);
       happened(event);
     }
-    swarm.events.length = Math.min(swarm.events.length, EVENTS_MAX);
     swarm.changes.length = Math.min(swarm.changes.length, CHANGES_MAX);
     if (events.some(isGap)) void begin(signal);
     readSoon();

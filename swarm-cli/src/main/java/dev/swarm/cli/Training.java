@@ -44,6 +44,7 @@ final class Training {
           List.of("context", "ls"),
           List.of("info"),
           List.of("health"),
+          List.of("events"),
           List.of("stats"),
           List.of("version"),
           List.of("system", "dial-stdio"),

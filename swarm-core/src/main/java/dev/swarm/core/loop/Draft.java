@@ -23,6 +23,9 @@ public final class Draft {
   /** The maximum size of one entry's changes, in bytes. */
   static final int ROOM = EntryCodec.room(ReplicatedLog.ENTRY_BYTES_MAX);
 
+  /** The part of an entry that controllers leave free for its events. */
+  private static final int EVENT_BYTES = 384 << 10;
+
   private final Rules rules;
   private final Snapshot base;
   private final Instant now;
@@ -58,6 +61,11 @@ public final class Draft {
 
   public int bytes() {
     return bytes;
+  }
+
+  /** Returns how many more bytes of changes fit into the entry. */
+  public int room() {
+    return ROOM - bytes;
   }
 
   /** Whether the entry raises the feature level. Later changes must wait for the next entry. */
@@ -118,7 +126,7 @@ public final class Draft {
       ends[i] = made.size();
     }
     EntryCodec.Encoded encoded = encode(made);
-    int fit = encoded.countWithin(ROOM - bytes);
+    int fit = encoded.countWithin(Math.max(0, room() - EVENT_BYTES));
     int count = ends.length;
     while (count > 0 && ends[count - 1] > fit) {
       count--;

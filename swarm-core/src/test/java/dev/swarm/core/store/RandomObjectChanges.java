@@ -23,6 +23,7 @@ import dev.swarm.core.model.RequestReceipt;
 import dev.swarm.core.model.RolloutHistory;
 import dev.swarm.core.model.Secret;
 import dev.swarm.core.model.ServiceDeclaration;
+import dev.swarm.core.model.StoredEvent;
 import dev.swarm.core.model.TaskInstance;
 import dev.swarm.core.model.UnmarkedVolumes;
 import dev.swarm.core.model.User;
@@ -41,6 +42,7 @@ import dev.swarm.v1.DeclarationSet;
 import dev.swarm.v1.DeployStep;
 import dev.swarm.v1.Deployment;
 import dev.swarm.v1.DomainRecord;
+import dev.swarm.v1.HistoryEvent;
 import dev.swarm.v1.HostPathContent;
 import dev.swarm.v1.HostPathState;
 import dev.swarm.v1.ImageBlob;
@@ -191,6 +193,11 @@ final class RandomObjectChanges {
             put
                 ? new Change.Put<>(StoredKinds.KEPT_VOLUMES, keptVolumes(id, dice))
                 : new Change.Remove(StoredKinds.KEPT_VOLUMES, id),
+            put
+                ? new Change.Put<>(
+                    StoredKinds.EVENTS,
+                    new StoredEvent(Meta.NONE, HistoryEvent.newBuilder().setId(id).build()))
+                : new Change.Remove(StoredKinds.EVENTS, id),
             put
                 ? new Change.Put<>(
                     StoredKinds.UNMARKED_VOLUMES,

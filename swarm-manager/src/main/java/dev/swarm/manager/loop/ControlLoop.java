@@ -211,8 +211,9 @@ public final class ControlLoop implements Requests {
           unavailable("this manager has too many requests waiting; try again shortly"));
       return reply;
     }
+    Decision<R> attributed = Attribution.current().of(decision);
     events.execute(() -> {
-      requests.add(decision, reply);
+      requests.add(attributed, reply);
       wakeUp();
     });
     return reply;
@@ -364,6 +365,7 @@ public final class ControlLoop implements Requests {
         replyWithoutCommit(controlLoopIteration);
         scheduleNextIteration(now);
       } else {
+        controlLoopIteration.recordEvents();
         propose(controlLoopIteration);
       }
     } catch (RuntimeException | Error failure) {

@@ -1,9 +1,13 @@
 package dev.swarm.manager.loop;
 
 import dev.swarm.core.loop.Draft;
+import dev.swarm.core.report.event.EventRecorder;
+import dev.swarm.core.report.event.UserRequest;
 import dev.swarm.core.store.plan.Rejection.RejectedException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -17,6 +21,7 @@ final class ControlLoopIteration {
   private final List<Runnable> replies = new ArrayList<>();
   private final List<CompletableFuture<?>> asked = new ArrayList<>();
   private final List<StatusReportQueue.Report> reported = new ArrayList<>();
+  private final Map<Integer, UserRequest> causes = new HashMap<>();
 
   ControlLoopIteration(Draft draft, Faults faults) {
     this.draft = draft;
@@ -40,6 +45,20 @@ final class ControlLoopIteration {
   void refuse(CompletableFuture<?> reply, RejectedException why) {
     asked.add(reply);
     replies.add(() -> reply.completeExceptionally(why));
+  }
+
+  /** Attributes the changes that were added last to a user's request. */
+  void attribute(UserRequest request) {
+    causes.put(draft.deltas().size() - 1, request);
+  }
+
+  /** Adds the entry's events. An internal error loses only those events. */
+  void recordEvents() {
+    try {
+      EventRecorder.record(draft, causes);
+    } catch (RuntimeException | Error failure) {
+      faults.contain("cannot record the events of a Raft entry", failure);
+    }
   }
 
   boolean hasRequests() {

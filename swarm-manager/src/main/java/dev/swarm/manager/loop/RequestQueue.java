@@ -119,6 +119,9 @@ final class RequestQueue {
     if (!accepted.changes().isEmpty()) {
       EntryCodec.verify(encoded);
       controlLoopIteration.draft().add(accepted.changes(), encoded, effects);
+      if (pendingRequest.decision instanceof Attribution.Attributed<R> attributed) {
+        controlLoopIteration.attribute(attributed.request());
+      }
     }
     controlLoopIteration.answer(
         pendingRequest.reply, () -> accepted.reply().apply(committed.get()));

@@ -338,6 +338,11 @@ public final class SwarmClient implements AutoCloseable {
     return new Alerts(this, retryingManagerConnection);
   }
 
+  /** Returns the event history of the last week. */
+  public History history() {
+    return new History(retryingManagerConnection);
+  }
+
   /** Returns the operations on users. */
   public Users users() {
     return new Users(retryingManagerConnection);

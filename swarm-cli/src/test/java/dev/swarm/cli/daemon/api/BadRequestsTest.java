@@ -32,6 +32,9 @@ class BadRequestsTest {
       """
       GET /swarm | /v1.9/swarm | | 400 | client version 1.9 is too old
       GET /swarm/health | /v1.9/swarm/health | | 400 | client version 1.9 is too old
+      GET /swarm/events | /swarm/events?name=nope | | 404 | stack or service nope not found
+      GET /swarm/events | /swarm/events?since=9&until=5 | | 400 | is later than
+      GET /swarm/events | /swarm/events?after=-1 | | 400 | pass the Cursor
       GET /swarm/stats | /swarm/stats?service=nope | | 404 | service nope not found
       GET /swarm/stats | /swarm/stats?tasks=maybe | | 400 | invalid value for tasks
       GET /swarm/maintenance | /v1.9/swarm/maintenance | | 400 | client version 1.9 is too old

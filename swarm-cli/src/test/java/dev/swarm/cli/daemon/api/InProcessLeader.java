@@ -31,6 +31,7 @@ import dev.swarm.manager.rpc.api.ControlService;
 import dev.swarm.manager.rpc.api.ControlSettings;
 import dev.swarm.manager.rpc.api.DeploysService;
 import dev.swarm.manager.rpc.api.DrainService;
+import dev.swarm.manager.rpc.api.EventsService;
 import dev.swarm.manager.rpc.api.PreviewsService;
 import dev.swarm.manager.rpc.api.Replies;
 import dev.swarm.manager.rpc.api.RevisionsService;
@@ -121,6 +122,7 @@ final class InProcessLeader implements AutoCloseable {
             .addService(watch)
             .addService(new TaskMovesService(control, clock, Runnable::run))
             .addService(new UpdatesService(control))
+            .addService(new EventsService(control, clock, Runnable::run))
             .addService(new RevisionsService(control, Runnable::run))
             .addService(
                 new DeploysService(

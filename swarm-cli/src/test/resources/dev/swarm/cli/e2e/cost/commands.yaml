@@ -71,6 +71,7 @@ groups:
       - {command: completion, arguments: bash, also: [docker]}
       - {command: info, api: GET /info, also: &everywhere [docker, docker-api, dashboard]}
       - {command: health, exit: 1, api: GET /swarm/health, also: [dashboard]}
+      - {command: events, api: GET /swarm/events, also: [dashboard]}
       - {command: stats, api: GET /swarm/stats, also: [dashboard]}
       - command: whatif
         arguments: --scale=app_idle=1

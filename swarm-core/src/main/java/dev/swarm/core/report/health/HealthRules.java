@@ -89,6 +89,7 @@ public final class HealthRules {
     FileSystemHealthRules.check(state, problems);
     MountHealthRules.check(state, problems);
     checkServices(facts, problems);
+    MemoryKillHealthRules.check(state, facts.at(), problems);
     ServiceHealthRules.checkTaskLimit(state, problems);
     DeclarationHealthRules.check(state, facts.at(), problems);
     SocketHealthRules.check(state, problems);

@@ -18,6 +18,7 @@ import dev.swarm.v1.MaintenanceRun;
 import dev.swarm.v1.MaintenanceStatus;
 import dev.swarm.v1.ResumeMaintenanceRequest;
 import dev.swarm.v1.StartMaintenanceRequest;
+import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -104,7 +105,10 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
   }
 
   private CompletionStage<MaintenanceStatus> handle(Request request) {
-    return requests.read().thenComposeAsync(state -> handle(request, state), executor);
+    // The context attributes the change to the caller.
+    return requests
+        .read()
+        .thenComposeAsync(state -> handle(request, state), Context.currentContextExecutor(executor));
   }
 
   private CompletionStage<MaintenanceStatus> handle(Request request, Snapshot state) {

@@ -4,8 +4,10 @@ import com.google.protobuf.Message;
 import dev.swarm.core.auth.Role;
 import dev.swarm.core.auth.permission.Permissions;
 import dev.swarm.core.auth.permission.ResponseFilter;
+import dev.swarm.core.report.event.UserRequest;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.plan.Rejection.RejectedException;
+import dev.swarm.manager.loop.Attribution;
 import dev.swarm.manager.rpc.api.Replies;
 import dev.swarm.manager.rpc.audit.AuditLog;
 import dev.swarm.v1.DeployRequest;
@@ -15,6 +17,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
@@ -51,6 +54,16 @@ final class CheckedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     return method.substring(method.lastIndexOf('.') + 1);
   }
 
+  private Attribution attribution() {
+    if (!access.audited()) {
+      return new Attribution(Optional.empty());
+    }
+    String operation = operation(this);
+    String method = operation.substring(operation.indexOf('/') + 1);
+    return new Attribution(
+        Optional.of(new UserRequest(caller, method, object, change, access.role() == Role.ADMIN)));
+  }
+
   Listener<Q> listener(Listener<Q> handler) {
     return new SimpleForwardingServerCallListener<>(handler) {
       private boolean isFirst = true;
@@ -76,7 +89,8 @@ final class CheckedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         }
         isFirst = false;
         try {
-          super.onMessage((Q) permissions.admit(access.role(), request, now));
+          Q admitted = (Q) permissions.admit(access.role(), request, now);
+          attribution().run(() -> super.onMessage(admitted));
         } catch (RejectedException e) {
           close(Replies.status(e.rejection()), new Metadata());
           denied = true;
@@ -86,7 +100,7 @@ final class CheckedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
       @Override
       public void onHalfClose() {
         if (!denied) {
-          super.onHalfClose();
+          attribution().run(super::onHalfClose);
         }
       }
 

@@ -22,6 +22,7 @@ import dev.swarm.core.store.plan.Rejection;
 import dev.swarm.core.store.plan.Rejection.RejectedException;
 import dev.swarm.core.store.plan.Requests;
 import dev.swarm.host.ManagedPlugins;
+import dev.swarm.manager.loop.Attribution;
 import dev.swarm.manager.rpc.tls.RequestIds;
 import dev.swarm.v1.CancelDeployRequest;
 import dev.swarm.v1.DeployRequest;
@@ -132,13 +133,15 @@ public final class DeploysService extends DeploysGrpc.DeploysImplBase {
 
   private CompletionStage<DeployResponse> deploy(
       DeployRequest request, Permissions caller, RetriedRequest retried) {
+    Attribution attribution = Attribution.current();
     return findPaths(request, caller)
         .thenCompose(findings -> upload(request, caller, findings).thenApply(_ -> findings))
         .thenCompose(findings ->
             requests.submit(
-                retried.whileExists(
-                    state -> state.table(StoredKinds.DEPLOYS).contains(request.getStack()),
-                    findings.before(DeployControl.start(request, caller)))))
+                attribution.of(
+                    retried.whileExists(
+                        state -> state.table(StoredKinds.DEPLOYS).contains(request.getStack()),
+                        findings.before(DeployControl.start(request, caller))))))
         .thenComposeAsync(
             started ->
                 images

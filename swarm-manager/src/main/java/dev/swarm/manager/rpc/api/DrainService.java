@@ -12,6 +12,7 @@ import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.plan.Rejection;
 import dev.swarm.core.store.plan.Rejection.RejectedException;
 import dev.swarm.core.store.plan.Requests;
+import dev.swarm.manager.loop.Attribution;
 import dev.swarm.manager.rpc.tls.RequestIds;
 import dev.swarm.v1.DrainNodeRequest;
 import dev.swarm.v1.DrainStatus;
@@ -66,6 +67,7 @@ public final class DrainService extends DrainsGrpc.DrainsImplBase {
   private void drainNode(
       Snapshot snapshot, DrainNodeRequest request, StreamObserver<DrainStatus> observer) {
     RetriedRequest retried = RequestIds.current();
+    Attribution attribution = Attribution.current();
     Optional<Rejection> invalid = DrainControl.check(snapshot, request);
     if (invalid.isPresent() || DrainRisks.areAccepted(request)) {
       startUnless(invalid, retried, request, observer);
@@ -82,7 +84,7 @@ public final class DrainService extends DrainsGrpc.DrainsImplBase {
                             WhatIf.drain(backlog, request, clock.now(), timedOut))))
             .whenComplete((refusal, failure) -> {
               if (failure == null) {
-                startUnless(refusal, retried, request, observer);
+                attribution.run(() -> startUnless(refusal, retried, request, observer));
               } else {
                 observer.onError(Replies.status(failure).asRuntimeException());
               }

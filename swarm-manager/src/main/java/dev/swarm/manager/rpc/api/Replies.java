@@ -7,6 +7,7 @@ import dev.swarm.core.operation.deploy.HostPathPreparation.Findings;
 import dev.swarm.core.store.plan.Decision;
 import dev.swarm.core.store.plan.Rejection;
 import dev.swarm.core.store.plan.Requests;
+import dev.swarm.manager.loop.Attribution;
 import dev.swarm.manager.rpc.tls.CallingUser;
 import dev.swarm.manager.rpc.tls.RequestIds;
 import io.grpc.Status;
@@ -87,8 +88,10 @@ public final class Replies {
       StreamObserver<R> observer) {
     Decision<R> permitted = permitted(decision, false);
     RetriedRequest retried = RequestIds.current();
+    Attribution attribution = Attribution.current();
     answer(
-        findings.thenCompose(found -> requests.submit(retried.once(found.before(permitted)))),
+        findings.thenCompose(
+            found -> requests.submit(attribution.of(retried.once(found.before(permitted))))),
         observer);
   }
 

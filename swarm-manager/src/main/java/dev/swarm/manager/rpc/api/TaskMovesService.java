@@ -6,6 +6,7 @@ import dev.swarm.core.orchestration.rebalance.Rebalancer;
 import dev.swarm.core.orchestration.rebalance.ServiceRestarter;
 import dev.swarm.core.store.plan.Decision;
 import dev.swarm.core.store.plan.Requests;
+import dev.swarm.manager.loop.Attribution;
 import dev.swarm.v1.ListMovesRequest;
 import dev.swarm.v1.ListMovesResponse;
 import dev.swarm.v1.MovePlan;
@@ -37,7 +38,7 @@ public final class TaskMovesService extends TaskMovesGrpc.TaskMovesImplBase {
   public void rebalance(RebalanceRequest request, StreamObserver<MovePlan> observer) {
     CompletionStage<Decision<MovePlan>> planned =
         requests.read().thenApplyAsync(now -> Rebalancer.plan(now, request, clock.now()), planner);
-    Replies.answer(planned.thenCompose(requests::submit), observer);
+    Replies.answer(planned.thenApply(Attribution.current()::of).thenCompose(requests::submit), observer);
   }
 
   @Override

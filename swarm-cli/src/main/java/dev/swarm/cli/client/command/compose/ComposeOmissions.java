@@ -61,9 +61,7 @@ final class ComposeOmissions {
           case "bridge", "publish" -> "run it with 'docker compose', which needs no swarm";
           case "commit", "export" ->
               "run the docker command of that name on the task's node, or use 'swarm compose cp'";
-          case "events" ->
-              "run 'docker events' against a manager's socket, or use 'swarm stack history"
-                  + " PROJECT'";
+          case "events" -> "use 'swarm events --follow PROJECT'";
           case "images" -> "use 'swarm stack services PROJECT' or 'swarm compose config --images'";
           case "pause" -> "use 'swarm compose stop'";
           case "unpause" -> "use 'swarm compose start'";

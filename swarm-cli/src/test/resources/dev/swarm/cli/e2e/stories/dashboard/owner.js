@@ -450,7 +450,7 @@ function pages() {
     ['networks', 'networks', 'shop_default'],
     ['secrets', 'secrets', 'shop_staff'],
     ['configs', 'configs', 'There are no configs'],
-    ['events', 'events', 'task'],
+    ['events', 'events', 'service/'],
   ];
 }
 

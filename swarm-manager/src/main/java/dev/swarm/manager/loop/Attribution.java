@@ -1,0 +1,41 @@
+package dev.swarm.manager.loop;
+
+import dev.swarm.core.report.event.UserRequest;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.plan.Decision;
+import dev.swarm.core.store.plan.Verdict;
+import io.grpc.Context;
+import java.util.Optional;
+
+/**
+ * The user's request, if any, to which the event history attributes a change. {@link
+ * ControlLoop#submit} finds it in the gRPC context. An asynchronous stage has no such context, so a
+ * handler that submits from one applies {@link #of} itself.
+ */
+public record Attribution(Optional<UserRequest> request) {
+  private static final Context.Key<Attribution> KEY =
+      Context.keyWithDefault("swarm-attribution", new Attribution(Optional.empty()));
+
+  record Attributed<R>(UserRequest request, Decision<R> decision) implements Decision<R> {
+    @Override
+    public Verdict<R> decide(Snapshot draft, Decision.Context context) {
+      return decision.decide(draft, context);
+    }
+  }
+
+  public static Attribution current() {
+    return KEY.get();
+  }
+
+  /** Runs a handler of a gRPC call with this attribution. */
+  public void run(Runnable handler) {
+    Context.current().withValue(KEY, this).run(handler);
+  }
+
+  /** Returns the decision to submit. It must not be wrapped again. */
+  public <R> Decision<R> of(Decision<R> decision) {
+    return request.isEmpty() || decision instanceof Attributed<R>
+        ? decision
+        : new Attributed<>(request.get(), decision);
+  }
+}
