@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
 class EventSimulationTest extends SimRemedyScenario {
   private List<String> events(String name) {
     ListEventsRequest request = ListEventsRequest.newBuilder().setName(name).build();
-    return assertDoesNotThrow(() -> EventQuery.list(state(), request, Permissions.ALL, state().at()))
+    return assertDoesNotThrow(
+            () -> EventQuery.list(state(), request, Permissions.ALL, state().at()))
         .getEventsList()
         .stream()
         .map(event -> event.getKind() + " " + event.getObject() + " " + event.getMessage())
@@ -41,8 +42,15 @@ class EventSimulationTest extends SimRemedyScenario {
         () -> {
           run("swarm service create --name=web --replicas=3 web:0 serve\nidle");
           run("fault power-off --for=120s host-0\nsleep 60s\nfault election managers\nsleep 200s");
-          assertInOrder("", "service-created service/web image web:0", "node-down node/host-0", "task-lost service/web node down since", "node-ready node/host-0");
-          assertEquals(1, events("").stream().filter(line -> line.startsWith("node-down node/host-0")).count());
+          assertInOrder(
+              "",
+              "service-created service/web image web:0",
+              "node-down node/host-0",
+              "task-lost service/web node down since",
+              "node-ready node/host-0");
+          assertEquals(
+              1,
+              events("").stream().filter(line -> line.startsWith("node-down node/host-0")).count());
         });
   }
 
@@ -68,12 +76,14 @@ class EventSimulationTest extends SimRemedyScenario {
     simulate(
         "",
         () -> {
-          run("swarm service create --name=job --mode=replicated-job --schedule=@daily job:0 finish &\nidle");
+          run(
+              "swarm service create --name=job --mode=replicated-job --schedule=@daily job:0 finish &\nidle");
           run("swarm service run job\nidle\n" + ENABLE_BACKUPS);
           assertEquals(
               List.of("service-created service/job image job:0", "job-succeeded service/job run 1"),
               events("job"));
-          assertEquals(1, events("").stream().filter(line -> line.startsWith("backup-succeeded")).count());
+          assertEquals(
+              1, events("").stream().filter(line -> line.startsWith("backup-succeeded")).count());
         });
   }
 
@@ -87,7 +97,11 @@ class EventSimulationTest extends SimRemedyScenario {
           run("swarm service update --args=serve web\nfault election managers\nsleep 200s");
           assertEquals(
               List.of("TaskOutOfMemory false", "TaskOutOfMemory true"),
-              simulation.history().notifications().map(one -> one.kind() + " " + one.resolved()).toList());
+              simulation
+                  .history()
+                  .notifications()
+                  .map(one -> one.kind() + " " + one.resolved())
+                  .toList());
         });
   }
 }

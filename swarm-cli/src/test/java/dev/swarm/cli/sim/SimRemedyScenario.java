@@ -53,7 +53,14 @@ abstract class SimRemedyScenario extends RemedyScenario {
   /** These commands change nothing, so only their usage is checked. */
   private static final Set<String> QUERIES =
       Set.of(
-          "info", "events", "backup ls", "service logs", "service ps", "service runs", "stats", "volume ls");
+          "info",
+          "events",
+          "backup ls",
+          "service logs",
+          "service ps",
+          "service runs",
+          "stats",
+          "volume ls");
 
   private final Map<String, Container.Write> firstWrites = new TreeMap<>();
   private final Set<String> givenUp = new HashSet<>();

@@ -6,6 +6,7 @@ import dev.swarm.core.store.plan.Decision;
 import dev.swarm.core.store.plan.Verdict;
 import io.grpc.Context;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * The user's request, if any, to which the event history attributes a change. {@link
@@ -13,8 +14,10 @@ import java.util.Optional;
  * handler that submits from one applies {@link #of} itself.
  */
 public record Attribution(Optional<UserRequest> request) {
-  private static final Context.Key<Attribution> KEY =
-      Context.keyWithDefault("swarm-attribution", new Attribution(Optional.empty()));
+  public static final Attribution NONE = new Attribution(Optional.empty());
+
+  private static final Context.Key<Supplier<Attribution>> KEY =
+      Context.keyWithDefault("swarm-attribution", () -> NONE);
 
   record Attributed<R>(UserRequest request, Decision<R> decision) implements Decision<R> {
     @Override
@@ -24,12 +27,17 @@ public record Attribution(Optional<UserRequest> request) {
   }
 
   public static Attribution current() {
-    return KEY.get();
+    return KEY.get().get();
   }
 
-  /** Runs a handler of a gRPC call with this attribution. */
+  /** Returns the context for a call. It starts before the request is known. */
+  public static Context context(Supplier<Attribution> attribution) {
+    return Context.current().withValue(KEY, attribution);
+  }
+
+  /** Runs an asynchronous stage of a call with this attribution. */
   public void run(Runnable handler) {
-    Context.current().withValue(KEY, this).run(handler);
+    context(() -> this).run(handler);
   }
 
   /** Returns the decision to submit. It must not be wrapped again. */

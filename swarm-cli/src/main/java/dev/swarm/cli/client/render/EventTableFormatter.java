@@ -17,8 +17,21 @@ public final class EventTableFormatter {
 
   private static final List<String> FIELDS =
       List.of(
-          "ID", "Time", "FirstTime", "Count", "Kind", "Object", "Stack", "User", "Message", "TaskID",
-          "Node", "ExitCode", "OutOfMemory", "Problem", "Details");
+          "ID",
+          "Time",
+          "FirstTime",
+          "Count",
+          "Kind",
+          "Object",
+          "Stack",
+          "User",
+          "Message",
+          "TaskID",
+          "Node",
+          "ExitCode",
+          "OutOfMemory",
+          "Problem",
+          "Details");
 
   private EventTableFormatter() {}
 

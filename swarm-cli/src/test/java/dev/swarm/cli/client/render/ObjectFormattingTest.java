@@ -125,6 +125,19 @@ class ObjectFormattingTest {
   }
 
   @Test
+  void taskTableDoesNotCutOffAMemoryKill() {
+    JsonNode tasks =
+        json(
+            """
+            [{'ID':'t','CreatedAt':'2026-03-01T11:00:00Z','Status':{'Timestamp':'2026-03-01T11:00:00Z',
+              'Err':'task: non-zero exit (137): OOM-killed (memory limit 1024 MiB)'}}]
+            """);
+    assertEquals(
+        "\"OOM-killed (memory limit 1024 MiB)\"\n",
+        TaskTableFormatter.render(tasks, options("{{.Error}}", false)));
+  }
+
+  @Test
   void taskTableIndentsOlderTasksOfTheSameReplica() {
     assertEquals(
         """

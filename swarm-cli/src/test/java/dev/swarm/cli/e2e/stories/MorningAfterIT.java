@@ -64,25 +64,33 @@ final class MorningAfterIT {
     startSwarm();
 
     lab.journal().step("the task is killed for memory");
-    deploy("v1", "echo ERROR growing in $$HOSTNAME; sleep 1; a=x; while :; do a=$$a$$a; done", "condition: none");
+    deploy(
+        "v1",
+        "echo ERROR growing in $$HOSTNAME; sleep 1; a=x; while :; do a=$$a$$a; done",
+        "condition: none");
     awaitFailures(1);
     assertTrue(deployer("service", "ps", "shop_web").contains("OOM-killed (memory limit 32 MiB)"));
     assertTrue(second.swarm("health").out().contains("TaskOutOfMemory"));
 
     lab.journal().step("after an update, the task crashes four times, and the leader dies");
-    deploy("v2", "echo ERROR crashing in $$HOSTNAME >&2; sleep 1; exit 3", "delay: 1s, max_attempts: 3");
+    deploy(
+        "v2",
+        "echo ERROR crashing in $$HOSTNAME >&2; sleep 1; exit 3",
+        "delay: 1s, max_attempts: 3");
     awaitFailures(3);
     first.powerOff();
     awaitFailures(5);
 
     lab.journal().step("another update ends the crashes");
     deploy("v3", "echo serving; exec sleep 9999", "condition: any");
-    Poller.await("the task runs", LIMIT, () -> deployer("service", "logs", "shop_web").contains("serving"));
+    Poller.await(
+        "the task runs", LIMIT, () -> deployer("service", "logs", "shop_web").contains("serving"));
 
     lab.journal().step("the first command has the failures, the updates and the lost node");
     List<String> events = deployer("events", "--since", "12h", "shop").lines().toList();
     String all = String.join("\n", events);
-    assertEquals(1, count(events, "task-failed .*exit code 137: OOM-killed \\(memory limit 32 MiB\\)"), all);
+    assertEquals(
+        1, count(events, "task-failed .*exit code 137: OOM-killed \\(memory limit 32 MiB\\)"), all);
     assertEquals(4, count(events, "task-failed .*exit code 3 "), all);
     assertEquals(3, count(events, "deploy-started +stack/shop +ci"), all);
     assertEquals(2, count(events, "service-updated +service/shop_web +ci .*env VERSION"), all);
@@ -93,7 +101,11 @@ final class MorningAfterIT {
 
     lab.journal().step("the second command has the lines of each failed task");
     List<String> failed =
-        Pattern.compile("\\[task (\\w+) on manager1]").matcher(all).results().map(task -> task.group(1)).toList();
+        Pattern.compile("\\[task (\\w+) on manager1]")
+            .matcher(all)
+            .results()
+            .map(task -> task.group(1))
+            .toList();
     assertEquals(5, failed.size(), all);
     CommandResult logs = run("service", "logs", "--since", "12h", "shop_web");
     List<String> lines = (logs.ok() + logs.err()).lines().toList();
@@ -112,16 +124,23 @@ final class MorningAfterIT {
     first.swarm("init", "--advertise-addr", first.address(), "--task-history-limit", "1").ok();
     String token = first.swarm("join-token", "-q", "manager").line();
     String leader = SwarmDriver.of(first).endpoint();
-    Concurrently.forEach(List.of(second, third), host -> host.swarm("join", "--token", token, leader).ok());
+    Concurrently.forEach(
+        List.of(second, third), host -> host.swarm("join", "--token", token, leader).ok());
     Poller.await("all managers vote", LIMIT, () -> first.swarm("health").out().contains("3 of 3"));
 
     first.swarm("user", "enable").ok();
-    first.swarm("user", "create", "ci", "--role", "deployer", "--stack", "shop", "-o", file("ci.pem")).ok();
+    first
+        .swarm(
+            "user", "create", "ci", "--role", "deployer", "--stack", "shop", "-o", file("ci.pem"))
+        .ok();
+    Poller.await("the manager accepts users", LIMIT, () -> run("events").succeeded());
   }
 
   private void deploy(String version, String script, String restarts) throws IOException {
-    Files.writeString(Path.of(file("shop.yml")), STACK.formatted(script, version, PASSWORD, restarts));
-    deployer("stack", "deploy", "--detach", "--resolve-image=never", "-c", file("shop.yml"), "shop");
+    Files.writeString(
+        Path.of(file("shop.yml")), STACK.formatted(script, version, PASSWORD, restarts));
+    deployer(
+        "stack", "deploy", "--detach", "--resolve-image=never", "-c", file("shop.yml"), "shop");
   }
 
   private void awaitFailures(int count) {
@@ -150,7 +169,8 @@ final class MorningAfterIT {
 
   private CommandResult run(String... words) {
     List<String> line = new ArrayList<>(List.of(DaemonProcess.program().toString()));
-    line.addAll(List.of("--credential", file("ci.pem"), "--host", "tcp://" + second.address() + ":2376"));
+    line.addAll(
+        List.of("--credential", file("ci.pem"), "--host", "tcp://" + second.address() + ":2376"));
     line.addAll(List.of(words));
     CommandResult result = second.run(line.toArray(String[]::new));
     lab.journal().ran(result);

@@ -36,7 +36,11 @@ public final class EventQuery {
     }
 
     String name =
-        state.services().find(new ServiceId(request.getName())).map(Service::name).orElse(request.getName());
+        state
+            .services()
+            .find(new ServiceId(request.getName()))
+            .map(Service::name)
+            .orElse(request.getName());
     List<HistoryEvent> named =
         state.table(StoredKinds.EVENTS).stream()
             .map(StoredEvent::event)

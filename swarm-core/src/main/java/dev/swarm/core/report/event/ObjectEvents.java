@@ -45,7 +45,10 @@ final class ObjectEvents {
                 : caller);
     deploys.forEach(events::deployStart);
     delta.nodes().forEach(node -> NodeEvents.describe(node, events::add));
-    delta.networks().forEach(network -> events.existence("network", network, one -> one.object().getSpec().getAnnotations()));
+    delta
+        .networks()
+        .forEach(network ->
+            events.existence("network", network, one -> one.object().getSpec().getAnnotations()));
     // The proxy replaces its own secrets and configs all the time.
     if (!events.user.isEmpty()) {
       delta.secrets().forEach(secret -> events.existence("secret", secret, Payload::annotations));
@@ -106,7 +109,8 @@ final class ObjectEvents {
     deploy.getFailuresList().forEach(service -> parts.add("failure in " + service.getName()));
     for (DeployStep step : deploy.getDoneList()) {
       if (step.getAction() != DeployStep.Action.UNCHANGED) {
-        parts.add((Occurrence.word(step.getAction()).replace('-', ' ') + " " + step.getName()).strip());
+        parts.add(
+            (Occurrence.word(step.getAction()).replace('-', ' ') + " " + step.getName()).strip());
       }
     }
     return parts.isEmpty() ? "no changes" : String.join(", ", parts);

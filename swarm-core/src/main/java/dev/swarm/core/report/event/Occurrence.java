@@ -20,7 +20,11 @@ record Occurrence(HistoryEvent event, String likeness, boolean routine) {
   }
 
   static HistoryEvent.Builder event(String kind, String object, String message) {
-    return HistoryEvent.newBuilder().setKind(kind).setObject(object).setMessage(message).setCount(1);
+    return HistoryEvent.newBuilder()
+        .setKind(kind)
+        .setObject(object)
+        .setMessage(message)
+        .setCount(1);
   }
 
   /** Starts an event about an object that can belong to a stack. */

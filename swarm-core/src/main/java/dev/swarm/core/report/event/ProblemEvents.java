@@ -20,7 +20,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Records the start and the end of each problem. A new leader finds the open ones in the history. */
+/**
+ * Records the start and the end of each problem. A new leader finds the open ones in the history.
+ */
 public final class ProblemEvents {
   /** The time between two health checks, and the longest that a problem lasts before it counts. */
   public static final Duration PERIOD = Duration.ofMinutes(1);

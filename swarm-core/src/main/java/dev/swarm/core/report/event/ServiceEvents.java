@@ -37,7 +37,11 @@ final class ServiceEvents {
     }
     if (changed.before().isEmpty()) {
       String image = service.spec().getTask().getContainer().getImage();
-      events.accept(event("service-created", service, image.isEmpty() ? "" : ResponseFilter.text("image " + image)));
+      events.accept(
+          event(
+              "service-created",
+              service,
+              image.isEmpty() ? "" : ResponseFilter.text("image " + image)));
       return;
     }
 
@@ -45,7 +49,8 @@ final class ServiceEvents {
     UpdateStatus status = service.updateStatus().orElse(UpdateStatus.getDefaultInstance());
     if (before.updateStatus().filter(old -> old.getState() == status.getState()).isEmpty()) {
       updateKind(status.getState())
-          .ifPresent(kind -> events.accept(event(kind, service, ResponseFilter.text(status.getMessage()))));
+          .ifPresent(kind ->
+              events.accept(event(kind, service, ResponseFilter.text(status.getMessage()))));
     }
     if (!before.spec().equals(service.spec())) {
       List<String> differences = differences(before.spec(), service.spec());
@@ -58,7 +63,8 @@ final class ServiceEvents {
   private static Optional<String> updateKind(UpdateStatus.UpdateState state) {
     return switch (state) {
       case PAUSED, COMPLETED -> Optional.of("update-" + Occurrence.word(state));
-      case ROLLBACK_STARTED, ROLLBACK_PAUSED, ROLLBACK_COMPLETED -> Optional.of(Occurrence.word(state));
+      case ROLLBACK_STARTED, ROLLBACK_PAUSED, ROLLBACK_COMPLETED ->
+          Optional.of(Occurrence.word(state));
       case UNKNOWN, UPDATING, UNRECOGNIZED -> Optional.empty();
     };
   }
@@ -95,7 +101,8 @@ final class ServiceEvents {
       if (JobRuns.isActive(run) || (!JobRuns.isActive(old) && old.getTimes() == run.getTimes())) {
         continue;
       }
-      String reason = run.getMessage().isEmpty() ? "" : ": " + ResponseFilter.text(run.getMessage());
+      String reason =
+          run.getMessage().isEmpty() ? "" : ": " + ResponseFilter.text(run.getMessage());
       String kind = "job-" + Occurrence.word(run.getState());
       HistoryEvent event =
           event(kind, changed.latest(), "run " + run.getNumber() + reason)

@@ -81,7 +81,8 @@ final class TaskEvents {
       return; // a standalone container's network attachment
     }
 
-    Map<Key, Group> ofService = groups.computeIfAbsent(task.serviceId(), _ -> new LinkedHashMap<>());
+    Map<Key, Group> ofService =
+        groups.computeIfAbsent(task.serviceId(), _ -> new LinkedHashMap<>());
     // Each run of a job has another version.
     long version = task.template().jobIteration().isPresent() ? 0 : task.template().specVersion();
     Key key = new Key(kind, version, task.status().run().exitCode(), error);

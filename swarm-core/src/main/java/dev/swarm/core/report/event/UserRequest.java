@@ -40,7 +40,10 @@ public record UserRequest(
             "request",
             object.isEmpty() ? "swarm" : type + "/" + object,
             details.isEmpty() ? words : words + " (" + details + ")");
-    event.setStack(Occurrence.stackOf(event.getObject(), state)).setUser(user).setAdminOnly(adminOnly);
+    event
+        .setStack(Occurrence.stackOf(event.getObject(), state))
+        .setUser(user)
+        .setAdminOnly(adminOnly);
     return Optional.of(Occurrence.of(event));
   }
 

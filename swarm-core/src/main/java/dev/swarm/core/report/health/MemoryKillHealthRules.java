@@ -35,7 +35,8 @@ final class MemoryKillHealthRules {
         .table(StoredKinds.EVENTS)
         .in(KILLS, true)
         .map(StoredEvent::event)
-        .sorted(Comparator.comparingLong(HistoryEvent::getSequence).thenComparing(HistoryEvent::getId))
+        .sorted(
+            Comparator.comparingLong(HistoryEvent::getSequence).thenComparing(HistoryEvent::getId))
         .forEach(kill -> latest.put(kill.getObject().substring("service/".length()), kill));
 
     latest.forEach((name, kill) -> {

@@ -44,7 +44,10 @@ class EventHistoryTest {
   }
 
   private static long total(List<HistoryEvent> events, String kind) {
-    return events.stream().filter(event -> event.getKind().equals(kind)).mapToLong(HistoryEvent::getCount).sum();
+    return events.stream()
+        .filter(event -> event.getKind().equals(kind))
+        .mapToLong(HistoryEvent::getCount)
+        .sum();
   }
 
   @Test
@@ -57,17 +60,20 @@ class EventHistoryTest {
 
     String failure = "task-failed|service/solo||exit code 3";
     assertEquals(
-        List.of(failure, failure, failure, failure, failure + " x5"), swarm.lines("solo").subList(1, 6));
+        List.of(failure, failure, failure, failure, failure + " x5"),
+        swarm.lines("solo").subList(1, 6));
     HistoryEvent last = swarm.events("solo").getLast();
     assertEquals(40, last.getTime().getSeconds() - last.getFirstTime().getSeconds());
-    assertEquals(List.of("task9", "a", 3), List.of(last.getTaskId(), last.getNode(), last.getExitCode()));
+    assertEquals(
+        List.of("task9", "a", 3), List.of(last.getTaskId(), last.getNode(), last.getExitCode()));
   }
 
   @Test
   void crashLoopOfADayStaysWithinTheLimitsAndEvictsOnlyItsOwnEvents() throws Exception {
     swarm.crash("shop_db", 2);
     swarm.crash("solo", 2);
-    List<String> others = Stream.concat(swarm.lines("shop_db").stream(), swarm.lines("solo").stream()).toList();
+    List<String> others =
+        Stream.concat(swarm.lines("shop_db").stream(), swarm.lines("solo").stream()).toList();
     int emptyBytes = swarm.image().length;
 
     // With 250 exit codes, nothing folds.
@@ -77,7 +83,9 @@ class EventHistoryTest {
       assertTrue(swarm.state.table(StoredKinds.EVENTS).size() <= EventRetention.COUNT_MAX);
     }
 
-    assertEquals(others, Stream.concat(swarm.lines("shop_db").stream(), swarm.lines("solo").stream()).toList());
+    assertEquals(
+        others,
+        Stream.concat(swarm.lines("shop_db").stream(), swarm.lines("solo").stream()).toList());
     assertEquals("service-created", swarm.events("shop_web").getFirst().getKind());
     assertEquals("task" + (2 + 24 * 360), swarm.events("shop_web").getLast().getTaskId());
     assertTrue(swarm.image().length - emptyBytes < 1 << 20);
@@ -116,7 +124,11 @@ class EventHistoryTest {
         IntStream.range(0, 1200)
             .<Change>mapToObj(i ->
                 new Change.PutService(
-                    Service.create(new ServiceId("s" + i), spec("s" + i, "").build(), Endpoint.getDefaultInstance(), 1)))
+                    Service.create(
+                        new ServiceId("s" + i),
+                        spec("s" + i, "").build(),
+                        Endpoint.getDefaultInstance(),
+                        1)))
             .toList());
     assertEquals(200, total(swarm.events(""), "omitted"));
   }
@@ -125,7 +137,11 @@ class EventHistoryTest {
   void eventsNameChangedVariablesButHoldNoValue() throws Exception {
     ServiceSpec.Builder spec = spec("solo", "");
     spec.getReplicatedBuilder().setReplicas(2);
-    spec.getTaskBuilder().getContainerBuilder().addEnv("PIN=hush").addEnv("KEY: hush=x").addArgs("hush");
+    spec.getTaskBuilder()
+        .getContainerBuilder()
+        .addEnv("PIN=hush")
+        .addEnv("KEY: hush=x")
+        .addArgs("hush");
     swarm.put(spec, "alice");
     swarm.fail("solo", 1, 0, _ -> "starting container failed: no such file: hush");
     swarm.fail("solo", 1, 7, _ -> "hush");
@@ -172,9 +188,21 @@ class EventHistoryTest {
     swarm.pass(Duration.ofMinutes(1));
     swarm.commit(List.of(new Change.RemoveService(new ServiceId("solo"))));
 
-    assertEquals(1, swarm.list(ListEventsRequest.newBuilder().setAfter(cursor), Permissions.ALL).getEventsCount());
-    assertEquals(1, swarm.list(ListEventsRequest.newBuilder().setSince(between), Permissions.ALL).getEventsCount());
-    assertEquals(3, swarm.list(ListEventsRequest.newBuilder().setUntil(between), Permissions.ALL).getEventsCount());
+    assertEquals(
+        1,
+        swarm
+            .list(ListEventsRequest.newBuilder().setAfter(cursor), Permissions.ALL)
+            .getEventsCount());
+    assertEquals(
+        1,
+        swarm
+            .list(ListEventsRequest.newBuilder().setSince(between), Permissions.ALL)
+            .getEventsCount());
+    assertEquals(
+        3,
+        swarm
+            .list(ListEventsRequest.newBuilder().setUntil(between), Permissions.ALL)
+            .getEventsCount());
     assertEquals("service-removed|service/solo||", swarm.lines("solo").getLast());
     assertThrows(RejectedException.class, () -> swarm.events("sol"));
   }
@@ -192,7 +220,8 @@ class EventHistoryTest {
     swarm.accept(ProblemEvents.record(List.of(problem)));
     assertEquals(2, swarm.events("shop").size());
 
-    for (List<Problem> found : List.of(List.of(problem), List.of(problem), List.<Problem>of(), List.<Problem>of())) {
+    for (List<Problem> found :
+        List.of(List.of(problem), List.of(problem), List.<Problem>of(), List.<Problem>of())) {
       swarm.pass(ProblemEvents.PERIOD);
       swarm.accept(ProblemEvents.record(found));
     }

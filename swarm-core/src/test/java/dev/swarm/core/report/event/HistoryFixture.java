@@ -81,7 +81,8 @@ final class HistoryFixture {
   /** Creates or updates a service, whose ID is its name. */
   void put(ServiceSpec.Builder spec, String user) {
     ServiceId id = new ServiceId(spec.getAnnotations().getName());
-    Service service = Service.create(id, spec.build(), Endpoint.getDefaultInstance(), state.index() + 1);
+    Service service =
+        Service.create(id, spec.build(), Endpoint.getDefaultInstance(), state.index() + 1);
     commit(
         List.of(new Change.PutService(service)),
         Map.of(0, new UserRequest(user, "UpdateService", id.value(), "", false)));
@@ -96,10 +97,16 @@ final class HistoryFixture {
       TaskId id = new TaskId("task" + ++ids);
       starts.add(
           new Change.CreateTask(
-              id, new ServiceId(service), new Slot.Replica(i), new NodeId("a"), TaskState.RUNNING, false));
+              id,
+              new ServiceId(service),
+              new Slot.Replica(i),
+              new NodeId("a"),
+              TaskState.RUNNING,
+              false));
       var run = new TaskStatus.Run("", 0, exitCode, PortStatus.getDefaultInstance());
       failures.add(
-          Change.AdvanceTask.report(id, new TaskStatus(TaskState.FAILED, now, "", error.apply(i), run)));
+          Change.AdvanceTask.report(
+              id, new TaskStatus(TaskState.FAILED, now, "", error.apply(i), run)));
       removals.add(new Change.RemoveTask(id));
     }
     commit(starts);
@@ -127,7 +134,8 @@ final class HistoryFixture {
   List<String> lines(String name) throws RejectedException {
     return events(name).stream()
         .map(event ->
-            String.join("|", event.getKind(), event.getObject(), event.getUser(), event.getMessage())
+            String.join(
+                    "|", event.getKind(), event.getObject(), event.getUser(), event.getMessage())
                 + (event.getCount() > 1 ? " x" + event.getCount() : ""))
         .toList();
   }

@@ -108,7 +108,8 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     // The context attributes the change to the caller.
     return requests
         .read()
-        .thenComposeAsync(state -> handle(request, state), Context.currentContextExecutor(executor));
+        .thenComposeAsync(
+            state -> handle(request, state), Context.currentContextExecutor(executor));
   }
 
   private CompletionStage<MaintenanceStatus> handle(Request request, Snapshot state) {

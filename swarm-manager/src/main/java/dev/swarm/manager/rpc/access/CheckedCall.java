@@ -54,9 +54,10 @@ final class CheckedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     return method.substring(method.lastIndexOf('.') + 1);
   }
 
-  private Attribution attribution() {
+  /** Describes the call for the event history, once its request has arrived. */
+  Attribution attribution() {
     if (!access.audited()) {
-      return new Attribution(Optional.empty());
+      return Attribution.NONE;
     }
     String operation = operation(this);
     String method = operation.substring(operation.indexOf('/') + 1);
@@ -89,8 +90,7 @@ final class CheckedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
         }
         isFirst = false;
         try {
-          Q admitted = (Q) permissions.admit(access.role(), request, now);
-          attribution().run(() -> super.onMessage(admitted));
+          super.onMessage((Q) permissions.admit(access.role(), request, now));
         } catch (RejectedException e) {
           close(Replies.status(e.rejection()), new Metadata());
           denied = true;
@@ -100,7 +100,7 @@ final class CheckedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
       @Override
       public void onHalfClose() {
         if (!denied) {
-          attribution().run(super::onHalfClose);
+          super.onHalfClose();
         }
       }
 

@@ -3,10 +3,12 @@ package dev.swarm.manager.rpc.access;
 import dev.swarm.core.auth.Principal;
 import dev.swarm.core.auth.permission.Permissions;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.manager.loop.Attribution;
 import dev.swarm.manager.rpc.audit.AuditLog;
 import dev.swarm.manager.rpc.tls.Caller;
 import dev.swarm.manager.rpc.tls.CallerAddress;
 import dev.swarm.manager.rpc.tls.CallingUser;
+import io.grpc.Contexts;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -58,7 +60,8 @@ public record RoleInterceptor(
     CheckedCall<Q, R> checked =
         new CheckedCall<>(
             call, access, permissions, caller, state, audit.from(CallerAddress.current()));
-    return checked.listener(next.startCall(checked, headers));
+    return checked.listener(
+        Contexts.interceptCall(Attribution.context(checked::attribution), checked, headers, next));
   }
 
   static String word(Enum<?> value) {

@@ -23,6 +23,7 @@ public final class EventsService extends EventsGrpc.EventsImplBase {
   @Override
   public void listEvents(ListEventsRequest request, StreamObserver<ListEventsResponse> observer) {
     Permissions caller = Replies.caller();
-    Replies.answer(reader.read(state -> EventQuery.list(state, request, caller, clock.now())), observer);
+    Replies.answer(
+        reader.read(state -> EventQuery.list(state, request, caller, clock.now())), observer);
   }
 }

@@ -38,7 +38,8 @@ public final class TaskMovesService extends TaskMovesGrpc.TaskMovesImplBase {
   public void rebalance(RebalanceRequest request, StreamObserver<MovePlan> observer) {
     CompletionStage<Decision<MovePlan>> planned =
         requests.read().thenApplyAsync(now -> Rebalancer.plan(now, request, clock.now()), planner);
-    Replies.answer(planned.thenApply(Attribution.current()::of).thenCompose(requests::submit), observer);
+    Replies.answer(
+        planned.thenApply(Attribution.current()::of).thenCompose(requests::submit), observer);
   }
 
   @Override

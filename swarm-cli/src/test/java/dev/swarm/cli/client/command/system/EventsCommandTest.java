@@ -43,7 +43,8 @@ final class EventsCommandTest {
     CommandRunner.Outcome outcome = run("events", "--follow", "--since=5", "--until=9", "web");
 
     assertEquals(
-        "GET /swarm/events?name=web&since=5&until=9&after=7", outcome.requests().getLast().toString());
+        "GET /swarm/events?name=web&since=5&until=9&after=7",
+        outcome.requests().getLast().toString());
     assertEquals(
         """
         TIME|EVENT|OBJECT|USER|DETAILS

@@ -60,7 +60,9 @@ public final class EventHistoryRoutes extends LeaderRoutes<EventsBlockingStub> {
   }
 
   private static Optional<Timestamp> time(ApiExchange exchange, String name) {
-    return exchange.parameter(name).map(text -> Durations.toWire(UnixTimestampCodec.parse(name, text)));
+    return exchange
+        .parameter(name)
+        .map(text -> Durations.toWire(UnixTimestampCodec.parse(name, text)));
   }
 
   private static long cursor(String text) {
