@@ -44,6 +44,7 @@ import dev.swarm.manager.rpc.api.ControlService;
 import dev.swarm.manager.rpc.api.ControlSettings;
 import dev.swarm.manager.rpc.api.DeploysService;
 import dev.swarm.manager.rpc.api.DrainService;
+import dev.swarm.manager.rpc.api.EventsService;
 import dev.swarm.manager.rpc.api.JobsService;
 import dev.swarm.manager.rpc.api.PreviewsService;
 import dev.swarm.manager.rpc.api.Replies;
@@ -179,6 +180,8 @@ record ApiServices(
             .allow(ADMIN, "ListReceivers")
             .allowAudited(
                 ADMIN, "AddReceiver", "RemoveReceiver", "TestReceiver", "SilenceReceivers"),
+        GrpcService.of(new EventsService(control, clock, blocking), MANAGER, OF_NODES)
+            .allow(VIEWER, "ListEvents"),
         GrpcService.of(backups.newService(), MANAGER, OF_PEOPLE)
             .allow(VIEWER, "GetBackups", "GetBackupOperation")
             .allowAudited(

@@ -39,6 +39,7 @@ import dev.swarm.manager.raft.members.MembershipFeature;
 import dev.swarm.manager.raft.members.UnlockKeySync;
 import dev.swarm.manager.report.alert.AlertFeature;
 import dev.swarm.manager.report.health.HealthFeature;
+import dev.swarm.manager.report.health.ProblemRecorder;
 import dev.swarm.manager.rpc.api.HealthService;
 import dev.swarm.manager.rpc.api.WatchService;
 import dev.swarm.manager.rpc.tls.UserAuthenticator;
@@ -219,6 +220,11 @@ final class ManagerComponents {
         new HealthFeature(
             context, images.storage()::copies, log::knownPositions, log::dial, localChannel);
     alerts = new AlertFeature(context, checkups.cluster()::diagnose);
+    // On the test kit's loop, a periodic check would run for each minute that a test skips.
+    if (shared.isEmpty()) {
+      control.listen(
+          new ProblemRecorder(control, checkups.cluster()::diagnose, threads.memberEvents));
+    }
   }
 
   boolean leads() {

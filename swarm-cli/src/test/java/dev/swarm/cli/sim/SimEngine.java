@@ -140,6 +140,10 @@ final class SimEngine implements ExtendedEngine {
           && task.getNetworksList().stream()
               .flatMap(attachment -> attachment.getAddressesList().stream())
               .anyMatch(own -> own.startsWith(address + "/"));
+    /** The program {@code hog} is killed unless its service has a memory limit of 1 GiB. */
+    private boolean needsMemory() {
+      return program().equals("hog")
+          && task.getSpec().getResources().getLimits().getMemoryBytes() < 1 << 30;
     }
 
     private void exit(int code) {
@@ -158,7 +162,8 @@ final class SimEngine implements ExtendedEngine {
             new EngineException("the container exited before it was healthy"));
         exitCode = code == 0 && simulation.hasBug(InjectedBug.COMPLETION_LOST) ? 1 : code;
         phase = Phase.EXITED;
-        Exit exit = Exit.of(unit(), "");
+        boolean killed = code == 1 && needsMemory();
+        Exit exit = Exit.of(unit(), killed ? "a process was OOM-killed (memory limit 1 MiB)" : "");
         if (!unheard) {
           List.copyOf(waiters).forEach(waiter -> waiter.complete(exit));
         }
@@ -680,7 +685,7 @@ final class SimEngine implements ExtendedEngine {
           .after(
               simRandom.millis(500, command.equals("finish-slowly") ? 45_000 : 8000),
               () -> container.exit(0));
-    } else if (command.contains("crash") && simulation.faultsAreOn()) {
+    } else if ((command.contains("crash") || container.needsMemory()) && simulation.faultsAreOn()) {
       simulation.time().after(simRandom.millis(50, 900), () -> container.exit(1));
     } else if (simulation.tasksFail() && simRandom.percent(40)) {
       int code = simRandom.oneIn(4) ? 0 : 1;

@@ -23,6 +23,7 @@ import dev.swarm.core.model.RequestReceipt;
 import dev.swarm.core.model.RolloutHistory;
 import dev.swarm.core.model.Secret;
 import dev.swarm.core.model.ServiceDeclaration;
+import dev.swarm.core.model.StoredEvent;
 import dev.swarm.core.model.TaskInstance;
 import dev.swarm.core.model.UnmarkedVolumes;
 import dev.swarm.core.model.User;
@@ -41,6 +42,7 @@ import dev.swarm.log.v1.DeclarationRecord;
 import dev.swarm.log.v1.DeclaredServiceRecord;
 import dev.swarm.log.v1.DeployPartRecord;
 import dev.swarm.log.v1.DeployRecord;
+import dev.swarm.log.v1.EventRecord;
 import dev.swarm.log.v1.HostPathRecord;
 import dev.swarm.log.v1.ImageHeader;
 import dev.swarm.log.v1.InvitationRecord;
@@ -602,6 +604,23 @@ public final class StoredKinds {
                   Change.Builder::setRemoveKeptVolumes),
               ImageHeader::getKeptVolumes,
               ImageHeader.Builder::setKeptVolumes));
+
+  public static final StoredKind<StoredEvent> EVENTS =
+      define(
+          StoredEvent.class,
+          ClusterFeature.EVENT_HISTORY.level(),
+          StoredEvent::id,
+          StoredEvent::meta,
+          StoredEvent::withMeta,
+          new KindCodec<>(
+              EventRecord.parser(),
+              EventCodec::encode,
+              EventCodec::decode,
+              new Field<>(KindCase.PUT_EVENT, Change::getPutEvent, Change.Builder::setPutEvent),
+              new Field<>(
+                  KindCase.REMOVE_EVENT, Change::getRemoveEvent, Change.Builder::setRemoveEvent),
+              ImageHeader::getEvents,
+              ImageHeader.Builder::setEvents));
 
   private StoredKinds() {}
 

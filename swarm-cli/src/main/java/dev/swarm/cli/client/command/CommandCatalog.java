@@ -87,6 +87,7 @@ import dev.swarm.cli.client.command.stack.StackStatusCommand;
 import dev.swarm.cli.client.command.system.AlertCommands;
 import dev.swarm.cli.client.command.system.DialStdioCommand;
 import dev.swarm.cli.client.command.system.DoctorCommand;
+import dev.swarm.cli.client.command.system.EventsCommand;
 import dev.swarm.cli.client.command.system.HealthCommand;
 import dev.swarm.cli.client.command.system.InfoCommand;
 import dev.swarm.cli.client.command.system.ProxyCommands;
@@ -148,6 +149,7 @@ final class CommandCatalog {
           "ca",
           "unlock",
           "unlock-key",
+          "events",
           "alert add",
           "alert ls",
           "alert rm",
@@ -308,7 +310,8 @@ final class CommandCatalog {
                   "secret",
                   "config")),
           new HelpSection(
-              "Monitoring", List.of("health", "alert", "stats", "whatif", "info", "dashboard")),
+              "Monitoring",
+              List.of("health", "events", "alert", "stats", "whatif", "info", "dashboard")),
           new HelpSection("Security", List.of("user", "ca", "unlock", "unlock-key")),
           new HelpSection("Backup", List.of("backup", "restore")),
           new HelpSection(
@@ -362,6 +365,7 @@ final class CommandCatalog {
           case "ca" -> CaCommand.command();
           case "unlock" -> UnlockCommand.command();
           case "unlock-key" -> UnlockKeyCommand.command();
+          case "events" -> EventsCommand.command();
           case "alert add" -> AlertCommands.add();
           case "alert ls", "alert list" -> AlertCommands.ls();
           case "alert rm", "alert remove" -> AlertCommands.rm();

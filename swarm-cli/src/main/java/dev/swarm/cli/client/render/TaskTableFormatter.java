@@ -1,6 +1,7 @@
 package dev.swarm.cli.client.render;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.core.model.MemoryKill;
 import dev.swarm.core.model.WireMarker;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -179,5 +180,8 @@ public final class TaskTableFormatter {
     return "\""
         + (options.full() ? error : TaskErrorShortener.shorten(error, ERROR_WIDTH_MAX))
         + "\"";
+    String brief =
+        MemoryKill.in(error).orElseGet(() -> TextWidthCalculator.truncate(error, ERROR_WIDTH_MAX));
+    return "\"" + (options.full() ? error : brief) + "\"";
   }
 }

@@ -33,22 +33,6 @@ final class MorningAfterIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final String PASSWORD = "hush-hush";
 
-  private static final String STACK =
-      """
-      services:
-        web:
-          image: busybox
-          hostname: "{{.Task.ID}}"
-          command: [sh, -c, "%s"]
-          environment: {VERSION: %s, PASSWORD: %s}
-          stop_grace_period: 0s
-          deploy:
-            placement: {constraints: [node.hostname == manager1]}
-            resources: {limits: {memory: 32M}}
-            restart_policy: {%s}
-            update_config: {failure_action: continue, monitor: 1s}
-      """;
-
   private final TestEnvironment lab = TestEnvironment.open("morning-after");
   private final Host first = lab.host("manager0");
   private final Host second = lab.host("manager1");
@@ -137,8 +121,23 @@ final class MorningAfterIT {
   }
 
   private void deploy(String version, String script, String restarts) throws IOException {
-    Files.writeString(
-        Path.of(file("shop.yml")), STACK.formatted(script, version, PASSWORD, restarts));
+    String stack =
+        """
+        services:
+          web:
+            image: busybox
+            hostname: "{{.Task.ID}}"
+            command: [sh, -c, "%s"]
+            environment: {VERSION: %s, PASSWORD: %s}
+            stop_grace_period: 0s
+            deploy:
+              placement: {constraints: [node.hostname == manager1]}
+              resources: {limits: {memory: 32M}}
+              restart_policy: {%s}
+              update_config: {failure_action: continue, monitor: 1s}
+        """
+            .formatted(script, version, PASSWORD, restarts);
+    Files.writeString(Path.of(file("shop.yml")), stack);
     deployer(
         "stack", "deploy", "--detach", "--resolve-image=never", "-c", file("shop.yml"), "shop");
   }

@@ -139,6 +139,9 @@ final class VisibleFields {
           DrainStatus: node_id hostname draining complete warnings started_at deadline tasks
             volume_moves volume_errors;
           DrainedTask: task_id service_id name state done forced destination message;
+          ListEventsResponse: events cursor;
+          HistoryEvent: id kind object stack user message count time first_time task_id node
+            exit_code out_of_memory problem open sequence position;
           ListProblemsResponse: problems advice;
           Problem: kind object severity since summary remedy caused_by start_unknown;
           MaintenanceStatus: state started_at options nodes current message warnings;

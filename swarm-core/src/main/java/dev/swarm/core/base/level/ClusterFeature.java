@@ -26,6 +26,7 @@ public enum ClusterFeature {
 
   /** Nodes keep and send the logs of removed tasks, and a log request can have an end time. */
   KEPT_LOGS(12, "use --until"),
+  EVENT_HISTORY(12, "list the swarm's events"),
   LARGE_PLANS(12, "plan a stack of more than 2000 objects");
 
   private final int level;

@@ -33,6 +33,7 @@ public enum ProblemKind {
   CERTIFICATE_INVALID("CertificateInvalid", "node", Severity.CRITICAL, 60),
   CLOCK_SKEW("ClockSkew", "node", Severity.WARNING, 300),
   SERVICE_CRASH_LOOPING("ServiceCrashLooping", "service", Severity.WARNING, 120),
+  TASK_OUT_OF_MEMORY("TaskOutOfMemory", "service", Severity.WARNING, 0),
   SERVICE_BELOW_REPLICAS("ServiceBelowReplicas", "service", Severity.WARNING, 300),
   TASKS_PENDING("TasksPending", "service", Severity.WARNING, 300),
   TASKS_WAITING("TasksWaiting", "service", Severity.WARNING, 300),

@@ -24,6 +24,7 @@ import dev.swarm.cli.daemon.api.routes.image.ImageRoutes;
 import dev.swarm.cli.daemon.api.routes.image.PushedImageRoutes;
 import dev.swarm.cli.daemon.api.routes.image.RegistryLoginRoute;
 import dev.swarm.cli.daemon.api.routes.monitoring.AlertRoutes;
+import dev.swarm.cli.daemon.api.routes.monitoring.EventHistoryRoutes;
 import dev.swarm.cli.daemon.api.routes.monitoring.HealthRoutes;
 import dev.swarm.cli.daemon.api.routes.monitoring.StatsRoutes;
 import dev.swarm.cli.daemon.api.routes.monitoring.WhatIfRoute;
@@ -138,6 +139,7 @@ public final class RouteTable {
         Route.extension("POST", "/swarm/alerts/silence", ADMIN, alerts::silence),
         Route.extension("POST", "/swarm/alerts/{name}/test", ADMIN, alerts::test),
         Route.extension("DELETE", "/swarm/alerts/{name}", ADMIN, alerts::remove),
+        Route.extension("GET", "/swarm/events", VIEWER, new EventHistoryRoutes(client)::list),
         Route.extension("GET", "/swarm/stats", VIEWER, new StatsRoutes(client)::report),
         Route.extension("GET", "/swarm/maintenance", VIEWER, maintenance::inspect),
         Route.extension("POST", "/swarm/maintenance", ADMIN, maintenance::start),
