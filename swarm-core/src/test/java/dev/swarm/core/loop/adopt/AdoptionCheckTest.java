@@ -47,7 +47,7 @@ import org.junit.jupiter.api.Test;
 
 class AdoptionCheckTest {
   private static final AdoptionFacts STOPPED =
-      new AdoptionFacts(LIVE.directory(), true, false, true, Set.of());
+      new AdoptionFacts(LIVE.directory(), true, false, true, Set.of(), List.of());
   private static final String SOCKET = "/var/run/docker.sock";
 
   private final DockerSwarmFixture swarm = new DockerSwarmFixture();
@@ -243,8 +243,9 @@ class AdoptionCheckTest {
   void localTaskThatTheDaemonWouldRefuseOrMoveIsAWarning() {
     ServiceSpec spec = label(volume(replicated("db", 1), "data"), "dev.swarm.privileged", "true");
     swarm.running(swarm.service(spec), 1, SELF);
-    var allowing = new AdoptionFacts("/d", true, true, true, Set.of(Privilege.PRIVILEGED));
-    var withoutEngine = new AdoptionFacts("/d", true, true, false, Set.of());
+    var allowing =
+        new AdoptionFacts("/d", true, true, true, Set.of(Privilege.PRIVILEGED), List.of());
+    var withoutEngine = new AdoptionFacts("/d", true, true, false, Set.of(), List.of());
 
     assertEquals(
         List.of("swarm-labels", "service-spec", "waits-for-data", "privilege"),
@@ -474,7 +475,7 @@ class AdoptionCheckTest {
     swarm.manager("m4").getDescriptionBuilder().setHostname("--force");
 
     AdoptionReport report =
-        swarm.report(new AdoptionFacts("/it's here", false, true, true, Set.of()));
+        swarm.report(new AdoptionFacts("/it's here", false, true, true, Set.of(), List.of()));
 
     assertEquals(
         List.of(

@@ -106,7 +106,8 @@ class ClusterPlannerTest {
                 : converted.contains(id) ? Phase.ADOPTED : Phase.NONE;
         Engine engine =
             phase == Phase.NONE && nodes.containsKey(id) ? Engine.MEMBER : Engine.INACTIVE;
-        hosts.put(id, new Host(id, engine, "28", phase, false, phase != Phase.NONE, Set.of()));
+        hosts.put(
+            id, new Host(id, engine, "28", phase, false, phase != Phase.NONE, Set.of(), List.of()));
       }
       return new ClusterFacts(
           hosts,

@@ -63,7 +63,7 @@ class ClusterSurveyTest {
   }
 
   private List<String> refusal(Machine machine, String nodeId, Engine engine, String version) {
-    Host host = new Host(nodeId, engine, version, Phase.NONE, false, false, Set.of());
+    Host host = new Host(nodeId, engine, version, Phase.NONE, false, false, Set.of(), List.of());
     return ClusterSurvey.refusal(machine, host, false, facts()).stream().toList();
   }
 

@@ -42,7 +42,7 @@ final class DockerSwarmFixture {
   static final String SELF = "m1";
   static final String INGRESS = "ingress";
   static final AdoptionFacts LIVE =
-      new AdoptionFacts("/var/lib/docker/swarm", true, true, true, Set.of());
+      new AdoptionFacts("/var/lib/docker/swarm", true, true, true, Set.of(), List.of());
 
   private static final Cluster CLUSTER = new DockerStateBuilder("10.1.0.1:2377").build().cluster();
   private static final Instant START = Durations.toJava(CLUSTER.getMeta().getCreatedAt());

@@ -11,8 +11,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.swarm.core.auth.Principal;
 import dev.swarm.core.auth.Role;
 import dev.swarm.core.auth.permission.Permissions;
+import dev.swarm.core.control.node.Restoration;
 import dev.swarm.core.control.service.JobControl;
 import dev.swarm.core.control.service.ServiceControl;
+import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.spec.Schedule;
 import dev.swarm.core.placement.job.JobRuns;
@@ -118,5 +120,19 @@ class ScheduledJobDeployTest {
     update.getServiceVersionBuilder().setIndex(job.meta().version());
     stack.cluster.accept(deployer("shop").guard(ServiceControl.update(update.build())));
     assertEquals(Optional.empty(), JobRuns.next(stack.service("shop_job")));
+  }
+
+  @Test
+  void restoreCancelsADeployWhoseJobMayHaveRunSince() {
+    DeployRequest.Builder request = stack.request(DeployFixture.spec("shop_db", "db"));
+    request
+        .getSpecBuilder()
+        .addServices(DeployFixture.after(job("shop_job", 1, 1), Goal.CONVERGED, "shop_db"));
+    stack.start(request);
+    stack.cluster.restore(stack.snapshot(), new NodeId("m"));
+    stack.cluster.accept(Restoration.finish(List.of()));
+    stack.run(Duration.ofSeconds(10));
+    assertTrue(stack.stored().getCancelled());
+    assertTrue(stack.snapshot().serviceNamed("shop_job").isEmpty());
   }
 }

@@ -136,26 +136,38 @@ class EnginePluginVolumeAndSecurityTest {
     return prepare(task(container)).warnings();
   }
 
+  private String refusal(Map<String, String> options, boolean inStack) {
+    docker.requests.clear();
+    String error = assertThrows(Exception.class, () -> volumeWarnings(options, inStack)).toString();
+    assertTrue(docker.requests.stream().noneMatch(sent -> sent.toString().contains("/create")));
+    return error;
+  }
+
   @Test
-  void changedVolumeOptionsWarningListsKeysButNotValues() {
+  void otherVolumeOptionsRejectTheTaskWithTheirKeysButNotTheirValues() {
     Map<String, String> changed = Map.of("type", "cifs", "o", "password=new", "device", "//a/b");
     assertEquals(List.of(), volumeWarnings(changed, true), "the volume does not exist yet");
     replies.put(
         "/volumes/db_data", "{'Driver':'local','Options':{'type':'cifs','o':'password=old'}}");
-    assertEquals(
-        List.of(
-            "volume db_data already exists with different driver options (device, o), which stay in"
-                + " effect; to apply the new options, use a new volume name or remove the volume"
-                + " from the node"),
-        volumeWarnings(changed, false));
+    String error = refusal(changed, false);
+    assertTrue(error.contains("with other driver options (device, o): give the volume"), error);
+    assertFalse(error.contains("password"), error);
     assertEquals(List.of(), volumeWarnings(Map.of("type", "cifs", "o", "password=old"), true));
   }
 
   @Test
-  void addedAndRemovedDriverOptionsProduceAWarning() {
+  void addedAndRemovedDriverOptionsRejectTheTask() {
     replies.put("/volumes/db_data", "{'Driver':'local','Options':null}");
-    assertEquals(1, volumeWarnings(Map.of("type", "nfs"), true).size());
+    assertTrue(refusal(Map.of("type", "nfs"), true).contains("(type)"));
     assertEquals(List.of(), volumeWarnings(Map.of(), true));
+    replies.put(
+        "/volumes/db_data",
+        "{'Driver':'local','Options':{'type':'nfs'},'Labels':{'com.docker.stack.namespace':'db'}}");
+    assertTrue(refusal(Map.of(), true).contains("(type)"));
+  }
+
+  @Test
+  void volumeThatAnOperatorCreatedForAStackIsUsedWithAWarning() {
     replies.put("/volumes/db_data", "{'Driver':'local','Options':{'type':'nfs'}}");
     assertEquals(1, volumeWarnings(Map.of(), true).size());
   }

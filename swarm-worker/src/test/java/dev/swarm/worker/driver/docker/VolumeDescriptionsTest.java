@@ -8,6 +8,7 @@ import docker.swarmkit.v1.VolumeDescription;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -40,5 +41,19 @@ class VolumeDescriptionsTest {
     for (int i = 0; i < 3; i++) {
       assertEquals(2, descriptions.get().size());
     }
+  }
+
+  @Test
+  void onlyVolumesThatAreBoundInsideASharedMountAreReportedAsShared() throws IOException {
+    JsonNode reply =
+        EngineApi.JSON.readTree(
+            """
+            {"Volumes": [
+              {"Name": "far", "Driver": "local", "Options": {"o": "bind", "device": "/mnt/nfs/a"}},
+              {"Name": "near", "Driver": "local", "Options": {"o": "bind", "device": "/srv/a"}}]}
+            """);
+    var descriptions = new VolumeDescriptions(() -> CompletableFuture.completedFuture(reply));
+    assertEquals(List.of(), descriptions.get());
+    assertEquals(List.of("far"), descriptions.boundTo(Map.of("/mnt/nfs", true)));
   }
 }
