@@ -67,7 +67,7 @@ class RemoteUserTest {
   }
 
   @Test
-  void aCredentialSurvivesACaRotationAndARestore() throws IOException {
+  void aCredentialSurvivesACaRotationButNotARestore() throws IOException {
     try (EmbeddedNodes nodes = new EmbeddedNodes(directory)) {
       SwarmNode manager = nodes.initialized("m1");
       Path credential = createAdmin(manager);
@@ -76,6 +76,9 @@ class RemoteUserTest {
       EmbeddedNodes.await(
           "the root CA is replaced",
           () -> !manager.client().cluster().getRootCa().getCaCert().equals(root));
+      try (SwarmClient swarm = SwarmClient.connect(credential)) {
+        assertEquals("ops", swarm.users().list().getFirst().getSpec().getName());
+      }
       Backup backup = manager.backup();
       var file = new ByteArrayOutputStream();
       backup.writeTo(file);
@@ -88,9 +91,8 @@ class RemoteUserTest {
       assertTrue(
           String.valueOf(early.getMessage()).contains("finishes the restore"), early::toString);
       restored.client().finishRestore();
-      try (SwarmClient swarm = SwarmClient.connect(credential)) {
-        assertEquals("ops", swarm.users().list().getFirst().getSpec().getName());
-      }
+      var late = assertThrows(SwarmException.class, () -> SwarmClient.connect(credential));
+      assertTrue(String.valueOf(late.getMessage()).contains("has been revoked"), late::toString);
     }
   }
 }

@@ -460,7 +460,7 @@ class UserAccessTest {
   }
 
   @Test
-  void restoreListsTheUsersThatItRevives() throws IOException {
+  void restoreListsTheUsersWhoseCredentialsItRevokes() throws IOException {
     create("revived", "--role admin");
     String address = "127.0.0.5:" + FreePorts.port();
     String restored = startNode("restored", address);
@@ -476,8 +476,10 @@ class UserAccessTest {
           "the user is told to wait",
           () -> swarm(user + "node ls").err().contains("restore --finish"));
       assertTrue(
-          succeeds(restored + "restore --finish --force").out().matches("(?s).*revived +admin.*"));
-      succeeds(user + "node ls");
+          succeeds(restored + "restore --finish --force")
+              .out()
+              .matches("(?s).*revived +admin +revoked.*"));
+      assertTrue(swarm(user + "node ls").err().contains("has been revoked"));
     } finally {
       // The restored manager competes for the users' port on 127.0.0.1.
       succeeds(restored + "leave --force");

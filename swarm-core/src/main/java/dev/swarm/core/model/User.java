@@ -48,6 +48,11 @@ public record User(
     return !now.isBefore(until);
   }
 
+  /** Returns the user without any valid credential. A renewal issues a new one. */
+  public User revoked() {
+    return new User(meta, spec, Instant.EPOCH, keyDigest, "");
+  }
+
   public User withSpec(UserSpec newSpec) {
     return new User(meta, newSpec, until, keyDigest, requestId, renewal);
   }

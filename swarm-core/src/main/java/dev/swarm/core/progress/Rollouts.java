@@ -9,6 +9,7 @@ import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.spec.RestartPolicy;
 import dev.swarm.core.model.spec.ServiceMode;
 import dev.swarm.core.placement.job.JobRuns;
+import dev.swarm.core.placement.job.RestoredJobs;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.ServiceTasks;
 import dev.swarm.core.store.Snapshot;
@@ -180,7 +181,7 @@ public record Rollouts(Snapshot state, Service service, Instant now) {
     if (Volumes.awaitedBy(state, service).isPresent()) {
       return false;
     }
-    if (JobRuns.of(service).isPresent()) {
+    if (JobRuns.of(service).isPresent() && RestoredJobs.interruptedRun(service).isEmpty()) {
       return true;
     }
     if (service.stable().isPresent() || UpdateRules.hasSlotsToUpdate(state, service)) {

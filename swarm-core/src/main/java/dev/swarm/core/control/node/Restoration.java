@@ -7,10 +7,13 @@ import dev.swarm.core.data.volume.RestoredNodes;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.User;
+import dev.swarm.core.placement.job.RestoredJobs;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.FencingTokens;
 import dev.swarm.core.store.Generations;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.plan.Decision;
 import dev.swarm.core.store.plan.Rejection;
 import dev.swarm.core.store.plan.Verdict;
@@ -20,6 +23,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Restores a cluster from a backup. Orchestration is {@link Snapshot#holdsStill paused} until the
@@ -53,6 +59,11 @@ public final class Restoration {
         .forEach(node -> changes.add(new Change.PutNode(node)));
     changes.add(new Change.PutNode(manager));
     changes.addAll(RestoredAttachments.mark(kept));
+    changes.addAll(RestoredJobs.recordRuns(kept));
+    // Any user may have been removed, and any credential replaced, after the backup.
+    kept.table(StoredKinds.USERS).stream()
+        .sorted(Comparator.comparing(User::id))
+        .forEach(user -> changes.add(new Change.Put<>(StoredKinds.USERS, user.revoked())));
     return kept.apply(start.index(), at, changes).snapshot();
   }
 
@@ -106,7 +117,11 @@ public final class Restoration {
   }
 
   private static List<Change> gone(Snapshot snapshot, List<Returned> nodes, Instant now) {
-    return nodes.stream().flatMap(node -> node.gone(snapshot, now).stream()).toList();
+    Set<NodeId> reported = nodes.stream().map(Returned::node).collect(Collectors.toSet());
+    return Stream.concat(
+            nodes.stream().flatMap(node -> node.gone(snapshot, now).stream()),
+            RestoredJobs.cancelUnstarted(snapshot, reported).stream())
+        .toList();
   }
 
   /**

@@ -58,16 +58,21 @@ public final class DeployCancellation {
 
   /** Ends the deploy of a user who was removed. The updates that it has started continue. */
   static List<Change> ofRemovedUser(Deployment deploy, Snapshot draft, Decision.Context context) {
-    StagedCluster cluster =
-        new StagedCluster(
-            deploy.getStack(),
-            draft,
-            context,
-            Permissions.of(UserSpecs.principal(deploy.getUser())));
+    Permissions user = Permissions.of(UserSpecs.principal(deploy.getUser()));
+    return abandon(deploy, user, "The user who started the deploy was removed.", draft, context);
+  }
+
+  /** Ends a deploy that a restore has brought back, because its jobs may have run since. */
+  static List<Change> ofBackup(Deployment deploy, Snapshot draft, Decision.Context context) {
+    String why = "The swarm was restored from a backup made during the deploy.";
+    return abandon(deploy, Permissions.of(deploy, draft, context.now()), why, draft, context);
+  }
+
+  private static List<Change> abandon(
+      Deployment deploy, Permissions user, String why, Snapshot draft, Decision.Context context) {
+    StagedCluster cluster = new StagedCluster(deploy.getStack(), draft, context, user);
     Deployment ended =
-        DeployRun.cancel(deploy, cluster, context.now()).toBuilder()
-            .addWarnings("The user who started the deploy was removed.")
-            .build();
+        DeployRun.cancel(deploy, cluster, context.now()).toBuilder().addWarnings(why).build();
     return Stream.concat(
             cluster.changes().stream(),
             StoredDeploys.replace(draft, deploy.getStack(), Optional.of(ended)).stream())

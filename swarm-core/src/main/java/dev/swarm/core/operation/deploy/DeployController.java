@@ -17,6 +17,7 @@ import dev.swarm.core.network.route.RouteChanges;
 import dev.swarm.core.operation.deploy.DeployController.StackKey;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Delta;
+import dev.swarm.core.store.Generations;
 import dev.swarm.core.store.Indexes;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
@@ -198,6 +199,12 @@ public final class DeployController implements Controller<StackKey> {
     }
     Deployment deploy = stored.get().deployment();
     if (DeployReport.isActive(deploy)
+        && stored.get().meta().version() < Generations.restoredAt(snapshot)) {
+      plan.add(
+          new Command.Draw(
+              (draft, context) -> DeployCancellation.ofBackup(deploy, draft, context),
+              Cause.Plain.NONE));
+    } else if (DeployReport.isActive(deploy)
         && deploy.hasUser()
         && UserControl.isRemoved(
             snapshot, deploy.getUser().getName(), Durations.toJava(deploy.getStartedAt()))) {

@@ -54,6 +54,17 @@ public final class RunEditor {
     return service.withJob(job().toBuilder().setSchedule(status).build());
   }
 
+  /** Returns a job that has no schedule with a record of its present run. */
+  Service withRunningRun() {
+    add(
+        begin()
+            .setState(State.RUNNING)
+            .setStartedAt(job().getLastExecution())
+            .setRequestId(RestoredJobs.REQUEST_ID));
+    status.setEditedVersion(service.specVersion());
+    return service.withJob(job().toBuilder().setSchedule(status).build());
+  }
+
   private boolean hasUnfinishedTasks(Service job) {
     ServiceTasks tasks = snapshot.tasksOf(job.id());
     return tasks.runnable().size() > tasks.completed();

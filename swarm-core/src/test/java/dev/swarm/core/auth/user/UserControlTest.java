@@ -319,7 +319,7 @@ class UserControlTest {
   }
 
   @Test
-  void aRestoreKeepsUsersOutUntilItIsFinished() throws CredentialException {
+  void aRestoreRevokesEveryCredentialUntilItsRenewal() throws CredentialException {
     createCi();
     NodeId manager = swarm.node("m", Node.State.READY, NodeRole.MANAGER);
     swarm.snapshot =
@@ -327,6 +327,10 @@ class UserControlTest {
             swarm.snapshot, swarm.snapshot.nodes().find(manager).orElseThrow(), swarm.now);
     assertDenied("restore --finish", CI);
     swarm.accept(Restoration.finish(List.of()));
-    assertEquals("ci", authenticate(CI).name());
+    assertDenied("has been revoked", CI);
+
+    swarm.accept(UserControl.renew(RenewUserRequest.newBuilder().setName("ci").build(), "new"));
+    assertDenied("has been revoked", CI);
+    assertEquals("ci", authenticate(new UserCertificate("ci", "new")).name());
   }
 }
