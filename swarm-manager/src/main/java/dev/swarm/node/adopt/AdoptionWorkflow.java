@@ -5,6 +5,7 @@ import dev.swarm.core.api.Clock;
 import dev.swarm.core.base.io.Reason;
 import dev.swarm.core.loop.adopt.AdoptionFacts;
 import dev.swarm.core.loop.adopt.AdoptionReport;
+import dev.swarm.core.loop.adopt.AnonymousDataCheck;
 import dev.swarm.core.loop.adopt.RevertPreview;
 import dev.swarm.core.pki.PeerIdentity;
 import dev.swarm.manager.Manager;
@@ -153,9 +154,14 @@ public final class AdoptionWorkflow implements Adoption, AutoCloseable {
     PreparedAdoption prepared = prepare(source, request, engine);
     List<String> obstacles = new ArrayList<>();
     preconditions.earlierAdoption(request).or(preconditions::membership).ifPresent(obstacles::add);
+    PeerIdentity node = source.directory().identity();
+    if (node.role() == NodeRole.WORKER) {
+      obstacles.addAll(
+          new AnonymousDataCheck(node.nodeId(), "this node", "docker")
+              .obstacles(context.engine().anonymousData(engine)));
+    }
     obstacles.addAll(preconditions.directory(source, engine));
     obstacles.addAll(prepared.obstacles());
-    PeerIdentity node = source.directory().identity();
     return new AdoptionPreview(
         source.from(),
         new SetAsideDirectory(source.from()).path(),
@@ -179,7 +185,8 @@ public final class AdoptionWorkflow implements Adoption, AutoCloseable {
             request.from().isEmpty(),
             source.isUsedBy(engine),
             runsContainers(),
-            context.engine().privileges());
+            context.engine().privileges(),
+            context.engine().anonymousData(engine));
     return new ManagerTakeover(context, host.starter(), source, request.unlockKey(), facts);
   }
 

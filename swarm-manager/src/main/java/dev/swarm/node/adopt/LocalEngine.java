@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.swarm.core.api.Privilege;
 import dev.swarm.core.base.io.Reason;
+import dev.swarm.core.model.AnonymousData;
+import dev.swarm.worker.api.SwarmException;
 import dev.swarm.worker.network.dns.DockerdProcess;
 import dev.swarm.worker.runtime.host.EngineHost;
 import java.io.IOException;
@@ -134,6 +136,17 @@ final class LocalEngine {
   private static Info parseInfo(JsonNode info) {
     return new Info(
         info.path("DockerRootDir").asText(), info.path("Swarm").path("LocalNodeState").asText());
+  }
+
+  /** Returns the data that the engine deletes when it stops; nothing if it runs no swarm tasks. */
+  List<AnonymousData> anonymousData(Observation engine) {
+    try {
+      return engine.info().filter(Info::isSwarmMember).isPresent()
+          ? host.anonymousData()
+          : List.of();
+    } catch (IOException e) {
+      throw new SwarmException("cannot list the tasks' anonymous volumes: " + Reason.of(e), e);
+    }
   }
 
   /** Removes the kernel state that Docker's swarm mode leaves behind after a crash. */

@@ -32,7 +32,8 @@ class RecordedStateImportTest {
     Instant now = DockerImport.convert(state).at();
 
     AdoptionReport report =
-        AdoptionCheck.report(state, new AdoptionFacts("/swarm", true, false, true, Set.of()), now);
+        AdoptionCheck.report(
+            state, new AdoptionFacts("/swarm", true, false, true, Set.of(), List.of()), now);
     Snapshot held = DockerImport.begin(state, Certificate.getDefaultInstance(), true, now);
     Cluster cluster = held.cluster().orElseThrow();
     Change resume =

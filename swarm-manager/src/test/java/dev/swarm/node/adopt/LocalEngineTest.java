@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.core.api.Privilege;
+import dev.swarm.core.model.AnonymousData;
 import dev.swarm.testing.DockerDirectoryWriter;
 import dev.swarm.testing.DockerStateBuilder;
 import dev.swarm.worker.api.InvalidRequestException;
@@ -61,6 +62,11 @@ class LocalEngineTest implements EngineHost {
   public Optional<JsonNode> info() {
     connections++;
     return info;
+  }
+
+  @Override
+  public List<AnonymousData> anonymousData() {
+    return List.of();
   }
 
   @Override

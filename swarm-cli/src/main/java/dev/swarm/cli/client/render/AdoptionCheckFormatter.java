@@ -19,11 +19,11 @@ import java.util.Optional;
 public final class AdoptionCheckFormatter {
   /** A spec does not show the volumes that its image declares, so this names no service. */
   static final String ANONYMOUS_VOLUMES =
-      "Tasks that restart or move lose the data in their anonymous volumes, such as an image's"
-          + " VOLUME: copy it to a named volume first.";
+      "Global services, jobs and services with several replicas get new anonymous volumes when"
+          + " their tasks restart or move.";
 
   static final String LATER_ANONYMOUS_VOLUMES =
-      "After the adoption, a single replica keeps such data and waits for it, unless it has the"
+      "After the adoption, a single replica keeps such volumes and waits for them, unless it has the"
           + " label dev.swarm.keep-anonymous-volumes=false.";
 
   private static final int NAMES_MAX = 8;

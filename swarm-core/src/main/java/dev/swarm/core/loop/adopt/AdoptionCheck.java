@@ -44,6 +44,9 @@ public final class AdoptionCheck {
     FieldCheck fields = new FieldCheck(docker, state);
     blockers.addAll(networks.blockers());
     blockers.addAll(fields.blockers());
+    blockers.addAll(
+        new AnonymousDataCheck(docker.nodeId(), state.nodeName(id), "docker")
+            .blockers(facts.anonymousData(), docker.services()));
     List<AffectedService> affected = List.of();
     List<Restart> restarts = List.of();
     List<Finding> warnings = new ArrayList<>();

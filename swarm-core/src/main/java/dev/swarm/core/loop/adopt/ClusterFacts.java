@@ -1,6 +1,7 @@
 package dev.swarm.core.loop.adopt;
 
 import dev.swarm.core.loop.adopt.ClusterRecord.Machine;
+import dev.swarm.core.model.AnonymousData;
 import docker.swarmkit.v1.Node;
 import docker.swarmkit.v1.NodeStatus;
 import docker.swarmkit.v1.Service;
@@ -55,6 +56,7 @@ public record ClusterFacts(
    * @param locked whether either daemon waits for the unlock key
    * @param daemonIsMember whether the Swarm daemon is in a swarm
    * @param tasks the IDs of the tasks that have a running container
+   * @param anonymousData the anonymous volumes that its tasks have written
    */
   public record Host(
       String nodeId,
@@ -63,7 +65,8 @@ public record ClusterFacts(
       Phase phase,
       boolean locked,
       boolean daemonIsMember,
-      Set<String> tasks) {
+      Set<String> tasks,
+      List<AnonymousData> anonymousData) {
     public boolean isConverted() {
       return phase == Phase.WAITING || phase == Phase.ADOPTED || isFinished();
     }
@@ -93,6 +96,18 @@ public record ClusterFacts(
 
   Optional<Node> node(String id) {
     return nodes.stream().filter(node -> node.getId().equals(id)).findFirst();
+  }
+
+  /** Describes the data that the machine's conversion would delete, each with its remedy. */
+  List<String> dataLosses(ClusterRecord record, Machine machine) {
+    String program = isConverted(record.first()) ? "swarm" : "docker";
+    AnonymousDataCheck check = new AnonymousDataCheck(machine.id(), machine.name(), program);
+    return host(machine)
+        .filter(host -> host.phase() == Phase.NONE && !host.daemonIsMember())
+        .stream()
+        .flatMap(host -> check.blockers(host.anonymousData(), services).stream())
+        .map(AnonymousDataCheck::describe)
+        .toList();
   }
 
   /** Whether the operator has removed the machine's node from the swarm. */

@@ -95,6 +95,7 @@ public final class ClusterPlanner {
         .or(() -> awaitHealth())
         .or(() -> promote(first))
         .or(this::demoteOthers)
+        .or(() -> requireNoDataLoss(first))
         .or(() -> on(HostAction.CONVERT, first));
   }
 
@@ -109,13 +110,20 @@ public final class ClusterPlanner {
     }
     if (drained) {
       return facts.drained().contains(node.getId())
-          ? on(HostAction.CONVERT, machine)
+          ? requireNoDataLoss(machine).or(() -> on(HostAction.CONVERT, machine))
           : await("the tasks to leave " + machine.name());
     }
     // Tasks could not return to a paused node after a drain.
     boolean drains = machine.active() && node.getSpec().getAvailability() == Availability.ACTIVE;
     return awaitHealth()
+        .or(() -> requireNoDataLoss(machine))
         .or(() -> drains ? on(NodeAction.DRAIN, node) : on(HostAction.CONVERT, machine));
+  }
+
+  /** A task may have moved to the machine, or first written, since the plan was accepted. */
+  private Optional<ClusterStep> requireNoDataLoss(Machine machine) {
+    List<String> losses = facts.dataLosses(record, machine);
+    return losses.isEmpty() ? Optional.empty() : stop(String.join("\n", losses));
   }
 
   private Optional<ClusterStep> revert() {

@@ -142,6 +142,13 @@ public final class ClusterSurvey {
     return found;
   }
 
+  /** Returns the data that the remaining conversions would delete, each with its remedy. */
+  public static List<String> dataLosses(ClusterRecord record, ClusterFacts facts) {
+    return record.machines().stream()
+        .flatMap(machine -> facts.dataLosses(record, machine).stream())
+        .toList();
+  }
+
   private static boolean isUpdating(Service service) {
     return List.of(
             UpdateState.UPDATING,

@@ -33,7 +33,7 @@ final class InspectedVolumes implements AnonymousVolumeFinder {
   /** Keeps a report within the managers' limit for a text. */
   private static final int TARGET_CHARS_MAX = 1000;
 
-  private record Volume(String name, String target, String directory) {}
+  record Volume(String name, String target, String directory) {}
 
   private record Container(
       boolean running,
@@ -45,6 +45,32 @@ final class InspectedVolumes implements AnonymousVolumeFinder {
   private final Map<String, Container> byTask = new ConcurrentHashMap<>();
 
   void note(InspectedContainer container) {
+    String task =
+        container.inspected().at("/Config/Labels").path(DockerVolumeStore.TASK_LABEL).asText();
+    if (!task.isEmpty()) {
+      parse(container).ifPresent(parsed -> byTask.put(task, parsed));
+    }
+  }
+
+  /** Returns the volumes that a container has written, or that this daemon cannot read. */
+  static List<Volume> written(InspectedContainer inspected) {
+    return parse(inspected).stream()
+        .flatMap(container ->
+            container.volumes().stream().filter(volume -> mayBeWritten(container, volume)))
+        .toList();
+  }
+
+  private static boolean mayBeWritten(Container container, Volume volume) {
+    try {
+      Path data = Path.of(volume.directory());
+      return !Files.isDirectory(data) || detector(container, volume, data).isWritten(data);
+    } catch (IOException | InvalidPathException | UnsupportedOperationException e) {
+      return true;
+    }
+  }
+
+  /** Returns empty unless the container has started with a volume that may be anonymous. */
+  private static Optional<Container> parse(InspectedContainer container) {
     JsonNode json = container.inspected();
     List<Volume> volumes =
         json.path("Mounts")
@@ -54,20 +80,18 @@ final class InspectedVolumes implements AnonymousVolumeFinder {
                 new Volume(
                     mount.path("Name").asText(), target(mount), mount.path("Source").asText()))
             .toList();
-    String task = json.at("/Config/Labels").path(DockerVolumeStore.TASK_LABEL).asText();
-    if (volumes.isEmpty() || task.isEmpty() || container.isNew()) {
-      return;
+    if (volumes.isEmpty() || container.isNew()) {
+      return Optional.empty();
     }
     Optional<Instant> created = InspectedContainer.time(json.path("Created"));
     Optional<Instant> started = InspectedContainer.time(json.at("/State/StartedAt"));
-    if (created.isPresent() && started.filter(created.get()::isBefore).isPresent()) {
-      List<String> targets =
-          json.path("Mounts").valueStream().map(InspectedVolumes::target).toList();
-      byTask.put(
-          task,
-          new Container(
-              container.isRunning(), created.get(), started.orElseThrow(), volumes, targets));
+    if (created.isEmpty() || started.filter(created.get()::isBefore).isEmpty()) {
+      return Optional.empty();
     }
+    List<String> targets = json.path("Mounts").valueStream().map(InspectedVolumes::target).toList();
+    return Optional.of(
+        new Container(
+            container.isRunning(), created.get(), started.orElseThrow(), volumes, targets));
   }
 
   void forget(String taskId) {

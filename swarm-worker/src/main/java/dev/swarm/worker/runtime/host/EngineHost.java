@@ -2,8 +2,10 @@ package dev.swarm.worker.runtime.host;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.core.api.Privilege;
+import dev.swarm.core.model.AnonymousData;
 import dev.swarm.worker.driver.docker.ApiException;
 import dev.swarm.worker.driver.docker.EngineApi;
+import dev.swarm.worker.driver.docker.SwarmModeVolumes;
 import dev.swarm.worker.network.KernelPrograms;
 import dev.swarm.worker.network.SwarmModeLeftovers;
 import java.io.IOException;
@@ -31,6 +33,9 @@ public interface EngineHost {
 
   /** The engine's reply to {@code GET /info}; empty if it does not answer. Blocks. */
   Optional<JsonNode> info();
+
+  /** Returns the anonymous volumes that the engine's own swarm tasks have written. Blocks. */
+  List<AnonymousData> anonymousData() throws IOException;
 
   /**
    * Runs {@link SwarmModeLeftovers#remove}, if the node provides overlay networks. Blocks.
@@ -74,6 +79,16 @@ public interface EngineHost {
           return Optional.of(api.get("/info"));
         } catch (ApiException e) {
           return Optional.empty();
+        }
+      }
+
+      @Override
+      public List<AnonymousData> anonymousData() throws IOException {
+        URI engine = URI.create("unix://" + socket().orElseThrow());
+        try (EngineApi api = new EngineApi(engine, INFO_TIMEOUT)) {
+          return SwarmModeVolumes.written(api);
+        } catch (ApiException e) {
+          throw new IOException(e.getMessage(), e);
         }
       }
 

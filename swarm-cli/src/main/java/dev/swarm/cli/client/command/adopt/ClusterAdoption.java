@@ -154,6 +154,7 @@ final class ClusterAdoption {
     record = ClusterSurvey.withoutConvertedWorkers(record, earlier, facts);
     List<String> problems =
         new ArrayList<>(earlier.isEmpty() ? ClusterSurvey.blockers(record, facts) : List.of());
+    problems.addAll(ClusterSurvey.dataLosses(record, facts));
     chooseArchives(machines, record, facts);
     if (problems.isEmpty() && machines.failures(record, facts).isEmpty()) {
       examine(machines, record, earlier, facts);

@@ -20,6 +20,7 @@ import dev.swarm.core.loop.adopt.ClusterFacts.Engine;
 import dev.swarm.core.loop.adopt.ClusterFacts.Host;
 import dev.swarm.core.loop.adopt.ClusterFacts.Phase;
 import dev.swarm.core.loop.adopt.ClusterRecord.Machine;
+import dev.swarm.core.model.AnonymousData;
 import dev.swarm.core.model.WireMarker;
 import java.io.Closeable;
 import java.io.IOException;
@@ -99,6 +100,11 @@ final class MachineSession implements Closeable {
     session.sendLine("state");
     String engineText = session.expectLine("engine");
     Set<String> tasks = Set.copyOf(List.of(session.expectLine("tasks").split(" +")));
+    List<AnonymousData> anonymous =
+        Json.parse("[" + session.expectLine("anonymous") + "]")
+            .valueStream()
+            .map(MachineSession::anonymousData)
+            .toList();
     String daemonText = session.expectLine("daemon");
     installed = !daemonText.isEmpty();
     JsonNode engine = engineText.isEmpty() ? Json.object() : Json.parse(engineText);
@@ -119,7 +125,18 @@ final class MachineSession implements Closeable {
         phase,
         docker.isIn(State.LOCKED) || status.nodeIs(State.LOCKED),
         member,
-        tasks);
+        tasks,
+        anonymous);
+  }
+
+  private static AnonymousData anonymousData(JsonNode json) {
+    return new AnonymousData(
+        json.path("Service").asText(),
+        json.path("Container").asText(),
+        json.path("Image").asText(),
+        json.path("Running").asBoolean(),
+        json.path("Volume").asText(),
+        json.path("Target").asText());
   }
 
   private Phase phase(Status status) throws IOException {

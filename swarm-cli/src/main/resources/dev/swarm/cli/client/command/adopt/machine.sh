@@ -19,9 +19,31 @@ lock() {
   say locked
 }
 
+# Prints the anonymous volumes that swarm tasks have written, as JSON objects with commas between
+# them. A directory that cannot be searched counts as written.
+anonymous_data() {
+  # shellcheck disable=SC2016 # the variable belongs to the template
+  template='{{$c := .}}{{range .Mounts}}{{if eq (print .Type .RW) "volumetrue"}}{{if eq .Driver "local"}}'
+  template=$template'{{.Name}}|{{$c.State.StartedAt}}|{{.Source}}|{"Volume":{{json .Name}},"Target":{{json .Destination}},'
+  template=$template'"Service":{{json (index $c.Config.Labels "com.docker.swarm.service.name")}},"Container":{{json $c.Id}},'
+  template=$template'"Image":{{json $c.Image}},"Running":{{json $c.State.Running}}}|{{json $c.HostConfig}}{{println}}{{end}}{{end}}{{end}}'
+  separator=
+  timeout 30 docker ps --all --quiet --filter label=com.docker.swarm.service.name |
+    timeout 60 xargs -r docker inspect --type container --format "$template" |
+    grep -E '^[0-9a-f]{64}\|[1-9]' |
+    while IFS='|' read -r volume started directory rest; do
+      case ${rest#*\}|} in *"\"Source\":\"$volume\""*) continue ;; esac
+      file=$(find "$directory" \( -type f -o -type l \) -newerct "$started" -print -quit) &&
+        [ -z "$file" ] && continue
+      printf '%s%s}' "$separator" "${rest%%\}|*}"
+      separator=,
+    done
+}
+
 state() {
   say "engine $(timeout 30 docker info --format '{"ServerVersion":{{json .ServerVersion}},"Swarm":{{json .Swarm}}}')"
   say "tasks $(timeout 30 docker ps --format '{{.Label "com.docker.swarm.task.id"}}')"
+  say "anonymous $(anonymous_data)"
   if ! command -v swarm; then
     say "daemon"
   elif status=$(swarm adopt --status --format json 2>&1); then

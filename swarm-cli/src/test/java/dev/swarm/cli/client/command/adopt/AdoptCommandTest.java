@@ -153,8 +153,8 @@ class AdoptCommandTest {
           - node w1: it is Down
             Start it.
 
-        Tasks that restart or move lose the data in their anonymous volumes, such as an image's VOLUME: copy it to a named volume first.
-        After the adoption, a single replica keeps such data and waits for it, unless it has the label dev.swarm.keep-anonymous-volumes=false.
+        Global services, jobs and services with several replicas get new anonymous volumes when their tasks restart or move.
+        After the adoption, a single replica keeps such volumes and waits for them, unless it has the label dev.swarm.keep-anonymous-volumes=false.
 
         Before 'swarm adopt' can run:
           - Docker runs
