@@ -8,13 +8,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import dev.swarm.compose.ComposeError;
+import dev.swarm.compose.ComposeFile;
 import dev.swarm.compose.mount.ProjectOptions;
 import dev.swarm.compose.project.ProjectDeploy;
+import dev.swarm.compose.project.ProjectRestart;
 import dev.swarm.host.tar.LocalTree;
 import dev.swarm.host.tar.PipedContent;
 import dev.swarm.host.tar.TarEncoder;
 import dev.swarm.testing.ComposeFixture;
 import dev.swarm.testing.FakeProjectCluster;
+import dev.swarm.v1.ApplyDataResponse;
 import dev.swarm.v1.FileState;
 import dev.swarm.v1.FileSurvey;
 import dev.swarm.v1.FileSync;
@@ -107,6 +110,27 @@ class ProjectEditsTest {
         PosixFilePermissions.toString(Files.getPosixFilePermissions(volume.resolve("edited"))));
     assertTrue(Files.isExecutable(volume.resolve("theirs")));
     assertEquals(DIFFERENT, cluster.up(folder).changes());
+  }
+
+  @Test
+  void restartRefusesToLeaveOutEditsUnlessTheyAreSkipped() throws IOException {
+    var _ = cluster.up(folder);
+    ComposeFixture.write(local, "== added\n1");
+    ComposeError refusal = assertThrows(ComposeError.class, () -> restart(List.of()));
+    assertTrue(refusal.toString().contains("No service was changed"), refusal::toString);
+
+    restart(List.of(local));
+    assertEquals("{}", content(volume).toString());
+  }
+
+  private void restart(List<Path> skip) throws IOException {
+    var _ =
+        new ProjectRestart(
+                ComposeFile.project(folder).name("app").read().contents(),
+                cluster.deployed,
+                new ProjectOptions(false, false, List.of(), skip),
+                cluster)
+            .send(request -> ApplyDataResponse.getDefaultInstance());
   }
 
   @Test

@@ -137,7 +137,7 @@ public final class GitFiles {
     return ignored;
   }
 
-  private static List<String> git(Path directory, List<String> input, String... arguments)
+  static List<String> git(Path directory, List<String> input, String... arguments)
       throws IOException {
     ProcessBuilder builder =
         Programs.builder(
@@ -148,6 +148,8 @@ public final class GitFiles {
             .redirectError(ProcessBuilder.Redirect.DISCARD);
     // In a hook, these variables describe another directory.
     builder.environment().keySet().removeAll(Set.of("GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE"));
+    // A partial clone would ask its remote for an unknown commit.
+    builder.environment().put("GIT_NO_LAZY_FETCH", "1");
     Process process = builder.start();
     CompletableFuture<Boolean> written =
         CompletableFuture.supplyAsync(() -> write(process, input), NodeThreads::start);

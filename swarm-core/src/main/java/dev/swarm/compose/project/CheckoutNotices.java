@@ -104,7 +104,8 @@ public final class CheckoutNotices {
     if (!service.hasAfter()) {
       if (behind
           && comparison.own(name, CheckoutComparison.DEFINITION).isEmpty()
-          && !comparison.ownParts().isEmpty()) {
+          && (!comparison.ownParts().isEmpty()
+              || comparison.hasOlderCommit(name, CheckoutComparison.DEFINITION))) {
         undone.add(
             "%s: is removed, although %s has added it since this checkout deployed"
                 .formatted(name, comparison.describeLater(name)));
@@ -120,10 +121,12 @@ public final class CheckoutNotices {
           .filter(layer ->
               layer.service().equals(name) && behind && comparison.isIgnored(layer.source()))
           .forEach(layer -> replaced.add(comparison.shown(layer.source())));
-      if (comparison
-          .own(name, CheckoutComparison.IMAGE)
-          .filter(part -> part.getSuperseded() && part.getFingerprint() == Fingerprints.of(image))
-          .isPresent()) {
+      if (comparison.hasOlderCommit(name, CheckoutComparison.IMAGE)
+          || comparison
+              .own(name, CheckoutComparison.IMAGE)
+              .filter(
+                  part -> part.getSuperseded() && part.getFingerprint() == Fingerprints.of(image))
+              .isPresent()) {
         older.add("image");
       }
     }

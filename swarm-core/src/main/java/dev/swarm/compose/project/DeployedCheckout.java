@@ -1,6 +1,5 @@
 package dev.swarm.compose.project;
 
-import dev.swarm.compose.ComposeError;
 import dev.swarm.compose.file.ComposeProject;
 import dev.swarm.compose.file.InPlaceFiles;
 import dev.swarm.compose.file.PullSchedule;
@@ -25,7 +24,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -143,16 +141,8 @@ final class DeployedCheckout {
   private void requireConsent(
       List<String> problems, String question, String remedy, ProjectCluster cluster)
       throws IOException {
-    if (problems.isEmpty() || confirmed) {
-      return;
-    }
-    String text = String.join("\n", problems);
-    Optional<Boolean> answer = cluster.ask(text + "\n" + question);
-    if (answer.isEmpty()) {
-      throw new ComposeError("%s\nNo service was changed. %s.".formatted(text, remedy));
-    }
-    if (!answer.get()) {
-      throw new IOException("cancelled: no service was changed");
+    if (!confirmed) {
+      Consent.require(problems, question, remedy, cluster);
     }
   }
 

@@ -32,10 +32,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -68,6 +70,7 @@ public final class ProjectRestart {
   private final Map<ServiceSpec, MountedFiles> files = new LinkedHashMap<>();
   private final List<SourceVolume> volumes = new ArrayList<>();
   private final FileRestarts restarts = new FileRestarts();
+  private final boolean confirmed;
 
   /**
    * Reads the files of the services, and changes nothing.
@@ -82,6 +85,7 @@ public final class ProjectRestart {
       throws IOException {
     this.cluster = cluster;
     this.project = project;
+    confirmed = options.confirmed();
     stack = StackNamespace.named(project.name().orElseThrow());
     local = asDeployed(volumesOf(cluster.services()));
     listing = cluster.volumes();
@@ -134,22 +138,26 @@ public final class ProjectRestart {
     }
   }
 
-  /** Sends the files, and returns the specs that use them, by the services' full names. */
+  /**
+   * Sends the files, and returns the specs that use them, by the services' full names.
+   *
+   * @throws ComposeError before any change, if the tasks would lack an edit without consent
+   */
   public Map<String, ServiceSpec> send(DataStore store) throws IOException {
+    List<String> unsent = new ArrayList<>();
+    Map<ServiceSpec, TaskSpec.Builder> tasks = new HashMap<>();
+    for (var service : files.entrySet()) {
+      String name = stack.descope(service.getKey().getAnnotations().getName());
+      tasks.put(service.getKey(), prepareTask(name, service.getValue(), unsent));
+    }
+    confirmUnsent(unsent);
     Map<String, ServiceSpec> specs = new LinkedHashMap<>();
     CheckoutUpdate update = new CheckoutUpdate(comparison);
     for (var service : files.entrySet()) {
       String fullName = service.getKey().getAnnotations().getName();
       String name = stack.descope(fullName);
       MountedFiles mounted = service.getValue();
-      TaskSpec.Builder task = mounted.task().toBuilder();
-      mounted.stale().stream()
-          .filter(source ->
-              comparison.isDefinitionEdited(name) || comparison.isSourceEdited(name, source))
-          .forEach(source -> warnStale(name, source, "it is not deployed in its present form"));
-      if (!mounted.embedded().isEmpty()) {
-        replaceLayers(name, mounted.embedded(), task.getContainerBuilder());
-      }
+      TaskSpec.Builder task = Objects.requireNonNull(tasks.get(service.getKey()));
       if (!task.getContainer()
           .getImage()
           .equals(service.getKey().getTask().getContainer().getImage())) {
@@ -182,6 +190,38 @@ public final class ProjectRestart {
     }
     update.store(listing, cluster);
     return specs;
+  }
+
+  /** Rebuilds the task's layers, and adds the read-only edits that it cannot get to a list. */
+  private TaskSpec.Builder prepareTask(String name, MountedFiles mounted, List<String> unsent)
+      throws IOException {
+    for (Path source : mounted.stale()) {
+      String message = describeUnsent(name, source, "it is not deployed in its present form");
+      if (comparison.isSourceEdited(name, source) && !comparison.isNewSource(name, source)) {
+        unsent.add(message);
+      } else if (comparison.isDefinitionEdited(name)) {
+        cluster.warn(message); // Docker Compose does not apply a changed mount either
+      }
+    }
+    TaskSpec.Builder task = mounted.task().toBuilder();
+    if (!mounted.embedded().isEmpty()) {
+      unsent.addAll(replaceLayers(name, mounted.embedded(), task.getContainerBuilder()));
+    }
+    return task;
+  }
+
+  /** Docker Compose would start the containers with these edits. */
+  private void confirmUnsent(List<String> readOnly) throws IOException {
+    List<String> unsent = new ArrayList<>(readOnly);
+    volumes.forEach(volume -> unsent.addAll(volume.unsent()));
+    if (!confirmed) {
+      Consent.require(
+          unsent,
+          "Start without these edits?",
+          "To start without these edits, pass --yes",
+          cluster);
+    }
+    readOnly.forEach(cluster::warn);
   }
 
   /** Names the kept files that differ here, and the edits that replace another checkout's. */
@@ -240,7 +280,8 @@ public final class ProjectRestart {
         && store.apply(request.build()).getId().equals(file.id());
   }
 
-  private void replaceLayers(
+  /** Returns a message for each edited source that the image does not get. */
+  private List<String> replaceLayers(
       String name, List<ProjectBinds.Embedded> parts, ContainerSpec.Builder container)
       throws IOException {
     // Another checkout's layers may have changes that this one lacks.
@@ -254,21 +295,21 @@ public final class ProjectRestart {
                 .replaceFiles(name, container.getImage(), local, cluster);
     if (image.isPresent()) {
       container.setImage(image.get());
-      return;
+      return List.of();
     }
     String cause =
         behind
             ? "another checkout has deployed the image since"
             : "this machine cannot reproduce the deployed image";
-    parts.stream()
+    return parts.stream()
         .filter(part -> comparison.isSourceEdited(name, part.source()))
-        .forEach(part -> warnStale(name, part.source(), "it is an image layer, and " + cause));
+        .map(part -> describeUnsent(name, part.source(), "it is an image layer, and " + cause))
+        .toList();
   }
 
-  private void warnStale(String service, Path source, String cause) {
-    cluster.warn(
-        "%1$s: the tasks do not get local edits to %2$s, because %3$s; run 'swarm compose up %1$s'"
-            .formatted(service, local.shown(source), cause));
+  private String describeUnsent(String service, Path source, String cause) {
+    return "%1$s: the tasks do not get local edits to %2$s, because %3$s; run 'swarm compose up %1$s'"
+        .formatted(service, local.shown(source), cause);
   }
 
   private void store(StackSpec objects, DataStore store, TaskSpec.Builder task) throws IOException {

@@ -3,6 +3,7 @@ package dev.swarm.compose.sync;
 import dev.swarm.compose.file.ComposeProject;
 import dev.swarm.compose.file.InPlaceFiles;
 import dev.swarm.compose.local.Checkout;
+import dev.swarm.compose.local.GitCheckout;
 import dev.swarm.compose.local.GitFiles;
 import dev.swarm.compose.mount.KeptFiles;
 import dev.swarm.compose.mount.LocalBinds;
@@ -12,6 +13,7 @@ import dev.swarm.compose.yaml.ComposeValues;
 import dev.swarm.compose.yaml.YamlValue.Mapping;
 import dev.swarm.compose.yaml.YamlWriter;
 import dev.swarm.core.base.text.Printable;
+import dev.swarm.core.model.spec.Durations;
 import dev.swarm.core.operation.deploy.StackNamespace;
 import dev.swarm.v1.CheckoutRecord;
 import dev.swarm.v1.CheckoutRecord.Part;
@@ -20,6 +22,7 @@ import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -56,6 +59,7 @@ public final class CheckoutComparison {
   private final List<Path> forced;
   private final long id;
   private final boolean inOwnDirectory;
+  private final Optional<GitCheckout> git;
   private final Map<List<String>, Part> own = new HashMap<>();
   private final List<CheckoutRecord> others = new ArrayList<>();
   private final Map<String, List<ProjectFile>> running = new HashMap<>();
@@ -80,6 +84,7 @@ public final class CheckoutComparison {
     this.forced = forced;
     local = new LocalBinds(project, stack, Set.of(), Set.of());
     id = Checkout.id(local.projectDirectory(), local.projectDirectory());
+    git = GitCheckout.of(local.projectDirectory());
     inOwnDirectory = project.inPlace().filter(InPlaceFiles::isHere).isPresent();
     for (CheckoutRecord checkout : state.getCheckoutsList()) {
       if (checkout.getId() == id) {
@@ -101,10 +106,15 @@ public final class CheckoutComparison {
 
   /** Returns the header of this checkout's record. */
   CheckoutRecord.Builder newRecord() {
-    return CheckoutRecord.newBuilder()
-        .setId(id)
-        .setHost(Checkout.hostName())
-        .setOwnDirectory(inOwnDirectory);
+    CheckoutRecord.Builder record =
+        CheckoutRecord.newBuilder()
+            .setId(id)
+            .setHost(Checkout.hostName())
+            .setOwnDirectory(inOwnDirectory);
+    git.map(GitCheckout::head)
+        .ifPresent(
+            head -> record.setCommit(head.hash()).setCommittedAt(Durations.toWire(head.date())));
+    return record;
   }
 
   /** Returns what this checkout last deployed. */
@@ -158,6 +168,29 @@ public final class CheckoutComparison {
         .orElseGet(() -> ofOthers(service, name).findAny().isPresent());
   }
 
+  /** Whether another checkout has deployed a part from a later commit than this one has. */
+  public boolean hasOlderCommit(String service, String name) {
+    CheckoutRecord later = laterCheckout(service, name).orElse(null);
+    if (later == null || git.isEmpty() || !isBehind(service, name)) {
+      return false;
+    }
+    Instant date = Durations.toJava(later.getCommittedAt());
+    return git.get().isOlderThan(new GitCheckout.Commit(later.getCommit(), date));
+  }
+
+  /** A clone or a pull gives files new times and contents, even if its commit is not the latest. */
+  private boolean isOfOlderCommit(String service, String name, Path path) {
+    return hasOlderCommit(service, name) && git.orElseThrow().isAsCommitted(path);
+  }
+
+  /** Whether a source is exactly as in the commit from which the service was last deployed. */
+  private boolean isOfDeployedCommit(String service, Path source) {
+    String deployed = laterCheckout(service, DEFINITION).map(CheckoutRecord::getCommit).orElse("");
+    return git.filter(here -> here.head().hash().equals(deployed) && here.isAsCommitted(source))
+            .isPresent()
+        && (Files.isDirectory(source) ? GitFiles.isClean(source) : !isIgnored(source));
+  }
+
   /** Names the checkout that this one is behind. */
   public String describeLater(String service) {
     return laterCheckout(service, DEFINITION)
@@ -175,6 +208,9 @@ public final class CheckoutComparison {
   /** Whether the service's keys have changed here since this checkout deployed it. */
   public boolean isDefinitionEdited(String service) {
     Path file = Path.of(project.allServices().at(service).file()).toAbsolutePath();
+    if (isOfOlderCommit(service, DEFINITION, file.normalize())) {
+      return false;
+    }
     return own(service, DEFINITION)
         .map(part -> part.getFingerprint() != definition(service))
         .orElseGet(() -> isNewerThanOthers(service, DEFINITION, file));
@@ -185,7 +221,13 @@ public final class CheckoutComparison {
    * it.
    */
   boolean isEdited(String service, String name, Path path) {
+    // A later commit may have removed the file, which then has no record.
+    String part = ofOthers(service, name).findAny().isPresent() ? name : DEFINITION;
     Optional<Part> last = own(service, name);
+    // A checkout that has deployed an ignored file knows whether it has changed the file.
+    if (isOfOlderCommit(service, part, path) && (last.isEmpty() || !isIgnored(path))) {
+      return false;
+    }
     if (last.isPresent()) {
       return last.get().getFingerprint() != Fingerprints.ofContent(path)
           || last.get().getAccess() != Fingerprints.ofAccess(path);
@@ -209,8 +251,25 @@ public final class CheckoutComparison {
         + part.getDeployedAt().getNanos();
   }
 
+  /** Whether the service was deployed with other keys, and without any file of this source. */
+  public boolean isNewSource(String service, Path source) {
+    String directory = local.shown(source) + "/";
+    List<Part> deployed =
+        Stream.concat(
+                own.values().stream(), others.stream().flatMap(one -> one.getPartsList().stream()))
+            .filter(part -> part.getService().equals(service) && !part.getSuperseded())
+            .toList();
+    return deployed.stream().noneMatch(part -> (part.getName() + "/").startsWith(directory))
+        && deployed.stream()
+            .filter(part -> part.getName().equals(DEFINITION))
+            .anyMatch(part -> part.getFingerprint() != definition(service));
+  }
+
   /** Like {@link #isEdited}, for a whole read-only source, such as one that is an image layer. */
   public boolean isSourceEdited(String service, Path source) {
+    if (isOfOlderCommit(service, DEFINITION, source) || isOfDeployedCommit(service, source)) {
+      return false;
+    }
     return own(service, DEFINITION)
         .or(() -> ofOthers(service, DEFINITION).findFirst())
         .map(part -> Fingerprints.isTreeNewer(source, nanos(part)))
@@ -238,10 +297,13 @@ public final class CheckoutComparison {
       return path -> false;
     }
     // The part has the newest modification time that the source had.
-    return own(SHARED, name)
-        .<Predicate<Path>>map(part ->
-            path -> Files.notExists(path) || Fingerprints.modified(path) <= part.getFingerprint())
-        .orElse(path -> !isNewerThanOthers(SHARED, name, path));
+    Predicate<Path> unedited =
+        own(SHARED, name)
+            .<Predicate<Path>>map(part ->
+                path ->
+                    Files.notExists(path) || Fingerprints.modified(path) <= part.getFingerprint())
+            .orElse(path -> !isNewerThanOthers(SHARED, name, path));
+    return unedited.or(path -> isOfOlderCommit(SHARED, name, path));
   }
 
   /** Whether a source that stays in place is here as it was in the project's own directory. */

@@ -2,8 +2,10 @@ package dev.swarm.compose.project;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.compose.ComposeError;
 import dev.swarm.compose.ComposeFile;
 import dev.swarm.compose.mount.ProjectOptions;
 import dev.swarm.core.model.spec.TaskFiles;
@@ -27,6 +29,7 @@ class ProjectRestartTest {
       "'./www:/www/:ro', './inner:/www/inner:ro', './conf:/conf:ro'";
 
   @TempDir Path folder;
+  private ProjectOptions options = ProjectOptions.DEFAULTS;
   private final List<String> warnings = new ArrayList<>();
   private final FakeProjectCluster cluster =
       new FakeProjectCluster() {
@@ -67,6 +70,7 @@ class ProjectRestartTest {
 
   @Test
   void changedMountsDoNotApply() throws IOException {
+    options = options.withConfirmed(); // without records, every source counts as edited
     write("'./other:/www:ro', './conf:/moved:ro', './data:/data'", "== other/a\n2\n== data/x\n2\n");
     assertEquals("{/conf=, /www/a=, /www/b=, /www/inner/c=}", restart());
     assertEquals(3, warnings.size());
@@ -81,8 +85,12 @@ class ProjectRestartTest {
   }
 
   @Test
-  void fileThatHasOutgrownAConfigCausesAWarning() throws IOException {
+  void fileThatHasOutgrownAConfigNeedsConsent() throws IOException {
     Files.writeString(folder.resolve("conf"), "x".repeat(2 << 20));
+    ComposeError refusal = assertThrows(ComposeError.class, this::restart);
+    assertTrue(refusal.toString().contains("local edits to ./conf"), refusal::toString);
+
+    options = options.withConfirmed();
     assertTrue(restart().startsWith("{/conf=,"));
     assertLinesMatch(List.of("web: .* ./conf, .*'swarm compose up web'"), warnings);
   }
@@ -100,10 +108,7 @@ class ProjectRestartTest {
   private String restart() throws IOException {
     Map<String, ServiceSpec> specs =
         new ProjectRestart(
-                ComposeFile.project(folder).read().contents(),
-                cluster.deployed,
-                ProjectOptions.DEFAULTS,
-                cluster)
+                ComposeFile.project(folder).read().contents(), cluster.deployed, options, cluster)
             .send(request ->
                 ApplyDataResponse.newBuilder()
                     .setId(request.getConfig().getData().toStringUtf8().strip())

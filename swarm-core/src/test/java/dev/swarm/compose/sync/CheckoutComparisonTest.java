@@ -24,6 +24,7 @@ import dev.swarm.v1.ImageLookup;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.TaskSpec;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs a project's commands from several git checkouts. */
 class CheckoutComparisonTest {
@@ -62,10 +65,31 @@ class CheckoutComparisonTest {
 
   private Path checkout(String name, String files) throws IOException {
     Path folder = ComposeFixture.write(root.resolve(name), PROJECT + files);
-    ProcessBuilder git =
-        new ProcessBuilder("sh", "-c", "git init -q && git add -A").directory(folder.toFile());
+    shell(folder, "git init -q && git add -A");
+    return folder;
+  }
+
+  private static void shell(Path folder, String script) throws IOException {
+    ProcessBuilder git = new ProcessBuilder("sh", "-c", script).directory(folder.toFile());
     git.environment().keySet().removeIf(variable -> variable.startsWith("GIT_"));
     assertEquals(0, git.start().onExit().join().exitValue());
+  }
+
+  /** Commits the files, at a second after the first commit's date. */
+  private static void commit(Path folder, int second, String files) throws IOException {
+    ComposeFixture.write(folder, files);
+    shell(
+        folder,
+        "git add -A && GIT_COMMITTER_DATE='%d +0000' git -c user.name=a -c user.email=a@example.com commit -qm a"
+            .formatted(1_700_000_000 + second));
+  }
+
+  /** Clones a branch. Its files are newer than any deploy. */
+  private Path clone(String branch, String flags) throws IOException {
+    Path folder = Files.createTempDirectory(root, "clone");
+    String origin = root.resolve("origin").toUri().toString();
+    shell(folder, "git clone -q %s -b %s '%s' .".formatted(flags, branch, origin));
+    shell(folder, "git ls-files | xargs touch -t 209901010000");
     return folder;
   }
 
@@ -193,6 +217,21 @@ class CheckoutComparisonTest {
   }
 
   @Test
+  void restartIgnoresANewMountButRefusesToDropAnEdit() throws IOException {
+    String project = "== compose.yaml\nservices: {db: {image: db, volumes: [%s]}}\n";
+    Path folder = checkout("laptop", project.formatted("'./conf:/conf:ro'"));
+    up(folder);
+    ComposeFixture.write(folder, project.formatted("'./conf:/conf:ro', './certs:/certs:ro'"));
+    shell(folder, "touch -t 209901010000 certs/README");
+    restart(folder);
+    assertFiles("one");
+
+    Files.writeString(folder.resolve("conf"), "x".repeat(2 << 20));
+    shell(folder, "touch -t 209901010000 conf");
+    assertContains("edits to ./conf", assertThrows(ComposeError.class, () -> restart(folder)));
+  }
+
+  @Test
   void upInAnOlderCheckoutNeedsConsent() throws IOException {
     Path older = checkout("older", PRODUCTION);
     up(older);
@@ -214,6 +253,48 @@ class CheckoutComparisonTest {
     assertContains("returns to this checkout's older version of ./conf", confirmed.warnings());
     assertFiles("text certificate one live");
     assertEquals("[]", up(older));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, ''", "60, --depth=1"})
+  void freshCloneOfAnOlderCommitNeedsConsent(int secondsLater, String flags) throws IOException {
+    String readOnly =
+        "== compose.yaml\nservices: {db: {image: db, volumes: ['./conf:/conf:ro']}}\n";
+    Path origin = checkout("origin", "");
+    commit(origin, 0, readOnly);
+    shell(origin, "git branch old");
+    commit(origin, secondsLater, "== conf\ntwo\n");
+    shell(origin, "git branch new");
+    up(clone("old", flags));
+    up(clone("new", flags));
+    assertFiles("two");
+
+    Path old = clone("old", flags);
+    assertContains("older version of ./conf", assertThrows(ComposeError.class, () -> up(old)));
+    restart(old);
+    assertFiles("two");
+
+    ComposeFixture.write(old, "== conf\nedited\n");
+    shell(old, "touch -t 209901010000 conf");
+    up(old);
+    assertFiles("edited");
+  }
+
+  @Test
+  void pullOfACommitThatIsNotTheLatestNeedsConsent() throws IOException {
+    String image = "== compose.yaml\nservices: {db: {image: db, command: '%s'}}\n";
+    Path origin = checkout("origin", "");
+    commit(origin, 0, image.formatted("one"));
+    shell(origin, "git branch main-line");
+    Path runner = clone("main-line", "");
+    up(runner);
+    commit(origin, 1, image.formatted("two"));
+    shell(origin, "git branch second");
+    commit(origin, 2, image.formatted("three"));
+    up(origin);
+
+    shell(runner, "git pull -q --ff-only origin second");
+    assertContains("db: returns to this", assertThrows(ComposeError.class, () -> up(runner)));
   }
 
   @Test

@@ -230,8 +230,8 @@ public final class DeployOptions {
   }
 
   /**
-   * Deploys a project although some of its local edits are not sent, or it undoes a later deploy
-   * from another checkout. Without this option, such a deploy is rejected.
+   * Deploys or starts a project although some of its local edits are not sent, or it undoes a later
+   * deploy from another checkout. Without this option, such a deploy is rejected.
    */
   public DeployOptions deployAnyway() {
     return new DeployOptions(

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Implements {@code swarm compose start} and {@code restart}. */
 public final class ComposeStartCommands {
@@ -65,8 +66,9 @@ public final class ComposeStartCommands {
   }
 
   private static List<Flag> fileFlags() {
-    return ComposeUpCommand.fileFlags().stream()
-        .filter(flag -> flag.name().matches("send|skip"))
+    return Stream.concat(
+            ComposeUpCommand.fileFlags().stream().filter(flag -> flag.name().matches("send|skip")),
+            Stream.of(Flag.toggle("yes", "Start without the edits that cannot be sent")))
         .toList();
   }
 
@@ -81,7 +83,9 @@ public final class ComposeStartCommands {
     }
     ProjectStart<ServiceWaiter.Watched> start = new ProjectStart<>(new Requests(), restart);
     if (project.file().isPresent()) {
-      ProjectOptions options = new ProjectOptions(false, false, paths("send"), paths("skip"));
+      ProjectOptions options =
+          new ProjectOptions(
+              false, false, paths("send"), paths("skip"), List.of(), compose.flags().on("yes"));
       return start.run(project.file().get().contents(), services, options, project.cluster())
           ? 0
           : 1;
