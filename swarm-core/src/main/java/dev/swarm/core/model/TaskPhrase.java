@@ -84,6 +84,8 @@ public enum TaskPhrase {
   AWAITS_FILE_SYSTEM(TaskReason.AwaitsFileSystem.BEFORE + "{text}"),
   AWAITS_MOUNT(TaskReason.AwaitsMount.BEFORE + "{text}"),
   EXTERNAL_VOLUME_MISSING("external volume {word} does not exist on this node"),
+  VOLUME_OPTIONS_DIFFER(
+      "volume {word} already exists on this node with other driver options {text}"),
   AWAITS_WRITER("waiting for task {word} to stop: that task writes to {text}"),
   AWAITS_LEFTOVER_PORTS(
       "waiting for the removal of leftover containers that may use this task's ports or resources"),

@@ -18,10 +18,12 @@ import dev.swarm.core.model.spec.ServiceMode;
 import dev.swarm.core.model.spec.UpdatePolicy;
 import dev.swarm.core.network.route.RouteChanges;
 import dev.swarm.core.placement.job.JobRuns;
+import dev.swarm.core.placement.job.RestoredJobs;
 import dev.swarm.core.store.OrchestrationPause;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StartingWriters;
 import dev.swarm.core.store.UpdateRules;
+import dev.swarm.v1.JobRun;
 import dev.swarm.v1.Progress;
 import dev.swarm.v1.ServiceProgress;
 import dev.swarm.v1.ServiceProgressRequest;
@@ -207,7 +209,13 @@ public final class ServiceConvergence {
             || out.getJob())) {
       return out.setProgress(replaced()).build();
     }
-    if (JobRuns.of(service).isPresent()) {
+    Optional<JobRun> interrupted = RestoredJobs.interruptedRun(service);
+    if (interrupted.filter(run -> run.getState() == JobRun.State.FAILED).isPresent()) {
+      String cause = interrupted.get().getMessage();
+      Progress failed = Progresses.failed("job " + service.name() + " did not complete: " + cause);
+      return out.setProgress(failed).build();
+    }
+    if (JobRuns.of(service).isPresent() && interrupted.isEmpty()) {
       // A change starts no run, so there is nothing to wait for.
       return out.setProgress(
               request.getGoal() == Goal.COMPLETED

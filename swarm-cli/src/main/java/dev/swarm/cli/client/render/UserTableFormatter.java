@@ -26,6 +26,12 @@ public final class UserTableFormatter {
         .render(format, users.valueStream().map(user -> row(user, now)).toList());
   }
 
+  private static String expires(JsonNode at, Instant now) {
+    return at.isTextual() && TableValueFormatter.time(at).equals(Instant.EPOCH)
+        ? "revoked"
+        : JoinTokenTableFormatter.expires(at, now);
+  }
+
   private static JsonNode row(JsonNode user, Instant now) {
     Map<String, String> fields = new LinkedHashMap<>();
     fields.put("Name", user.path("Name").asText());
@@ -33,7 +39,7 @@ public final class UserTableFormatter {
     for (String list : List.of("Stacks", "Networks")) {
       fields.put(list, String.join(",", TableValueFormatter.texts(user.path(list))));
     }
-    fields.put("Expires", JoinTokenTableFormatter.expires(user.path("ExpiresAt"), now));
+    fields.put("Expires", expires(user.path("ExpiresAt"), now));
     fields.put(
         "Grants",
         Stream.of(

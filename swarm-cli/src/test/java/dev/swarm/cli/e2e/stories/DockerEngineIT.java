@@ -394,7 +394,7 @@ final class DockerEngineIT {
   }
 
   @Test
-  void warnsAboutALocalImageAndChangedVolumeOptions() throws Exception {
+  void warnsAboutALocalImageAndRejectsChangedVolumeOptions() throws Exception {
     List<String> first =
         get(engine.prepare(withVolume("t9", "1m"), AssignmentSet.EMPTY)).warnings();
     assertEquals(1, first.size(), first.toString());
@@ -404,10 +404,11 @@ final class DockerEngineIT {
         get(engine.prepare(withVolume("t10", "1m"), AssignmentSet.EMPTY)).warnings();
     assertEquals(1, unchanged.size(), unchanged.toString());
     String changed =
-        get(engine.prepare(withVolume("t11", "2m"), AssignmentSet.EMPTY)).warnings().getFirst();
-    assertTrue(
-        changed.startsWith("volume data already exists with different driver options (o)"),
-        changed);
+        assertThrows(
+                ExecutionException.class,
+                () -> get(engine.prepare(withVolume("t11", "2m"), AssignmentSet.EMPTY)))
+            .toString();
+    assertTrue(changed.contains("on this node with other driver options (o)"), changed);
   }
 
   private static Task withVolume(String id, String size) {

@@ -34,7 +34,8 @@ final class VisibleFields {
           NodeDescription: hostname platform resources engine tls_info fips data_path_addr program
             feature_level host_networks csi_info;
           NodeCSIInfo: plugin_name node_id max_volumes_per_node accessible_topology controller;
-          EngineDescription: engine_version labels plugins volumes shared_mounts;
+          EngineDescription: engine_version labels plugins volumes shared_mounts
+            shared_bound_volumes;
           PluginDescription: type name;
           VolumeDescription: name driver type has_address;
           NodeTLSInfo: trust_root cert_issuer_subject cert_issuer_public_key;

@@ -59,7 +59,7 @@ public final class UserControl {
     if (UserAccessControl.enabled(state).isEmpty()) {
       throw new CredentialException(DISABLED);
     }
-    // The backup may have users and keys that were revoked after it.
+    // A restore revokes all credentials, unless an earlier release has begun it.
     if (OrchestrationPause.of(state).equals(Optional.of(OrchestrationPause.RESTORE))) {
       throw new CredentialException(
           "users cannot connect until an administrator finishes the restore of this swarm with"

@@ -59,6 +59,7 @@ public final class Bounds {
               list("EngineDescription.labels", 16 << 10, 1_000),
               list("EngineDescription.volumes", 1 << 10, 1_000),
               list("EngineDescription.shared_mounts", 1 << 10, 1_000),
+              list("EngineDescription.shared_bound_volumes", 1 << 10, 1_000),
               list("Resources.generic", 1 << 10, 2_000),
               text("NodeTLSInfo.trust_root", 64 << 10),
               text("IssueNodeCertificateRequest.csr", 16 << 10),

@@ -48,21 +48,15 @@ public record MissingData(
   /** The record does not know that a bound volume's directory is on a shared file system. */
   private static boolean sharesEarlierData(Snapshot state, NodeVolume copy) {
     return state.has(ClusterFeature.DATA_SAFETY)
-        && mayBeShared(state, copy, copy.node())
-        && (mayBeShared(state, copy, copy.dataLeftOn())
-            || !state.nodes().contains(copy.dataLeftOn()));
+        && isShared(state, copy, copy.node())
+        && (isShared(state, copy, copy.dataLeftOn()) || !state.nodes().contains(copy.dataLeftOn()));
   }
 
-  /** Only a service's mount names the directory of a volume with options, which has no mark. */
-  private static boolean mayBeShared(Snapshot state, NodeVolume copy, NodeId node) {
+  /** After a service's removal, only the node knows the directory of a bound volume. */
+  private static boolean isShared(Snapshot state, NodeVolume copy, NodeId node) {
     return Volumes.isShared(state, copy.name(), node)
-        || (copy.mark().getDataId() == 0
-            && Volumes.users(state, copy.name()).isEmpty()
-            && state
-                .nodes()
-                .find(node)
-                .filter(found ->
-                    found.description().getEngine().getSharedMountsMap().containsValue(true))
-                .isPresent());
+        || state.nodes().find(node).stream()
+            .map(found -> found.description().getEngine().getSharedBoundVolumesList())
+            .anyMatch(names -> names.contains(copy.name()));
   }
 }

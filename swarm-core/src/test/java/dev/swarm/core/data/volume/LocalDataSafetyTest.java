@@ -16,6 +16,7 @@ import dev.swarm.core.orchestration.move.VolumeControl;
 import dev.swarm.core.orchestration.move.VolumeOperations;
 import dev.swarm.core.report.health.Diagnoses;
 import dev.swarm.core.report.health.MissingData;
+import dev.swarm.core.store.Change;
 import docker.swarmkit.v1.NodeDescription;
 import docker.swarmkit.v1.NodeSpec;
 import docker.swarmkit.v1.ServiceSpec;
@@ -179,6 +180,13 @@ class LocalDataSafetyTest extends DataSafetyScenario {
     settle(Duration.ofDays(1));
     assertAdvises("app", "make sure that the node is off");
     remove("app");
+    // The nodes' shared file systems alone do not show where the volume's directory is.
+    assertEquals(1, MissingData.of(cluster.snapshot()).size());
+    for (NodeId id : List.of(a, c)) {
+      NodeDescription.Builder description = cluster.node(id).description().toBuilder();
+      description.getEngineBuilder().addSharedBoundVolumes("bound");
+      cluster.apply(new Change.PutNode(cluster.node(id).withDescription(description.build())));
+    }
     assertEquals(List.of(), MissingData.of(cluster.snapshot()));
   }
 

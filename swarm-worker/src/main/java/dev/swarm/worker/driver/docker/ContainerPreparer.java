@@ -64,7 +64,7 @@ final class ContainerPreparer {
 
   private Unit prepareContainer(
       Task task, ResolvedTaskImages images, Dependencies dependencies, TaskHandle taskHandle) {
-    List<String> warnings = new ArrayList<>(volumes.warnings(task.getSpec().getContainer()));
+    List<String> warnings = new ArrayList<>(volumes.check(task.getSpec().getContainer()));
     warnings.addAll(networks.warnings(task));
     SecretMountPreparer.WrittenFiles writtenFiles = create(task, images, dependencies, taskHandle);
     String id = handles.requireContainer(task);

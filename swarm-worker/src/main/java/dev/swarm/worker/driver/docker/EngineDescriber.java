@@ -88,13 +88,15 @@ final class EngineDescriber {
         privileges
             .advertise(EngineDescriptionMapper.of(info, plugins, spansNodes))
             .withConditions(disk.conditions(info));
+    Map<String, Boolean> sharedMounts = sharedMounts(info);
     offer =
         new EngineOffer(
             offer.platform(),
             offer.resources(),
             offer.engine().toBuilder()
                 .addAllVolumes(volumeDescriptions.get())
-                .putAllSharedMounts(sharedMounts(info))
+                .putAllSharedMounts(sharedMounts)
+                .addAllSharedBoundVolumes(volumeDescriptions.boundTo(sharedMounts))
                 .build());
     return recordSwarmMode(info).isPresent()
         ? offer.away()

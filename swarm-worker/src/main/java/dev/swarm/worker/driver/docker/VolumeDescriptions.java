@@ -1,10 +1,13 @@
 package dev.swarm.worker.driver.docker;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.core.model.spec.HostData;
 import dev.swarm.core.model.spec.Storage;
 import dev.swarm.host.Timeouts;
+import docker.swarmkit.v1.NodeDescription;
 import docker.swarmkit.v1.VolumeDescription;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -20,10 +23,13 @@ final class VolumeDescriptions {
 
   private static final int BYTES_MAX = 300;
 
+  private static final int BOUND_COUNT_MAX = 100;
+
   private static final Pattern ANONYMOUS = Pattern.compile("[0-9a-f]{64}");
 
   private final Supplier<CompletionStage<JsonNode>> list;
   private volatile List<VolumeDescription> last = List.of();
+  private volatile Map<String, String> boundPaths = Map.of();
   private CompletableFuture<?> listing = CompletableFuture.completedFuture(null);
 
   /** Creates the describer. {@code list} starts the request {@code GET /volumes}. */
@@ -37,10 +43,37 @@ final class VolumeDescriptions {
    */
   synchronized List<VolumeDescription> get() {
     if (listing.isDone()) {
-      listing = list.get().thenAccept(reply -> last = of(reply)).toCompletableFuture();
+      listing = list.get().thenAccept(this::remember).toCompletableFuture();
     }
     return Timeouts.completeAfter(listing.handle((_, error) -> last), last, 1, TimeUnit.SECONDS)
         .join();
+  }
+
+  private void remember(JsonNode reply) {
+    Map<String, String> paths = new HashMap<>();
+    for (JsonNode volume : reply.path("Volumes")) {
+      JsonNode options = volume.path("Options");
+      HostData.boundPath(
+              volume.path("Driver").asText(),
+              options.path("o").asText(),
+              options.path("device").asText())
+          .ifPresent(path -> paths.put(volume.path("Name").asText(), path));
+    }
+    boundPaths = paths;
+    last = of(reply);
+  }
+
+  /** Returns those of the last listed volumes that are bound to a path on a shared mount. */
+  List<String> boundTo(Map<String, Boolean> sharedMounts) {
+    NodeDescription.Builder node = NodeDescription.newBuilder();
+    node.getEngineBuilder().putAllSharedMounts(sharedMounts);
+    return boundPaths.entrySet().stream()
+        .filter(volume -> HostData.isOnSharedMount(node.build(), volume.getValue()))
+        .map(Map.Entry::getKey)
+        .filter(name -> name.length() <= BYTES_MAX)
+        .sorted()
+        .limit(BOUND_COUNT_MAX)
+        .toList();
   }
 
   static List<VolumeDescription> of(JsonNode reply) {

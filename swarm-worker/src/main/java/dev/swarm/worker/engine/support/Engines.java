@@ -64,10 +64,14 @@ public final class Engines implements ExtendedEngine {
   static EngineOffer merge(List<EngineOffer> offers) {
     TreeSet<PluginDescription> plugins = new TreeSet<>(PLUGIN_ORDER);
     EngineDescription.Builder engine =
-        offers.getFirst().engine().toBuilder().clearPlugins().clearVolumes();
+        offers.getFirst().engine().toBuilder()
+            .clearPlugins()
+            .clearVolumes()
+            .clearSharedBoundVolumes();
     for (EngineOffer offer : offers) {
       plugins.addAll(offer.engine().getPluginsList());
       engine.addAllVolumes(offer.engine().getVolumesList());
+      engine.addAllSharedBoundVolumes(offer.engine().getSharedBoundVolumesList());
       engine.putAllSharedMounts(offer.engine().getSharedMountsMap());
       offer.engine().getLabelsMap().forEach(engine::putLabels);
     }

@@ -46,7 +46,7 @@ final class RepositoryRestore {
       JoinInstructionsPrinter.print(context, id, "worker");
     }
     context.line(follower.await(started));
-    context.print(RestoreCommand.users(context, "These users can connect again,"));
+    context.print(RestoreCommand.users(context));
     return 0;
   }
 

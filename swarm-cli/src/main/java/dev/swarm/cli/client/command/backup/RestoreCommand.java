@@ -151,17 +151,10 @@ public final class RestoreCommand {
     if (ApiObjects.isAutolocked(commandContext.api().get(RequestTarget.of("swarm")))) {
       commandContext.line(SwarmRecovery.UNLOCK_KEY_NOTE);
     }
-    commandContext.print(users(commandContext));
   }
 
-  /**
-   * Lists the users who can connect again once the restore is finished. Empty if there are none.
-   */
-  private static String users(CommandContext commandContext) throws IOException {
-    return users(commandContext, "Finishing the restore lets these users connect,");
-  }
-
-  static String users(CommandContext commandContext, String heading) throws IOException {
+  /** Lists the users, whose credentials the restore has revoked. Empty if there are none. */
+  static String users(CommandContext commandContext) throws IOException {
     JsonNode users;
     try {
       users = commandContext.api().get(RequestTarget.of("swarm", "users"));
@@ -173,12 +166,11 @@ public final class RestoreCommand {
     }
     return users.isEmpty()
         ? ""
-        : heading
-            + " with the keys and grants in the backup:\n"
+        : "The restore has revoked all credentials, because some may have been revoked after the"
+            + " backup. These users have the grants from the backup:\n"
             + UserTableFormatter.render(
                 users, "", commandContext.clientEnvironment().clock().instant())
-            + "Repeat later revocations with 'swarm user rm', 'swarm user update' or 'swarm user"
-            + " renew --overlap 0'.\n";
+            + "For each user who should still have these grants, run 'swarm user renew NAME'.\n";
   }
 
   /**
@@ -226,15 +218,15 @@ public final class RestoreCommand {
   private static int finish(CommandContext commandContext, ParsedFlags parsedFlags)
       throws IOException {
     String losses = losses(commandContext);
-    String users = users(commandContext);
-    commandContext.print(losses + users);
-    if ((!losses.isEmpty() || (!users.isEmpty() && commandContext.clientEnvironment().terminal()))
+    commandContext.print(losses);
+    if (!losses.isEmpty()
         && !parsedFlags.on("force")
         && !ConfirmationPrompt.confirm(commandContext, "Are you sure you want to continue?")) {
       throw new IOException("cancelled: orchestration is still paused");
     }
     commandContext.api().post(RequestTarget.of("swarm", "restore", "finish"), null);
     commandContext.line("Restore finished: orchestration has resumed.");
+    commandContext.print(users(commandContext));
     return 0;
   }
 }
