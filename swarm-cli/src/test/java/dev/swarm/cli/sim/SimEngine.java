@@ -140,6 +140,8 @@ final class SimEngine implements ExtendedEngine {
           && task.getNetworksList().stream()
               .flatMap(attachment -> attachment.getAddressesList().stream())
               .anyMatch(own -> own.startsWith(address + "/"));
+    }
+
     /** The program {@code hog} is killed unless its service has a memory limit of 1 GiB. */
     private boolean needsMemory() {
       return program().equals("hog")

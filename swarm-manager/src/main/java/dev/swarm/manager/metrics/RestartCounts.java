@@ -1,9 +1,9 @@
 package dev.swarm.manager.metrics;
 
+import dev.swarm.core.model.MemoryKill;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
-import dev.swarm.core.model.TaskPhrase;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Delta.Changed;
 import dev.swarm.core.store.Snapshot;
@@ -68,8 +68,7 @@ public final class RestartCounts implements CommitListener {
   }
 
   private static boolean isOomKilled(Task task) {
-    // The phrase for the kill of a child process contains this one.
-    return task.state().isTerminal() && task.status().err().contains(TaskPhrase.OOM_KILLED.text());
+    return task.state().isTerminal() && MemoryKill.in(task.status().err()).isPresent();
   }
 
   /** Returns the counts of all services in {@code state}, by name. */

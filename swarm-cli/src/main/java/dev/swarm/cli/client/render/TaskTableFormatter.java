@@ -177,11 +177,7 @@ public final class TaskTableFormatter {
     if (error.isEmpty()) {
       return "";
     }
-    return "\""
-        + (options.full() ? error : TaskErrorShortener.shorten(error, ERROR_WIDTH_MAX))
-        + "\"";
-    String brief =
-        MemoryKill.in(error).orElseGet(() -> TextWidthCalculator.truncate(error, ERROR_WIDTH_MAX));
+    String brief = MemoryKill.in(error).orElseGet(() -> TaskErrorShortener.shorten(error, ERROR_WIDTH_MAX));
     return "\"" + (options.full() ? error : brief) + "\"";
   }
 }

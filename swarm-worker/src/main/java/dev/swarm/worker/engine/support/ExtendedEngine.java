@@ -6,7 +6,6 @@ import docker.swarmkit.v1.Task;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -34,6 +33,8 @@ public interface ExtendedEngine extends Engine {
     return engine instanceof ExtendedEngine extended
         ? extended.acceptedPorts(from, addresses, ports)
         : CompletableFuture.completedStage(Optional.empty());
+  }
+
   /** Returns how much of the task's log the engine has. The task must have its current status. */
   default CompletionStage<LogCondition> logCondition(Task task) {
     return CompletableFuture.completedStage(LogCondition.COMPLETE);
