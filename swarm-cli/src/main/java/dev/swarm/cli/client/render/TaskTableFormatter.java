@@ -177,7 +177,8 @@ public final class TaskTableFormatter {
     if (error.isEmpty()) {
       return "";
     }
-    String brief = MemoryKill.in(error).orElseGet(() -> TaskErrorShortener.shorten(error, ERROR_WIDTH_MAX));
+    String brief =
+        MemoryKill.in(error).orElseGet(() -> TaskErrorShortener.shorten(error, ERROR_WIDTH_MAX));
     return "\"" + (options.full() ? error : brief) + "\"";
   }
 }

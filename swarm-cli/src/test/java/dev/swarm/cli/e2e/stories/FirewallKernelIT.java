@@ -381,7 +381,9 @@ final class FirewallKernelIT {
     try {
       answer(neighbour, "tcp", alpha.host().address(), 7000);
       answer(EchoClient.from(alpha.host()), "tcp", "172.18.0.2", 80);
-      new ReachabilityProbes().blocked("lan", neighbour, "tcp", "172.18.0.2", 80).assertAllBlocked();
+      new ReachabilityProbes()
+          .blocked("lan", neighbour, "tcp", "172.18.0.2", 80)
+          .assertAllBlocked();
     } finally {
       shell(
           alpha.host(),
