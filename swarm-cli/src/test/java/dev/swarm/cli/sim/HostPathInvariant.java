@@ -103,7 +103,7 @@ final class HostPathInvariant implements InvariantChecker.Invariant {
       Writer writer = new Writer(service.name(), path);
       Set<NodeId> nodes = homes.getOrDefault(writer, Set.of());
       boolean restored =
-          nodes.stream().noneMatch(after.nodes()::contains)
+          nodes.stream().noneMatch(home -> exists(after, home))
               && new SimHostPaths(simulation).hasData(task.node(), path);
       if (old.filter(Task::occupiesNode).isEmpty()
           && !wasThere
@@ -119,6 +119,11 @@ final class HostPathInvariant implements InvariantChecker.Invariant {
         homes.computeIfAbsent(writer, _ -> new TreeSet<>()).add(task.node());
       }
     }
+  }
+
+  /** A restore can bring back a node whose machine has since joined under another ID. */
+  private boolean exists(Snapshot now, NodeId node) {
+    return now.nodes().contains(node) && simulation.host(node).isPresent();
   }
 
   /** After a restore, the operator can let a path's tasks start without its data. */
