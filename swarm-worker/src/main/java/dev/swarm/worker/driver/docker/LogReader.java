@@ -3,6 +3,7 @@ package dev.swarm.worker.driver.docker;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import dev.swarm.core.base.docker.LogFrame;
+import dev.swarm.core.base.io.Reason;
 import dev.swarm.worker.engine.LogOptions;
 import dev.swarm.worker.engine.support.Permits;
 import docker.swarmkit.v1.LogAttr;
@@ -22,9 +23,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Flow;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Reads one container's log from the engine and delivers it as messages. Blocks its thread. */
 final class LogReader {
+  private static final Logger LOG = LoggerFactory.getLogger(LogReader.class);
+  private static final int REST_LINES_MAX = 1000;
   private static final int LINE_BYTES_MAX = 1 << 20;
   private static final int FRACTION_START = "2026-01-01T00:00:00.".length();
   private static final int FRACTION_END = FRACTION_START + 9;
@@ -35,6 +40,10 @@ final class LogReader {
   private boolean hasAttributes;
   private String lastTime = "";
   private long lastSecond;
+  private Instant newest = Instant.MIN;
+
+  /** Present while the end of the log is read a second time. */
+  private Optional<Instant> sentUntil = Optional.empty();
 
   LogReader(EngineApi api, Flow.Subscriber<LogMessage> subscriber) {
     this.api = api;
@@ -49,30 +58,58 @@ final class LogReader {
    * Streams the container's log. Requests {@code --details} only if the container's log options
    * define any, because not every engine sends them.
    */
-  void read(InspectedContainer inspectedContainer, LogOptions options) {
-    boolean attributes = inspectedContainer.logsAttributes();
-    try (EngineConnection open =
-        api.stream("GET", path(inspectedContainer.id(), attributes, options), Map.of())) {
-      response = open;
-      if (permits.isCancelled()) {
-        return;
+  void read(InspectedContainer container, LogOptions options) {
+    hasAttributes = container.logsAttributes();
+    if (options.tail() == 0) {
+      newest = Instant.now();
+    }
+    try {
+      copy(container, options);
+      if (options.follow() && !permits.isCancelled()) {
+        copyRest(container, options);
       }
-      open.coalesceReads();
-      InputStream body = new BufferedInputStream(open.reply().body());
-      hasAttributes = attributes;
-      // With a TTY, the output is one raw stream without frames.
-      if (inspectedContainer.hasTty()) {
-        readLines(body);
-      } else {
-        readFrames(body);
+      if (!permits.isCancelled()) {
+        subscriber.onComplete();
       }
-      subscriber.onComplete();
     } catch (ApiException | IOException e) {
       if (!permits.isCancelled()) {
         subscriber.onError(e);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Engine 20.10 can end a followed log before it has sent the container's last lines. */
+  private void copyRest(InspectedContainer container, LogOptions followed)
+      throws InterruptedException {
+    sentUntil = Optional.of(newest);
+    try {
+      copy(
+          container,
+          new LogOptions(
+              followed.stdout(), followed.stderr(), false, REST_LINES_MAX, followed.since()));
+    } catch (ApiException | IOException e) {
+      LOG.debug("cannot read the end of container {}'s log: {}", container.id(), Reason.of(e));
+    }
+  }
+
+  private void copy(InspectedContainer container, LogOptions options)
+      throws IOException, InterruptedException {
+    try (EngineConnection open =
+        api.stream("GET", path(container.id(), hasAttributes, options), Map.of())) {
+      response = open;
+      if (permits.isCancelled()) {
+        return;
+      }
+      open.coalesceReads();
+      InputStream body = new BufferedInputStream(open.reply().body());
+      // With a TTY, the output is one raw stream without frames.
+      if (container.hasTty()) {
+        readLines(body);
+      } else {
+        readFrames(body);
+      }
     }
   }
 
@@ -126,13 +163,17 @@ final class LogReader {
   }
 
   private boolean deliver(byte[] line, LogStream stream) throws InterruptedException {
-    if (!permits.take()) {
-      return false;
-    }
-    LogMessage.Builder message = LogMessage.newBuilder().setStream(stream);
     int space = indexOfSpace(line);
     Optional<Instant> time =
         space < 0 ? Optional.empty() : parse(new String(line, 0, space, StandardCharsets.US_ASCII));
+    if (sentUntil.isPresent() && time.filter(sentUntil.get()::isBefore).isEmpty()) {
+      return true;
+    }
+    if (!permits.take()) {
+      return false;
+    }
+    newest = time.filter(newest::isBefore).orElse(newest);
+    LogMessage.Builder message = LogMessage.newBuilder().setStream(stream);
     time.ifPresent(at ->
         message.setTimestamp(
             Timestamp.newBuilder().setSeconds(at.getEpochSecond()).setNanos(at.getNano())));
