@@ -70,6 +70,10 @@ public final class ServiceLogFormatter {
     out.write(line, 0, from);
     out.writeBytes(prefix);
     out.write(line, split + 1, line.length - split - 1);
+    // Otherwise another task's line would continue a task's last words.
+    if (line[line.length - 1] != '\n') {
+      out.write('\n');
+    }
     return out.toByteArray();
   }
 

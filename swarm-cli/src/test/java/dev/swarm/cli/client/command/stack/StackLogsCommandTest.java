@@ -80,6 +80,16 @@ final class StackLogsCommandTest {
   }
 
   @Test
+  void outputWithoutALineBreakGetsOne() throws IOException {
+    ending =
+        frame(
+            LogFrame.Stream.OUT,
+            "T0 com.docker.swarm.service.id=s_db,com.docker.swarm.task.id=t last");
+
+    assertTrue(run("s").out().lines().findFirst().orElseThrow().endsWith("| last"));
+  }
+
+  @Test
   void unknownStackIsAnError() throws IOException {
     services = "[]";
 
