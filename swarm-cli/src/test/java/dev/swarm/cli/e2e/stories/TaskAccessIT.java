@@ -145,14 +145,15 @@ final class TaskAccessIT {
         run(
             debug + " sh -c",
             LIMITS
-                + "; wget -qO- 127.0.0.1:8080; cat /proc/1/comm /proc/1/root/www/index.html; exit 7");
+                + "; wget -qO- 127.0.0.1:8080; cat /proc/1/comm /proc/1/root/www/index.html; exit"
+                + " 7");
 
     assertEquals(inTask + BusyboxImage.PAGE + "httpd\n" + BusyboxImage.PAGE, result.out());
     assertEquals(7, result.code(), result::toString);
     String piped = "exec -i --image busybox --node " + node + " app cat";
     assertEquals("input", manager.daemon().swarmWithInput("input", piped.split(" ")).line());
     CommandResult missing = run(debug + " nope");
-    assertTrue(missing.code() == 125 && missing.err().contains("not found"), missing::toString);
+    assertTrue(missing.code() == 127 && missing.err().contains("not found"), missing::toString);
     CommandResult hint = run("exec --node " + node + " app nope");
     assertTrue(hint.err().contains("swarm exec --image busybox app"), hint::toString);
     awaitRemoval(host(node));

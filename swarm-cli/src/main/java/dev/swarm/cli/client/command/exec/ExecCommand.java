@@ -6,6 +6,7 @@ import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.cli.terminal.Terminal;
+import dev.swarm.core.base.io.Reason;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,6 +16,12 @@ public final class ExecCommand {
 
   static final Flag NODE =
       Flag.value("node", "NODE", "Use the service's task on this node").notEmpty();
+
+  /** The engine's error if a debug container cannot start, because its image lacks the program. */
+  private static final String DEBUG_PROGRAM_MISSING =
+      "(?s).*runtime create failed.*exec: .*(not found|no such file).*";
+
+  private static final int NOT_FOUND = 127;
 
   private ExecCommand() {}
 
@@ -64,7 +71,7 @@ public final class ExecCommand {
           : client.run(operands.getFirst(), command);
     } catch (IOException e) {
       CommandContext.report(context.err(), e);
-      return ExecClient.NOT_RUN;
+      return Reason.of(e).matches(DEBUG_PROGRAM_MISSING) ? NOT_FOUND : ExecClient.NOT_RUN;
     }
   }
 
