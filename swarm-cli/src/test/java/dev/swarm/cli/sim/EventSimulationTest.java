@@ -72,12 +72,25 @@ class EventSimulationTest extends SimRemedyScenario {
   }
 
   @Test
+  void deployThatALaterChangeEndsBlamesNoService() {
+    simulate(
+        "",
+        () -> {
+          run("TAG=0 WEB=start-slowly swarm stack deploy --compose-file=web.yml shop &\nsleep 1s");
+          run("swarm service update --image=web:1 --args=serve shop_web\nidle");
+          assertInOrder("shop", "deploy-failed stack/shop a later change replaced shop_web");
+        });
+  }
+
+  @Test
   void runsAndBackupsAreRecordedOnce() {
     simulate(
         "",
         () -> {
           run(
-              "swarm service create --name=job --mode=replicated-job --schedule=@daily job:0 finish &\nidle");
+              "swarm service create --name=job --mode=replicated-job --schedule=@daily job:0 finish"
+                  + " &\n"
+                  + "idle");
           run("swarm service run job\nidle\n" + ENABLE_BACKUPS);
           assertEquals(
               List.of("service-created service/job image job:0", "job-succeeded service/job run 1"),

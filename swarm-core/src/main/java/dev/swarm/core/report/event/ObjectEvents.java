@@ -12,6 +12,7 @@ import dev.swarm.v1.BackupOperation;
 import dev.swarm.v1.DeployStep;
 import dev.swarm.v1.Deployment;
 import dev.swarm.v1.HistoryEvent;
+import dev.swarm.v1.ServiceProgress;
 import docker.swarmkit.v1.Annotations;
 import java.util.ArrayList;
 import java.util.List;
@@ -106,7 +107,10 @@ final class ObjectEvents {
     if (deploy.getCancelled()) {
       parts.add("cancelled");
     }
-    deploy.getFailuresList().forEach(service -> parts.add("failure in " + service.getName()));
+    for (ServiceProgress service : deploy.getFailuresList()) {
+      parts.add(
+          (service.getReplaced() ? "a later change replaced " : "failure in ") + service.getName());
+    }
     for (DeployStep step : deploy.getDoneList()) {
       if (step.getAction() != DeployStep.Action.UNCHANGED) {
         parts.add(
