@@ -23,8 +23,8 @@ public final class AdoptionCheckFormatter {
           + " their tasks restart or move.";
 
   static final String LATER_ANONYMOUS_VOLUMES =
-      "After the adoption, a single replica keeps such volumes and waits for them, unless it has the"
-          + " label dev.swarm.keep-anonymous-volumes=false.";
+      "After the adoption, a single replica keeps such volumes and waits for them, unless it has"
+          + " the label dev.swarm.keep-anonymous-volumes=false.";
 
   private static final int NAMES_MAX = 8;
   private static final String RESOLVE =

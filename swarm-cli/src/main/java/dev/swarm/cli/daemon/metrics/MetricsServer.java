@@ -65,8 +65,8 @@ public final class MetricsServer implements AutoCloseable {
     } else {
       LOG.warn(
           "metrics at http://{}/metrics are served without authentication: they contain no secrets,"
-              + " but reveal the swarm's size and health, and the names of services and domains with"
-              + " --metrics-service-names",
+              + " but reveal the swarm's size and health, and the names of services and domains"
+              + " with --metrics-service-names",
           bound);
     }
     return started;

@@ -95,7 +95,8 @@ final class PortForwardBenchmark {
     RealImages.postgres("postgres:15", List.of(node));
     String create =
         "service create --name=db --no-resolve-image --mount=src=data,dst=/var/lib/postgresql/data"
-            + " --env=POSTGRES_PASSWORD_FILE=/etc/hostname --hostname=secret --constraint=node.hostname=="
+            + " --env=POSTGRES_PASSWORD_FILE=/etc/hostname --hostname=secret"
+            + " --constraint=node.hostname=="
             + node.name()
             + " postgres:15";
     manager.swarm(create.split(" ")).ok();

@@ -75,7 +75,8 @@ final class HostNamespaceBuilder {
         List.of(
             "ct status dnat ct original ip daddr 127.0.0.0/8 counter drop",
             "ct status dnat accept",
-            "oifname \"docker_gwbridge\" iifname != \"docker_gwbridge\" ct state new counter drop"));
+            "oifname \"docker_gwbridge\" iifname != \"docker_gwbridge\" ct state new counter"
+                + " drop"));
   }
 
   private static void uplink(NetworkState ingress, NodeFacts facts, Namespace.Builder into) {

@@ -18,11 +18,15 @@ import org.junit.jupiter.api.Test;
 class LabelScopeTest {
   private static final Pattern NAME = Pattern.compile("\"(dev\\.swarm\\.[a-z][a-z.-]*)\"");
 
-  /** Loggers, session attributes and options of the network driver. */
+  /**
+   * Loggers, session and log attributes, options of the network driver, and a debug container's
+   * mark.
+   */
   private static final Pattern NO_LABEL =
       Pattern.compile(
           "dev\\.swarm\\.(audit|body|budget|peer|target|alias\\.|gateway|local-subnets|nameservers"
-              + "|first-in-hosts|network|omit-from-hosts|probe|reorder-hosts|unmap-in-hosts)");
+              + "|first-in-hosts|network|omit-from-hosts|probe|reorder-hosts|unmap-in-hosts"
+              + "|task\\.slot|debug\\.node)");
 
   @Test
   void tableHasEveryLabelInTheSources() throws IOException {

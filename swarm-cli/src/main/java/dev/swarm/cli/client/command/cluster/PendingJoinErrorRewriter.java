@@ -34,7 +34,8 @@ final class PendingJoinErrorRewriter {
                 : "this node is already joining a swarm")
             + (error.isEmpty() ? "" : " (" + error + ")")
             + (timedOut ? " and keeps trying in the background" : "")
-            + ": run 'swarm info' to check progress, or 'swarm leave' to cancel. Another join replaces this one",
+            + ": run 'swarm info' to check progress, or 'swarm leave' to cancel. Another join"
+            + " replaces this one",
         e);
   }
 }

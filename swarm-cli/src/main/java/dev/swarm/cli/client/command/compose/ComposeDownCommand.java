@@ -47,7 +47,8 @@ public final class ComposeDownCommand {
                 Flag.value(
                         "rmi",
                         "string",
-                        "Also remove the pushed images (\"local\"), and forget the other images' digests (\"all\")")
+                        "Also remove the pushed images (\"local\"), and forget the other images'"
+                            + " digests (\"all\")")
                     .withChoices("local", "all"),
                 ComposeInvocation.timeoutFlag(),
                 Flag.toggle(

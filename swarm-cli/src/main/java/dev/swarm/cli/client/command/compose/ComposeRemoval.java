@@ -86,7 +86,8 @@ record ComposeRemoval(DeployedProject project) {
     }
     if (code != 0) {
       context.warn(
-          "Some volumes remain. If a node is unreachable, repeat this command when it is back. If it is lost, forget its copies with 'swarm volume rm --force'.");
+          "Some volumes remain. If a node is unreachable, repeat this command when it is back. If"
+              + " it is lost, forget its copies with 'swarm volume rm --force'.");
     }
     return code | removeClusterVolumes(deleted.cluster(), related);
   }

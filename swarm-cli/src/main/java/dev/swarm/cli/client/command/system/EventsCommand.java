@@ -33,7 +33,8 @@ public final class EventsCommand {
             Flag.value(
                 "since",
                 "string",
-                "Show events since a timestamp or a relative time (\"2026-01-02T13:23:37Z\", \"12h\")"),
+                "Show events since a timestamp or a relative time (\"2026-01-02T13:23:37Z\","
+                    + " \"12h\")"),
             Flag.value("until", "string", "Show events until a timestamp or a relative time")),
         EventsCommand::run);
   }

@@ -21,8 +21,8 @@ lock() {
 
 # Prints the anonymous volumes that swarm tasks have written, as JSON objects with commas between
 # them. A directory that cannot be searched counts as written.
+# shellcheck disable=SC2016 # the variable belongs to the template
 anonymous_data() {
-  # shellcheck disable=SC2016 # the variable belongs to the template
   template='{{$c := .}}{{range .Mounts}}{{if eq (print .Type .RW) "volumetrue"}}{{if eq .Driver "local"}}'
   template=$template'{{.Name}}|{{$c.State.StartedAt}}|{{.Source}}|{"Volume":{{json .Name}},"Target":{{json .Destination}},'
   template=$template'"Service":{{json (index $c.Config.Labels "com.docker.swarm.service.name")}},"Container":{{json $c.Id}},'
