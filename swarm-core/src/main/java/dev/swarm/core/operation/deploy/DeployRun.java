@@ -140,6 +140,11 @@ public final class DeployRun {
     if (next.getKind() == Kind.RESTORE && !mayRestore()) {
       return false;
     }
+    Optional<RunningJob> job = RunningJob.beforeNextStep(deploy, cluster);
+    if (job.isPresent()) {
+      awaitEnd(job.get());
+      return false;
+    }
     try {
       others.requireUntouched(next);
       runner.run(next);
@@ -154,6 +159,29 @@ public final class DeployRun {
                   .build()));
       return false;
     }
+  }
+
+  private void awaitEnd(RunningJob job) {
+    awaited = List.of(job.progress());
+    if (!deploy.hasTimedFrom()) {
+      deploy.setTimedFrom(Durations.toWire(now));
+    }
+    if (!awaitWithNotice(job.notice())) {
+      fail(List.of(job.failure()));
+    }
+  }
+
+  /** Returns false once the deploy has no more time to wait for a task that it must not stop. */
+  private boolean awaitWithNotice(String notice) {
+    Duration timeout = Durations.toJava(deploy.getTimeout());
+    Duration limit = timeout.isZero() ? SlowStart.DEFAULT_WAIT : timeout;
+    if (isDue(Durations.toJava(deploy.getTimedFrom()).plus(limit))) {
+      return false;
+    }
+    if (!deploy.getWarningsList().contains(notice)) {
+      deploy.addWarnings(notice);
+    }
+    return true;
   }
 
   /** Another client may have changed or removed the stack since the deploy failed. */
@@ -183,14 +211,9 @@ public final class DeployRun {
     if (awaited.isEmpty()) {
       return false;
     }
-    Duration timeout = Durations.toJava(deploy.getTimeout());
-    Duration limit = timeout.isZero() ? SlowStart.DEFAULT_WAIT : timeout;
-    String notice = "The rollback waits for the starting tasks that write data.";
-    if (isDue(Durations.toJava(deploy.getTimedFrom()).plus(limit))) {
+    if (!awaitWithNotice("The rollback waits for the starting tasks that write data.")) {
       deploy.addWarnings(sparedWriter(awaited.getFirst()));
       end(false);
-    } else if (!deploy.getWarningsList().contains(notice)) {
-      deploy.addWarnings(notice);
     }
     return true;
   }
