@@ -11,6 +11,7 @@ import dev.swarm.core.operation.proxy.ProxyCatalog;
 import dev.swarm.core.operation.proxy.ProxyDeployment;
 import dev.swarm.core.operation.proxy.ProxyReport;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.v1.DomainBackend;
 import dev.swarm.v1.DomainStatus;
 import dev.swarm.v1.ProxyStatus;
 import docker.swarmkit.v1.ServiceSpec;
@@ -109,7 +110,9 @@ final class ProxyHealthRules {
           domain.getName(),
           "https://%s is not served: %s".formatted(domain.getName(), domain.getError()),
           "; ",
-          "check the port, and the service's tasks and logs");
+          domain.getBackendsList().stream().allMatch(DomainBackend::getStopped)
+              ? "start its stopped services, or turn on the domain's maintenance page"
+              : "check the port, and the service's tasks and logs");
     } else if (!domain.getError().isEmpty()) {
       problems.add(
           ProblemKind.DOMAIN_FAILED,
