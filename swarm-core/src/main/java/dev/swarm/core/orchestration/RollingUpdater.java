@@ -104,9 +104,12 @@ final class RollingUpdater {
     plan.wakeAt(progress.nextDeadline(now));
     progress.forEachTaskToStop(
         surplus -> stop(surplus, Cause.Plain.SUPERSEDED), replaced -> stop(replaced, cause));
+    Optional<TaskId> overdue = overdueTask();
     if (progress.failures() > policy.maxFailureRatio() * Math.max(1, slots)
         && policy.failureAction() != FailureAction.CONTINUE) {
       fail(progress.lastFailure().map(TaskId::value).orElse(""));
+    } else if (overdue.isPresent()) {
+      fail(overdue.get().value());
     } else if (progress.isSettled(now)) {
       finish(progress.oldTasksOnDownNodes());
     } else if (policy.parallelism() == 0) {
@@ -116,6 +119,22 @@ final class RollingUpdater {
       int busy = progress.busy(now) + TaskMover.pacedDrainMoves(snapshot, service);
       replaceAll(progress.next(policy.parallelism() - busy, now));
     }
+  }
+
+  /** Returns a new task that has had its time to become ready, if a rollback would follow. */
+  private Optional<TaskId> overdueTask() {
+    if (policy.failureAction() != FailureAction.ROLLBACK || UpdateRules.isRollback(service)) {
+      return Optional.empty();
+    }
+    UnreadyTask unready = UnreadyTask.first(snapshot, service).orElse(null);
+    if (unready == null) {
+      return Optional.empty();
+    }
+    if (now.isBefore(unready.deadline())) {
+      plan.wakeAt(unready.deadline());
+      return Optional.empty();
+    }
+    return Optional.of(unready.task().id());
   }
 
   private void stop(TaskId id, Cause why) {

@@ -458,8 +458,12 @@ public final class ServiceConvergence {
     }
     if (slow.isReported()) {
       out.setFailedTaskId(slow.task().id().value());
+      if (slow.awaitsPort()) {
+        out.setAdvice(
+            "Check the port, and that the server listens on 0.0.0.0, not only on loopback.");
+      }
       out.addWarnings(
-          "service %s has a task that is not healthy yet; it keeps running, in case it is only slow"
+          "service %s has a task that is not ready yet; it keeps running, in case it is only slow"
               .formatted(service.name()));
     }
     if (request.getHasTimeout()) {
@@ -470,9 +474,11 @@ public final class ServiceConvergence {
       return Optional.empty();
     }
     out.setFailedTaskId(slow.task().id().value());
-    out.setAdvice(
-        "The task keeps running. If it is only slow, deploy with a --timeout to wait longer, and"
-            + " give it a longer start_period.");
+    if (!slow.awaitsPort()) {
+      out.setAdvice(
+          "If the task is only slow, deploy with a --timeout to wait longer, and give it a longer"
+              + " start_period.");
+    }
     return Optional.of(
         Progresses.failed(
             "service %s has not become healthy: %s"

@@ -41,6 +41,10 @@ record SlowTask(Task task, Instant deadline) {
         .map(_ -> new SlowTask(task, deadline.plus(startPeriod)));
   }
 
+  boolean awaitsPort() {
+    return TaskReason.of(task) == TaskReason.Plain.AWAITS_PORT;
+  }
+
   /** Whether the node has reported why the task is not ready. */
   boolean isReported() {
     return isReported(task);

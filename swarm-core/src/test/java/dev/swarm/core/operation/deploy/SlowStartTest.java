@@ -164,6 +164,61 @@ class SlowStartTest {
     assertEquals("one", stack.images().get("web"));
   }
 
+  /** Deploys a release that never listens, and returns once its node has reported that. */
+  private void deployDeafRelease(Duration timeout) {
+    ServiceSpec site =
+        with(
+            WEB,
+            spec ->
+                spec.getUpdateBuilder()
+                    .setOrder(UpdateConfig.UpdateOrder.START_FIRST)
+                    .setFailureAction(UpdateConfig.FailureAction.ROLLBACK));
+    stack.deploy(stack.request(site));
+    stack.start(stack.request(image(site, STUCK)).setTimeout(Durations.toWire(timeout)));
+    stack.run(Duration.ofSeconds(5));
+    live("web").stream()
+        .filter(task -> task.state() == TaskState.STARTING)
+        .forEach(task -> report(task.id(), TaskState.STARTING, TaskPhrase.AWAITS_PORT.text(80)));
+  }
+
+  @Test
+  void releaseThatNeverListensIsRolledBackEvenIfTheOldTaskHasFailed() {
+    deployDeafRelease(Duration.ofSeconds(15));
+    stack.finish(State.FAILED);
+    assertTrue(stack.stored().getFailures(0).getAdvice().contains("0.0.0.0"));
+    live("web").stream()
+        .filter(task -> task.state() == TaskState.RUNNING)
+        .forEach(task -> report(task.id(), TaskState.FAILED, "task: non-zero exit (137)"));
+
+    stack.run(SlowStart.DEFAULT_WAIT.plusSeconds(20));
+
+    assertEquals("one", stack.images().get("web"));
+    assertEquals(List.of(TaskState.RUNNING), live("web").stream().map(Task::state).toList());
+  }
+
+  @Test
+  void longerTimeoutDelaysThatRollback() {
+    deployDeafRelease(Duration.ofMinutes(10));
+
+    stack.run(Duration.ofMinutes(9));
+    assertEquals(STUCK, stack.images().get("web"));
+
+    stack.run(Duration.ofMinutes(2));
+    assertEquals("one", stack.images().get("web"));
+    assertEquals(State.FAILED, stack.stored().getState());
+  }
+
+  @Test
+  void withoutATimeoutTheDeployFailsWithThePort() {
+    deployDeafRelease(Duration.ZERO);
+
+    stack.run(SlowStart.DEFAULT_WAIT.plusSeconds(20));
+
+    assertEquals("one", stack.images().get("web"));
+    assertEquals(State.FAILED, stack.stored().getState());
+    assertMessage("accept connections on port 80");
+  }
+
   @Test
   void olderNodeGetsALongStartPeriodAndItsWaitEndsToo() {
     stack.start(stack.request(image(WEB, STUCK)));
