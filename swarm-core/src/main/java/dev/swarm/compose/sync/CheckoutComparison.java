@@ -13,7 +13,6 @@ import dev.swarm.compose.yaml.ComposeValues;
 import dev.swarm.compose.yaml.YamlValue.Mapping;
 import dev.swarm.compose.yaml.YamlWriter;
 import dev.swarm.core.base.text.Printable;
-import dev.swarm.core.model.spec.Durations;
 import dev.swarm.core.operation.deploy.StackNamespace;
 import dev.swarm.v1.CheckoutRecord;
 import dev.swarm.v1.CheckoutRecord.Part;
@@ -113,7 +112,7 @@ public final class CheckoutComparison {
             .setOwnDirectory(inOwnDirectory);
     git.map(GitCheckout::head)
         .ifPresent(
-            head -> record.setCommit(head.hash()).setCommittedAt(Durations.toWire(head.date())));
+            head -> record.setCommit(head.hash()).setCommitDate(head.date().getEpochSecond()));
     return record;
   }
 
@@ -174,7 +173,7 @@ public final class CheckoutComparison {
     if (later == null || git.isEmpty() || !isBehind(service, name)) {
       return false;
     }
-    Instant date = Durations.toJava(later.getCommittedAt());
+    Instant date = Instant.ofEpochSecond(later.getCommitDate());
     return git.get().isOlderThan(new GitCheckout.Commit(later.getCommit(), date));
   }
 
