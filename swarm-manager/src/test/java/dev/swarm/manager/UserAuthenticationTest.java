@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.auth.Principal;
 import dev.swarm.core.auth.Role;
-import dev.swarm.core.auth.user.UserSpecs;
 import dev.swarm.core.base.level.FeatureLevel;
 import dev.swarm.core.model.User;
 import dev.swarm.core.net.HostPort;
@@ -191,8 +190,7 @@ class UserAuthenticationTest {
       assertEquals("", caller(local).getName());
       for (Role role : List.of(Role.VIEWER, Role.ADMIN)) {
         Principal unstored = new Principal("socket:1", role, List.of(), List.of());
-        assertEquals(
-            unstored, UserSpecs.principal(CallingUser.as(unstored).call(() -> caller(local))));
+        assertEquals(unstored, Principal.of(CallingUser.as(unstored).call(() -> caller(local))));
       }
     }
   }

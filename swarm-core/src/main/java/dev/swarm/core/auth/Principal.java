@@ -1,10 +1,12 @@
 package dev.swarm.core.auth;
 
 import dev.swarm.core.base.text.Glob;
+import dev.swarm.v1.UserSpec;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** An authenticated user, or a task with a read-only socket. Only a deployer has grants. */
 public record Principal(String name, Role role, Map<Grant, List<String>> grants) {
@@ -19,6 +21,21 @@ public record Principal(String name, Role role, Map<Grant, List<String>> grants)
 
   public Principal(String name, Role role, List<String> stacks, List<String> networks) {
     this(name, role, Map.of(Grant.STACK, stacks, Grant.NETWORK, networks));
+  }
+
+  /** Converts a spec. A role that this version does not know gets the fewest permissions. */
+  public static Principal of(UserSpec spec) {
+    Role role =
+        switch (spec.getRole()) {
+          case USER_ROLE_ADMIN -> Role.ADMIN;
+          case USER_ROLE_DEPLOYER -> Role.DEPLOYER;
+          case USER_ROLE_VIEWER, USER_ROLE_UNSPECIFIED, UNRECOGNIZED -> Role.VIEWER;
+        };
+    return new Principal(
+        spec.getName(),
+        role,
+        Stream.of(Grant.values())
+            .collect(Collectors.toMap(kind -> kind, kind -> kind.get(spec, ""))));
   }
 
   public List<String> granted(Grant kind) {

@@ -3,7 +3,6 @@ package dev.swarm.core.auth.permission;
 import com.google.protobuf.Message;
 import dev.swarm.core.auth.Principal;
 import dev.swarm.core.auth.Role;
-import dev.swarm.core.auth.user.UserSpecs;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.store.Change;
@@ -40,7 +39,7 @@ public record Permissions(Optional<Principal> user) {
     if (!deploy.hasUser()) {
       return ALL;
     }
-    Principal starter = UserSpecs.principal(deploy.getUser());
+    Principal starter = Principal.of(deploy.getUser());
     if (starter.role() == Role.ADMIN) {
       return of(starter);
     }
@@ -49,7 +48,7 @@ public record Permissions(Optional<Principal> user) {
             .table(StoredKinds.USERS)
             .find(starter.name())
             .filter(user -> !user.isExpired(now))
-            .map(user -> UserSpecs.principal(user.spec()))
+            .map(user -> Principal.of(user.spec()))
             .filter(current -> current.role() == starter.role())
             .orElseGet(() -> new Principal(starter.name(), starter.role(), List.of(), List.of())));
   }

@@ -77,7 +77,7 @@ public final class UserControl {
                       .map(end -> "expired at " + end)
                       .orElse("has been revoked")));
     }
-    return UserSpecs.principal(user.orElseThrow().spec());
+    return Principal.of(user.orElseThrow().spec());
   }
 
   /**

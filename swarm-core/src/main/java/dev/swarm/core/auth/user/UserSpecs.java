@@ -4,7 +4,6 @@ import com.google.protobuf.MessageOrBuilder;
 import dev.swarm.core.auth.DomainGrants;
 import dev.swarm.core.auth.Grant;
 import dev.swarm.core.auth.Principal;
-import dev.swarm.core.auth.Role;
 import dev.swarm.core.base.level.ClusterFeature;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.NameRules;
@@ -16,8 +15,6 @@ import dev.swarm.v1.UserSpec;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Validates users' specs, and converts them to and from principals. */
 public final class UserSpecs {
@@ -28,21 +25,6 @@ public final class UserSpecs {
   private static final Pattern SETTING = Pattern.compile("[\\w.]+(=\\p{Print}{1,255})?");
 
   private UserSpecs() {}
-
-  /** Converts a spec. A role that this version does not know gets the fewest permissions. */
-  public static Principal principal(UserSpec spec) {
-    Role role =
-        switch (spec.getRole()) {
-          case USER_ROLE_ADMIN -> Role.ADMIN;
-          case USER_ROLE_DEPLOYER -> Role.DEPLOYER;
-          case USER_ROLE_VIEWER, USER_ROLE_UNSPECIFIED, UNRECOGNIZED -> Role.VIEWER;
-        };
-    return new Principal(
-        spec.getName(),
-        role,
-        Stream.of(Grant.values())
-            .collect(Collectors.toMap(kind -> kind, kind -> kind.get(spec, ""))));
-  }
 
   public static UserSpec of(Principal user) {
     UserSpec.Builder spec = UserSpec.newBuilder();
@@ -67,7 +49,7 @@ public final class UserSpecs {
                 "a user needs a role: viewer, deployer or admin"))
         .or(() ->
             Checks.refuseIf(
-                !deployer && !principal(spec).grants().isEmpty(),
+                !deployer && !Principal.of(spec).grants().isEmpty(),
                 "only a deployer has stacks and other grants: the other roles apply to the"
                     + " whole swarm"))
         .or(() ->

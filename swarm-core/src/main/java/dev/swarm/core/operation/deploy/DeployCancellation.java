@@ -1,7 +1,7 @@
 package dev.swarm.core.operation.deploy;
 
+import dev.swarm.core.auth.Principal;
 import dev.swarm.core.auth.permission.Permissions;
-import dev.swarm.core.auth.user.UserSpecs;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
@@ -58,7 +58,7 @@ public final class DeployCancellation {
 
   /** Ends the deploy of a user who was removed. The updates that it has started continue. */
   static List<Change> ofRemovedUser(Deployment deploy, Snapshot draft, Decision.Context context) {
-    Permissions user = Permissions.of(UserSpecs.principal(deploy.getUser()));
+    Permissions user = Permissions.of(Principal.of(deploy.getUser()));
     return abandon(deploy, user, "The user who started the deploy was removed.", draft, context);
   }
 

@@ -56,7 +56,7 @@ sealed interface UserClaim {
       ForwardedUser user = ForwardedUser.parseFrom(value);
       return Optional.of(
           user.getKeyDigest().isEmpty()
-              ? new Asserted(UserSpecs.principal(user.getSpec()))
+              ? new Asserted(Principal.of(user.getSpec()))
               : new Stored(new UserCertificate(user.getSpec().getName(), user.getKeyDigest())));
     } catch (InvalidProtocolBufferException e) {
       throw new CredentialException("the call has a malformed header " + HEADER.name(), e);

@@ -66,6 +66,7 @@ public final class DockerEngine implements ExtendedEngine {
   private final DirectNetworkAttacher directNetworks;
   private final ImageInventory inventory;
   private final ImagePuller puller;
+  private final Clock clock;
   private final ContainerPreparer preparer;
   private final ContainerLifecycle lifecycle;
   private final DebugContainers debugContainers;
@@ -125,6 +126,7 @@ public final class DockerEngine implements ExtendedEngine {
     AllowedPrivileges privileges = new AllowedPrivileges(allowed);
     SecretMountPreparer files = new SecretMountPreparer(api, secrets);
     EngineDiskMonitor disk = new EngineDiskMonitor();
+    this.clock = clock;
     availability = new EngineAvailability(clock);
     describer =
         new EngineDescriber(
@@ -272,7 +274,8 @@ public final class DockerEngine implements ExtendedEngine {
       try {
         Optional<InspectedContainer> container =
             handles.findContainer(task.getId()).flatMap(containers::inspectIfExists);
-        container.ifPresentOrElse(found -> reader.read(found, options), subscriber::onComplete);
+        container.ifPresentOrElse(
+            found -> reader.read(found, options, clock.now()), subscriber::onComplete);
       } catch (ApiException e) {
         subscriber.onError(e);
       }

@@ -58,10 +58,10 @@ final class LogReader {
    * Streams the container's log. Requests {@code --details} only if the container's log options
    * define any, because not every engine sends them.
    */
-  void read(InspectedContainer container, LogOptions options) {
+  void read(InspectedContainer container, LogOptions options, Instant now) {
     hasAttributes = container.logsAttributes();
     if (options.tail() == 0) {
-      newest = Instant.now();
+      newest = now;
     }
     try {
       copy(container, options);

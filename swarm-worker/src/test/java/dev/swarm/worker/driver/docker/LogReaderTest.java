@@ -8,6 +8,7 @@ import docker.swarmkit.v1.LogMessage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -55,7 +56,8 @@ class LogReaderTest {
       reader.read(
           new InspectedContainer(
               EngineApi.JSON.readTree("{\"Id\":\"c1\",\"Config\":{\"Tty\":true}}")),
-          new LogOptions(true, true, true, tail, Optional.empty()));
+          new LogOptions(true, true, true, tail, Optional.empty()),
+          Instant.parse("2026-01-01T00:00:03Z"));
     }
     return recorder.seen;
   }

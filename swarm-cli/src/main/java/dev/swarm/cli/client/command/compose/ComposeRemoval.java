@@ -6,7 +6,7 @@ import dev.swarm.cli.client.command.volume.ClusterVolumeRequests;
 import dev.swarm.cli.connection.RequestTarget;
 import dev.swarm.cli.json.UserJsonMappings;
 import dev.swarm.compose.project.DeletedVolumes;
-import dev.swarm.core.auth.user.UserSpecs;
+import dev.swarm.core.auth.Principal;
 import dev.swarm.core.base.text.Printable;
 import dev.swarm.core.model.spec.StackLabel;
 import dev.swarm.v1.ListVolumesResponse;
@@ -27,8 +27,7 @@ record ComposeRemoval(DeployedProject project) {
     UserSpec user =
         UserJsonMappings.SPEC.readResponse(
             UserSpec.class, context().api().get(RequestTarget.of("swarm", "whoami")));
-    Optional<String> obstacle =
-        UserSpecs.principal(user).obstacleToDeletingVolumes(project.stack());
+    Optional<String> obstacle = Principal.of(user).obstacleToDeletingVolumes(project.stack());
     if (obstacle.isPresent()) {
       throw new IOException(
           "cannot remove the volumes of %s: %s. To keep the volumes, omit --volumes"
