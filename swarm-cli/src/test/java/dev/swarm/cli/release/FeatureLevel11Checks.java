@@ -217,8 +217,7 @@ final class FeatureLevel11Checks {
      */
     private void assertDeclarationsUndoNothingOfTheOperator() throws IOException {
       JsonNode ranker = manager.taskTemplate("ranker");
-      String credential =
-          manager.post("swarm/users/app/renew", Map.of()).path("Credential").asText();
+      String credential = manager.renew("app");
       ManagedChannel channel =
           UserChannel.open(
               ReleasedSingleNodeIT.MANAGER_PORT, UserCredential.parse(credential), clock);

@@ -10,6 +10,7 @@ import dev.swarm.cli.e2e.lab.DaemonProcess;
 import dev.swarm.cli.e2e.lab.ExternalCommands;
 import dev.swarm.cli.e2e.lab.Poller;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,18 @@ record FeatureLevel7Checks(ManagerApi manager, Path directory, Map<String, Strin
   void assertStoredStateApplies() throws IOException {
     assertRunsContinueTheirHistory();
     assertTheDeployContinuesOnceItsUserUnblocksIt();
+    assertANewReplicaAvoidsTheCanaryVersion();
+    assertTheVolumeCopiesAreKnown();
+  }
+
+  /** A restore has revoked the deployer's credential, and cancelled its deploy. */
+  void assertRestoredStateApplies() throws IOException {
+    assertRunsContinueTheirHistory();
+    Poller.await("the deploy is cancelled", LIMIT, () -> deployState().equals("failed"));
+    scaleAsDeployer("blog_db=0").assertRejected("user ci");
+    Files.writeString(directory.resolve("ci.pem"), manager.renew("ci"));
+    scaleAsDeployer("web=0").assertRejected("user ci");
+    scaleAsDeployer("blog_db=0").ok();
     assertANewReplicaAvoidsTheCanaryVersion();
     assertTheVolumeCopiesAreKnown();
   }

@@ -59,6 +59,16 @@ record FeatureLevel8Checks(ManagerApi manager, Path directory, Map<String, Strin
         .assertRejected("user writer", "--secret-add password");
   }
 
+  /** Checks that a restore has revoked both credentials, and replaces them with a new one. */
+  void renewRevokedCredentials() throws IOException {
+    List<String> files = List.of("writer.pem", "writer-previous.pem");
+    files.forEach(file -> createAsWriter(file).assertRejected("user writer"));
+    String renewed = manager.renew("writer");
+    for (String file : files) {
+      Files.writeString(directory.resolve(file), renewed);
+    }
+  }
+
   /** The manager's clock must have passed the end of the renewal's overlap. */
   void assertOnlyTheRenewedCredentialWorks() {
     createAsWriter("writer-previous.pem").assertRejected("credential of user writer expired");

@@ -49,7 +49,7 @@ record FeatureLevel9Checks(
 
   /** Version 5 declared two replicas, and an operator then scaled the service to three. */
   private void assertOnlyANewerDeclarationReplacesTheSpec() throws IOException {
-    String credential = manager.post("swarm/users/app/renew", Map.of()).path("Credential").asText();
+    String credential = manager.renew("app");
     ManagedChannel channel =
         UserChannel.open(
             ReleasedSingleNodeIT.MANAGER_PORT, UserCredential.parse(credential), clock);

@@ -169,4 +169,9 @@ record ManagerApi(Endpoint endpoint) {
     RequestTarget path = RequestTarget.of(parts[0].split("/", -1));
     return parts.length == 1 ? path : path.with(parts[1], parts[2]);
   }
+
+  /** Returns a new credential for the user. */
+  String renew(String user) throws IOException {
+    return post("swarm/users/" + user + "/renew", Map.of()).path("Credential").asText();
+  }
 }

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -99,7 +100,8 @@ record ReleasedApiObjectsFixture(Map<String, Map<String, JsonNode>> kinds, JsonN
   /**
    * A restore replaces the old manager's node with a new one. It also marks a Down node Unknown, so
    * that node's tasks no longer show the text that is rendered for a Down node. It marks each
-   * cluster volume as restored, which is a new version. It revokes all join tokens.
+   * cluster volume as restored, which is a new version. It revokes all join tokens and credentials,
+   * and records the runs of unfinished jobs.
    */
   ReleasedApiObjectsFixture afterRestore() {
     Map<String, JsonNode> workers = new TreeMap<>(kinds.get("nodes"));
@@ -115,7 +117,19 @@ record ReleasedApiObjectsFixture(Map<String, Map<String, JsonNode>> kinds, JsonN
     Map<String, JsonNode> clusters = new TreeMap<>(kinds.get("swarm"));
     clusters.replaceAll((_, cluster) -> cluster.<ObjectNode>deepCopy().without("JoinTokens"));
     rest.put("swarm", clusters);
+    Map<String, JsonNode> services = new TreeMap<>(kinds.get("services"));
+    services.replaceAll((_, service) ->
+        service.has("JobStatus")
+            ? service.<ObjectNode>deepCopy().remove(List.of("Version", "UpdatedAt"))
+            : service);
+    rest.put("services", services);
     JsonNode others = responses.deepCopy();
+    for (JsonNode user : others.path("swarm/users")) {
+      ((ObjectNode) user)
+          .put("Expired", true)
+          .put("ExpiresAt", Instant.EPOCH.toString())
+          .remove("PreviousExpiresAt");
+    }
     if (others.path("swarm/join-tokens") instanceof ArrayNode tokens) {
       tokens.removeAll();
     }

@@ -184,9 +184,10 @@ class ReleasedDataIT {
       checks.assertAbortingTheMaintenanceReactivatesTheNode();
     }
     if (recorded.featureLevel() >= 7) {
-      new FeatureLevel7Checks(manager, directory, clock).assertStoredStateApplies();
+      new FeatureLevel7Checks(manager, directory, clock).assertRestoredStateApplies();
     }
     if (recorded.featureLevel() >= 8) {
+      level8.renewRevokedCredentials();
       level8.assertStoredStateApplies(receiver);
       level8.assertTheFailedNodeResumes(edge);
     }
