@@ -17,6 +17,7 @@ import dev.swarm.manager.metrics.RestartCounts;
 import dev.swarm.manager.micrometer.ClusterGauges;
 import dev.swarm.manager.micrometer.MicrometerMeasures;
 import dev.swarm.worker.Worker;
+import dev.swarm.worker.engine.EngineException;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.ControlGrpc;
 import docker.swarmkit.v1.CreateServiceRequest;
@@ -98,7 +99,8 @@ class EmbeddedMetricsTest {
   @Test
   void restartsAndOomKillsAreCountedUntilTheServiceIsRemoved() throws IOException {
     Queue<String> errors =
-        new ConcurrentLinkedQueue<>(List.of("a bug", TaskPhrase.OOM_KILLED.text()));
+        new ConcurrentLinkedQueue<>(
+            List.of("a bug", TaskPhrase.OOM_KILLED.text() + " (memory limit 32 MiB)"));
     try (Manager manager = Manager.start(options(), new MicrometerMeasures(registry))) {
       manager.ready().toCompletableFuture().join();
       NodeId id = manager.admitWorker().toCompletableFuture().join();
@@ -138,7 +140,7 @@ class EmbeddedMetricsTest {
 
   private static void failOrRun(@Nullable String error) {
     if (error != null) {
-      throw new IllegalStateException(error);
+      throw new EngineException(error);
     }
     runUntilStopped();
   }

@@ -70,6 +70,8 @@ final class ThreadEngine implements Engine {
     try {
       program.run();
       exit.complete(new Exit(Unit.NONE, ""));
+    } catch (EngineException e) {
+      exit.complete(new Exit(Unit.NONE, String.valueOf(e.getMessage())));
     } catch (RuntimeException e) {
       exit.complete(new Exit(Unit.NONE, "the program threw " + e));
     }

@@ -9,6 +9,7 @@ import dev.swarm.core.loop.Rules;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.sim.VirtualTime;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.plan.Decision;
 import dev.swarm.core.store.plan.Requests;
 import java.time.Duration;
@@ -419,6 +420,9 @@ final class Simulation {
       timers += host.timers();
     }
     Map<String, Integer> held = CollectionSizeScanner.of(programs, idle);
+    // The history takes far longer than a soak to reach its limit, which EventHistoryTest checks.
+    int events = invariants.newest().table(StoredKinds.EVENTS).size();
+    held.merge("dev.swarm.core.store.Snapshot.objects", -events * managers.size(), Integer::sum);
     held.put("timers", timers);
     return held;
   }

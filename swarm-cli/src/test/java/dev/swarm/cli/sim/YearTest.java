@@ -46,7 +46,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
@@ -76,6 +78,7 @@ class YearTest {
   }
 
   @Test
+  @Timeout(value = 20, unit = TimeUnit.MINUTES)
   void swarmStaysHealthyWithoutCommandsAndItsStateStopsGrowing() {
     int[] largestByMonth = new int[13];
     Set<Long> siteExpiries = new HashSet<>();

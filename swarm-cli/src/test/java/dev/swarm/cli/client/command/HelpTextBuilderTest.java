@@ -48,12 +48,12 @@ class HelpTextBuilderTest {
   }
 
   @Test
-  void twentyCommandsShowAnExampleThatParses() {
+  void commonCommandsShowAnExampleThatParses() {
     List<Command> commands =
         Manual.commands().stream()
             .filter(each -> CommandExamples.of(each.path()).isPresent())
             .toList();
-    assertEquals(20, commands.size());
+    assertEquals(21, commands.size());
     for (Command command : commands) {
       String example = CommandExamples.of(command.path()).orElseThrow();
       assertTrue(help(80).command(command).contains("\nExample:\n  " + example + "\n"), example);
@@ -89,7 +89,7 @@ class HelpTextBuilderTest {
             "This machine:",
             "Options:"),
         page.lines().filter(line -> line.endsWith(":")).toList());
-    assertTrue(page.contains("\nWorkloads:\n  stack        Manage stacks\n"), page);
-    assertTrue(page.contains("\n  ca           " + CommandCatalog.get("ca").summary()), page);
+    assertTrue(page.contains("\nWorkloads:\n  stack          Manage stacks\n"), page);
+    assertTrue(page.contains("\n  ca             " + CommandCatalog.get("ca").summary()), page);
   }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.swarm.cli.client.command.compose.ComposeInvocation;
 import dev.swarm.cli.client.command.flag.CommandLineParser;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
@@ -38,7 +39,20 @@ class ManualExamplesTest {
 
   /** The pages whose files are for {@code compose up}; the others' are for {@code stack deploy}. */
   private static final List<String> PROJECT_PAGES =
-      List.of("README.md", "tutorial.md", "compose.md");
+      List.of("README.md", "tutorial.md", "compose.md", "ci.md");
+
+  private static final Map<String, String> CI_VARIABLES =
+      Map.of(
+          "DOMAIN",
+          "shop.example.com",
+          "BACKUP",
+          "off",
+          "DB_USER",
+          "app",
+          "DB_PASSWORD",
+          "a",
+          "DB_ADMIN_PASSWORD",
+          "b");
 
   @TempDir Path directory;
 
@@ -82,14 +96,16 @@ class ManualExamplesTest {
   }
 
   private void validate(String yaml, boolean project) throws IOException {
-    // The local files that the tutorial creates.
+    // The local files that the guides create.
     Files.writeString(directory.resolve("password"), "secret");
+    Files.writeString(directory.resolve("Dockerfile"), "FROM scratch");
+    Files.writeString(directory.resolve("login.sql"), "");
     Files.writeString(
         Files.createDirectories(directory.resolve("site")).resolve("index.html"), "hi");
     Path file = Files.writeString(directory.resolve("compose.yaml"), yaml);
     assertValid(
         project
-            ? ComposeFile.project(directory).name("shop").variables(Map.of()).read()
+            ? ComposeFile.project(directory).name("shop").variables(CI_VARIABLES).read()
             : ComposeFile.read(List.of(file), Map.of()));
   }
 
@@ -144,7 +160,9 @@ class ManualExamplesTest {
 
   private static Optional<String> error(List<String> line) {
     try {
-      List<String> words = CommandLineParser.parse(EndpointSelector.FLAGS, true, line).operands();
+      List<String> typed = CommandLineParser.parse(EndpointSelector.FLAGS, true, line).operands();
+      List<String> words =
+          typed.indexOf("compose") == 0 ? ComposeInvocation.subcommandFirst(typed) : typed;
       if (words.isEmpty()
           || words.getFirst().equals("[OPTIONS]")
           || CommandCatalog.GROUPS.contains(String.join(" ", words))) {

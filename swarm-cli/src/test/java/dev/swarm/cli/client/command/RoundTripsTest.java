@@ -51,8 +51,8 @@ final class RoundTripsTest {
     "2, compose -f FILE ps --services",
     "4, compose -f FILE logs",
     "3, compose -f FILE up --pull=never --dry-run",
-    // Two of these store the checkout's record, which this daemon never has.
-    "7, compose -f FILE up --pull=never --wait",
+    // Four of these store the records of the checkout and the volumes, which this daemon never has.
+    "9, compose -f FILE up --pull=never --wait",
   })
   void commandNeedsThisManyRoundTrips(int expected, String command) throws Exception {
     Path file =

@@ -1,19 +1,20 @@
 package dev.swarm.cli.daemon.metrics;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MockClock;
+import io.micrometer.core.instrument.simple.SimpleConfig;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class DomainMetersTest {
   private final MockClock clock = new MockClock();
-  private final PrometheusMeterRegistry registry =
-      new PrometheusMeterRegistry(PrometheusConfig.DEFAULT, new PrometheusRegistry(), clock);
+  private final MeterRegistry registry = new SimpleMeterRegistry(SimpleConfig.DEFAULT, clock);
   private final DomainMeters meters = new DomainMeters(registry);
 
   private double requests(String code) {
@@ -29,8 +30,12 @@ class DomainMetersTest {
     assertEquals(2, requests("2xx"));
     assertEquals(0, requests("4xx"));
     assertEquals(2, requests("5xx"));
-    String bucket = "swarm_proxy_request_duration_seconds_bucket{domain=\"a.test\",le=\"0.025\"} 4";
-    assertTrue(registry.scrape().contains(bucket), registry::scrape);
+    PrometheusMeterRegistry prometheus = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+    DomainMeters exported = new DomainMeters(prometheus);
+    exported.finished("a.test", 200, 20_000_000);
+    exported.finished("a.test", 101, 20_000_000);
+    String bucket = "swarm_proxy_request_duration_seconds_bucket{domain=\"a.test\",le=\"0.025\"} 1";
+    assertTrue(prometheus.scrape().contains(bucket), prometheus::scrape);
   }
 
   @Test
@@ -41,13 +46,17 @@ class DomainMetersTest {
     }
     assertEquals(
         DomainMeters.DOMAINS_MAX, registry.get("swarm.proxy.request.duration").timers().size());
-    assertFalse(registry.scrape().contains("pr-0.test"));
+    assertEquals(
+        List.of(),
+        List.copyOf(registry.find("swarm.proxy.requests").tag("domain", "pr-0.test").meters()));
 
     clock.add(DomainMeters.IDLE_MAX.plusSeconds(1));
     meters.finished("shop.test", 200, 1);
     meters.removeIdle();
 
-    assertFalse(registry.scrape().contains("pr-"));
+    assertTrue(
+        registry.getMeters().stream()
+            .allMatch(meter -> "shop.test".equals(meter.getId().getTag("domain"))));
     assertEquals(2 * DomainMeters.DOMAINS_MAX + 1, requests("2xx"));
   }
 }

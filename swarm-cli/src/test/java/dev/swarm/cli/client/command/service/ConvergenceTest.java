@@ -166,7 +166,7 @@ class ConvergenceTest {
 
   @Test
   void repeatedFailuresShowTheErrorAndPrintAdviceOnce() throws IOException {
-    String missing = "No such image: bb";
+    String missing = "no such user: bb";
     Outcome outcome =
         create(
             service("x", replicated(1)),
@@ -194,10 +194,10 @@ class ConvergenceTest {
         id-x
         overall progress: 0 out of 1 tasks
         1/1: preparing
-        1/1: No such image: bb
-        1/1: No such image: bb (tried once)
-        1/1: No such image: bb (tried twice)
-        1/1: No such image: bb (tried repeatedly)
+        1/1: no such user: bb
+        1/1: no such user: bb (tried once)
+        1/1: no such user: bb (tried twice)
+        1/1: no such user: bb (tried repeatedly)
         overall progress: 1 out of 1 tasks
         1/1: running
         verify: Waiting 5 seconds to verify that tasks are stable...
