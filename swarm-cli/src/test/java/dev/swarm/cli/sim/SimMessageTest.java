@@ -11,6 +11,7 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.operation.backup.BackupCatalog;
 import dev.swarm.core.operation.backup.BackupReport;
 import dev.swarm.core.operation.proxy.ProxyReport;
+import dev.swarm.core.store.StoredKinds;
 import dev.swarm.v1.BackupOperation;
 import dev.swarm.v1.EnableBackupsResponse;
 import dev.swarm.worker.engine.TaskCommand.Output;
@@ -65,7 +66,11 @@ class SimMessageTest extends SimRemedyScenario implements Terminal {
     return new Output(
         command.result() == Operation.Result.SUCCEEDED
             || command.result() == Operation.Result.ACCEPTED,
-        Stream.of(Stream.of(command.error()), command.warnings(), backupNotes(command))
+        Stream.of(
+                Stream.of(command.error()),
+                command.warnings(),
+                backupNotes(command),
+                deployFailures(line, name))
             .flatMap(lines -> lines)
             .collect(Collectors.joining("\n")));
   }
@@ -144,6 +149,16 @@ class SimMessageTest extends SimRemedyScenario implements Terminal {
         .flatMap(host -> host.engine().data().keySet().stream().map(name -> name + " on " + host))
         .sorted()
         .collect(Collectors.joining("\n"));
+  }
+
+  private Stream<String> deployFailures(String line, String stack) {
+    return state()
+        .table(StoredKinds.DEPLOYS)
+        .find(stack)
+        .filter(_ -> line.startsWith("stack deploy "))
+        .stream()
+        .flatMap(deploy -> deploy.deployment().getFailuresList().stream())
+        .map(failure -> failure.getProgress().getMessage());
   }
 
   private Stream<String> backupNotes(Operation command) {
