@@ -209,6 +209,8 @@ final class ProxyDeliveryIT {
             .toList();
     nodes.forEach(node -> first.swarm("node", "update", "--label-rm=closed", node).ok());
     held.forEach(CompletableFuture::join);
+    // The first node that opened got all three tasks.
+    first.swarm("service", "update", "--force", "web").ok();
     awaitTasks(3);
   }
 
