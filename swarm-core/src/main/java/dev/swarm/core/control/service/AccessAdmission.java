@@ -38,7 +38,7 @@ final class AccessAdmission {
       ProtectedRoutes.warnings(change.state(), change.storedSpec(), Optional.of(change.spec()))
           .forEach(change::warn);
     }
-    return change.origin() == SpecChange.Origin.REQUEST
+    return change.origin().isRequested()
         ? strayLabels(change).or(() -> openWays(change))
         : Checks.OK;
   }

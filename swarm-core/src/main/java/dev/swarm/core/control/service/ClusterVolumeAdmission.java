@@ -2,7 +2,6 @@ package dev.swarm.core.control.service;
 
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
-import dev.swarm.core.control.service.SpecChange.Origin;
 import dev.swarm.core.data.csi.ClusterVolumes;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.spec.PluginName;
@@ -22,7 +21,7 @@ final class ClusterVolumeAdmission {
   private ClusterVolumeAdmission() {}
 
   static Optional<Rejection> check(SpecChange change) {
-    if (change.origin() != Origin.REQUEST) {
+    if (!change.origin().isRequested()) {
       return Checks.OK;
     }
     List<Mount> earlier = change.old().map(old -> mounts(old.spec())).orElse(List.of());

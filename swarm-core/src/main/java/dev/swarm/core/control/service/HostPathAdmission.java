@@ -71,7 +71,7 @@ final class HostPathAdmission {
   }
 
   private static void warnOfDelay(SpecChange change, Service service) {
-    if (change.origin() == SpecChange.Origin.REQUEST
+    if (change.origin().isRequested()
         && RescheduleDelay.configured(change.spec().getAnnotations())
             .flatMap(RescheduleDelay::limit)
             .isPresent()) {

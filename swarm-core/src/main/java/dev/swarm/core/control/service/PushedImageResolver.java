@@ -54,7 +54,7 @@ public final class PushedImageResolver {
 
   /** The admission rule. A restored spec has its digests, and has kept their images. */
   public static Optional<Rejection> admit(SpecChange change) {
-    if (change.origin() != SpecChange.Origin.REQUEST || !change.spec().getTask().hasContainer()) {
+    if (!change.origin().isRequested() || !change.spec().getTask().hasContainer()) {
       return Checks.OK;
     }
     ServiceSpec.Builder spec = change.spec().toBuilder();

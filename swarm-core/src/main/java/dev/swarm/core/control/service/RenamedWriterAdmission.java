@@ -45,7 +45,7 @@ final class RenamedWriterAdmission {
     ServiceSpec spec = change.spec();
     String stack = StackLabel.of(spec.getAnnotations());
     if (change.old().isPresent()
-        || change.origin() != SpecChange.Origin.REQUEST
+        || !change.origin().isRequested()
         || stack.isEmpty()
         || spec.getReplicated().getReplicas() == 0
         || Storage.of(spec.getTask()) == Storage.NONE

@@ -55,7 +55,7 @@ final class RestrictionLabelAdmission {
   private RestrictionLabelAdmission() {}
 
   static Optional<Rejection> check(SpecChange change) {
-    return change.origin() == SpecChange.Origin.REQUEST
+    return change.origin().isRequested()
         ? Checks.each(RESTRICTIONS, restriction -> check(change, restriction))
         : Checks.OK;
   }

@@ -60,7 +60,7 @@ final class Resubmissions {
 
   /** Returns the resubmission to store when {@code change} turns {@code old} into {@code made}. */
   static Optional<Resubmission> after(SpecChange change, Service old, Service made) {
-    if (change.origin() != SpecChange.Origin.REQUEST) {
+    if (!change.origin().isRequested()) {
       return Optional.empty();
     }
     boolean sameSpec = made.spec().equals(old.spec());

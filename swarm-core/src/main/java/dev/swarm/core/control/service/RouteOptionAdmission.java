@@ -124,7 +124,7 @@ public final class RouteOptionAdmission {
     for (RouteOptions options : routes) {
       Optional<RouteOptions.ForwardAuth> endpoint = options.forwardAuth();
       if (endpoint.isPresent()
-          && change.origin() == SpecChange.Origin.REQUEST
+          && change.origin().isRequested()
           && named(change.state(), change.spec(), endpoint.get()).isPresent()) {
         var _ = authService(change.state(), change.spec(), endpoint.get());
       }

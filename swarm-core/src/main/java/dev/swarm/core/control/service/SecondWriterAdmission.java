@@ -11,6 +11,7 @@ import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.spec.HostData;
 import dev.swarm.core.model.spec.HostPathMount;
 import dev.swarm.core.model.spec.MultipleWriters;
+import dev.swarm.core.model.spec.ProjectLabels;
 import dev.swarm.core.model.spec.Storage;
 import dev.swarm.core.model.spec.TaskPolicy;
 import dev.swarm.core.model.spec.VolumeKind;
@@ -23,6 +24,7 @@ import dev.swarm.core.store.plan.Rejection;
 import docker.swarmkit.v1.Endpoint;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.ServiceSpec;
+import java.util.List;
 import java.util.Optional;
 
 /** Refuses the first step from one writer of a volume or host path to several. */
@@ -46,10 +48,28 @@ final class SecondWriterAdmission {
         || !SoleWriters.isSingleReplica(old)) {
       return Checks.OK;
     }
-    return spec.getTask().getContainer().getMountsList().stream()
-        .filter(mount -> hasOneWriter(change, old, mount))
-        .findFirst()
-        .map(mount -> refusal(spec, mount));
+    List<Mount> mounts =
+        spec.getTask().getContainer().getMountsList().stream()
+            .filter(mount -> hasOneWriter(change, old, mount))
+            .toList();
+    Optional<Mount> refused =
+        mounts.stream().filter(mount -> !hasConsent(change, mount)).findFirst();
+    if (refused.isEmpty() && !mounts.isEmpty() && ProjectLabels.isProject(spec.getAnnotations())) {
+      MountWarnings.ofSecondWriter(old.spec(), spec).ifPresent(change::warn);
+    }
+    return refused.map(mount -> refusal(spec, mount));
+  }
+
+  /**
+   * A user who chooses a volume's kind knows that replicas share it. A project's volumes get the
+   * kind {@code single} automatically, so only a deploy may scale them, as in Docker Compose.
+   */
+  private static boolean hasConsent(SpecChange change, Mount mount) {
+    if (ProjectLabels.isProject(change.spec().getAnnotations())
+        && VolumeKind.SINGLE.isChosenBy(mount)) {
+      return change.origin() == SpecChange.Origin.DEPLOY;
+    }
+    return mount.getVolumeOptions().containsLabels(VolumeKind.LABEL);
   }
 
   private static Rejection refusal(ServiceSpec spec, Mount mount) {
@@ -85,7 +105,6 @@ final class SecondWriterAdmission {
   private static boolean hasOneVolumeWriter(Snapshot state, Service old, Mount mount) {
     String name = mount.getSource();
     if (!Storage.isLocal(mount)
-        || mount.getVolumeOptions().containsLabels(VolumeKind.LABEL)
         || !VolumeNames.mayWrite(old, name)
         || state.nodes().stream().anyMatch(node -> Volumes.isShared(state, name, node.id()))) {
       return false;

@@ -118,7 +118,7 @@ public final class ServiceAdmission {
   }
 
   private Admitted run() throws RejectedException {
-    if (change.origin() == Origin.REQUEST) {
+    if (change.origin().isRequested()) {
       change.amend(RoutePorts.resolve(change.spec(), change.storedSpec(), change::warn));
     }
     Optional<Service> unchanged = change.old().filter(this::staysUnchanged);
@@ -147,7 +147,7 @@ public final class ServiceAdmission {
 
   /** An operation on many services does not repeat what the user was told about each spec. */
   private List<String> warnings(Service service) {
-    return change.origin() == Origin.REQUEST || change.origin() == Origin.ROLLBACK
+    return change.origin().isRequested() || change.origin() == Origin.ROLLBACK
         ? ServiceWarnings.of(state, service)
         : List.of();
   }

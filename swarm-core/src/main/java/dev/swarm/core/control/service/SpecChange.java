@@ -25,8 +25,10 @@ import java.util.Set;
 public final class SpecChange {
   /** The operation that proposes the spec. */
   public enum Origin {
-    /** A user creates, updates or deploys the service. */
+    /** A user creates or updates the service. */
     REQUEST,
+    /** The managers update the service in a user's deploy. */
+    DEPLOY,
     /** A user returns the service to its previous spec. */
     ROLLBACK,
     /** A failed update returns the service to its previous spec. A rejection pauses the update. */
@@ -40,6 +42,10 @@ public final class SpecChange {
      * rejection.
      */
     ADOPTION;
+
+    boolean isRequested() {
+      return this == REQUEST || this == DEPLOY;
+    }
 
     /** Whether the spec was stored earlier, as opposed to chosen now. */
     public boolean restores() {

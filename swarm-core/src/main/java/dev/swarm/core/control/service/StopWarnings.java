@@ -92,7 +92,7 @@ final class StopWarnings {
   /** A declaration's retry changes the same field, but is a new attempt at the update. */
   private static boolean onlyRestarts(SpecChange change, Service old) {
     TaskSpec before = old.spec().getTask();
-    return change.origin() == Origin.REQUEST
+    return change.origin().isRequested()
         && !change.isDeclared()
         && change
             .spec()

@@ -39,7 +39,7 @@ final class VolumeDriverAdmission {
   }
 
   static Optional<Rejection> check(SpecChange change) {
-    return change.origin() == SpecChange.Origin.REQUEST
+    return change.origin().isRequested()
         ? Checks.each(namedVolumes(change.spec()).toList(), mount -> check(change, mount))
         : Checks.OK;
   }

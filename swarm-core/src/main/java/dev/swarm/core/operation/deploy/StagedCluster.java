@@ -15,6 +15,7 @@ import dev.swarm.core.control.revision.StackRevisionControl;
 import dev.swarm.core.control.revision.StagedChanges;
 import dev.swarm.core.control.service.PushedImageResolver;
 import dev.swarm.core.control.service.ServiceControl;
+import dev.swarm.core.control.service.SpecChange;
 import dev.swarm.core.data.csi.ClusterVolumes;
 import dev.swarm.core.model.ClusterVolume;
 import dev.swarm.core.model.Network;
@@ -242,7 +243,7 @@ final class StagedCluster implements StackCluster {
             .setServiceVersion(ToWire.version(old.meta().version()))
             .setSpec(spec)
             .build();
-    var updated = submit(ServiceControl.update(admit(request)));
+    var updated = submit(ServiceControl.update(admit(request), SpecChange.Origin.DEPLOY));
     return stored(updated.getService(), updated.getWarningsList());
   }
 

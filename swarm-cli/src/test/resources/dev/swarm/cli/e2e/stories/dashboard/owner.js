@@ -218,19 +218,20 @@ async function projectStopsStartsAndRestarts() {
   await stateIs('running');
 }
 
-async function scalingWarnsAsTheCommandDoes() {
+async function scalingIsRefusedAsTheCommandIs() {
   await open('service', 'shop_db');
   await press(button(main(), 'Scale'));
   await type(dialog().getByLabel('Replicas'), '2');
-  await shows('gets a second writer', dialog());
-  const shown = await dialog().locator('.notice').allTextContents();
+  await shows('corrupts a database', dialog());
+  const { status, stderr } = spawnSync(program, ['service', 'scale', '-d', 'shop_db=2'], { encoding: 'utf8' });
+  assert.notStrictEqual(status, 0);
+  assert.match(stderr, /corrupts a database/);
   await check('scale');
 
-  const { stderr } = spawnSync(program, ['service', 'scale', '-d', 'shop_db=2'], { encoding: 'utf8' });
-  const texts = (lines) => lines.map((line) => line.replace(/^warning: /i, ''));
-  assert.deepStrictEqual(texts(shown), texts(stderr.trim().split('\n')));
-
-  // The command has changed the service, so the dialog must not send its old plan.
+  await type(dialog().getByLabel('Replicas'), '0');
+  await shows('Replicas: 1 -> 0', dialog());
+  // A command changes the service, so the dialog must not send its old plan.
+  swarm('service', 'update', '-d', '--replicas=2', '--multiple-writers', 'shop_db');
   await press(button(dialog(), 'Scale'));
   await shows('The plan has changed', dialog());
   await type(dialog().getByLabel('Replicas'), '1');
@@ -521,7 +522,7 @@ const STEPS = [
   cancelledActionIsNotSentWhenTheLeaderReturns,
   silentLeaderMarksThePageAsStale,
   projectStopsStartsAndRestarts,
-  scalingWarnsAsTheCommandDoes,
+  scalingIsRefusedAsTheCommandIs,
   secretsAreHidden,
   domainsShowOptionsAndRenew,
   servicesChange,
