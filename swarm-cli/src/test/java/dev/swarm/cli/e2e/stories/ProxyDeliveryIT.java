@@ -210,7 +210,8 @@ final class ProxyDeliveryIT {
     nodes.forEach(node -> first.swarm("node", "update", "--label-rm=closed", node).ok());
     held.forEach(CompletableFuture::join);
     // The first node that opened got all three tasks.
-    first.swarm("service", "update", "--force", "web").ok();
+    first.swarm("service", "scale", "web=1").ok();
+    first.swarm("service", "scale", "web=3").ok();
     awaitTasks(3);
   }
 

@@ -278,6 +278,26 @@ async function domainsShowOptionsAndRenew() {
   await expiry.filter({ hasNotText: before }).waitFor();
 }
 
+async function domainShowsAMaintenancePage() {
+  const visit = () =>
+    execFileSync('curl', ['-sk', '--noproxy', '*', '--connect-to', `::${address}:`, 'https://shop.example.test/'], { encoding: 'utf8' });
+  const awaitPage = async (shown) => {
+    for (let tries = 0; visit().includes('Back at noon') !== shown; tries++) {
+      assert.ok(tries < 240, visit());
+      await page.waitForTimeout(500);
+    }
+  };
+  await press(button(main(), 'Start maintenance'));
+  await type(dialog().getByLabel('Message'), 'Back at noon');
+  await check('maintenance');
+  await confirm('Show page');
+  await shows('Visitors get the maintenance page: Back at noon');
+  await awaitPage(true);
+  await act('End maintenance');
+  await awaitPage(false);
+  await stateIs('serving');
+}
+
 async function servicesChange() {
   const create = (name, ...more) =>
     swarm('service', 'create', '-q', '--name', name, '--no-resolve-image', '--stop-grace-period=1s', ...more);
@@ -293,7 +313,7 @@ async function servicesChange() {
   await type(dialog().getByLabel('Image'), 'busybox:other');
   await press(button(dialog(), 'Review'));
   await shows('Image: busybox:latest -> busybox:other', dialog());
-  await shows('registry lookup failed', dialog());
+  await shows('the registry is unreachable', dialog());
   await confirm('Update');
   await shows('update completed');
   await press(button(main(), 'Roll back'));
@@ -525,6 +545,7 @@ const STEPS = [
   scalingIsRefusedAsTheCommandIs,
   secretsAreHidden,
   domainsShowOptionsAndRenew,
+  domainShowsAMaintenancePage,
   servicesChange,
   canariesArePromotedOrCancelled,
   nodesAndVolumesChange,
