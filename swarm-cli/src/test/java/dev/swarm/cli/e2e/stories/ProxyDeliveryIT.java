@@ -102,8 +102,8 @@ final class ProxyDeliveryIT {
     rollOutUnderLoad();
     dropAndKill();
     serveWithoutTheDaemon();
-    holdRequestsWithoutATask();
     loseANode();
+    holdRequestsWithoutATask();
   }
 
   /** Returns the answers to sequential requests on one connection. */
@@ -191,13 +191,12 @@ final class ProxyDeliveryIT {
 
   private void holdRequestsWithoutATask() {
     lab.journal().step("scale to zero and back");
-    first.swarm("service", "scale", "web=0").ok();
+    first.swarm("service", "scale", "--detach", "web=0").ok();
     Poller.await(
         "the stopped site answers",
         SwarmDriver.LIMIT,
         () -> ca.get(first, SITE, "-m1", "-w", "%{http_code}").out().endsWith("503"));
-    List<String> nodes = List.of("node1", "node2");
-    nodes.forEach(node -> first.swarm("node", "update", "--label-add=closed=yes", node).ok());
+    first.swarm("node", "update", "--label-add=closed=yes", "node1").ok();
     first.swarm("service", "scale", "--detach", "web=3").ok();
     Poller.await(
         "a request waits", SwarmDriver.LIMIT, () -> ca.get(first, SITE, "-m1").code() != 0);
@@ -207,11 +206,8 @@ final class ProxyDeliveryIT {
                 CompletableFuture.supplyAsync(
                     () -> requests(1, option), Thread::startVirtualThread))
             .toList();
-    nodes.forEach(node -> first.swarm("node", "update", "--label-rm=closed", node).ok());
+    first.swarm("node", "update", "--label-rm=closed", "node1").ok();
     held.forEach(CompletableFuture::join);
-    // The first node that opened got all three tasks.
-    first.swarm("service", "scale", "web=1").ok();
-    first.swarm("service", "scale", "web=3").ok();
     awaitTasks(3);
   }
 

@@ -289,6 +289,7 @@ async function domainShowsAMaintenancePage() {
   };
   await press(button(main(), 'Start maintenance'));
   await type(dialog().getByLabel('Message'), 'Back at noon');
+  await press(button(dialog(), 'Review'));
   await check('maintenance');
   await confirm('Show page');
   await shows('Visitors get the maintenance page: Back at noon');
