@@ -2,6 +2,7 @@ package dev.swarm.worker.network;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
@@ -76,6 +77,7 @@ class ExternalChangeWarningTest {
 
   @BeforeEach
   void captureLog() {
+    logger.setLevel(Level.WARN); // another test may have changed the level of its parent
     log.start();
     logger.addAppender(log);
   }
@@ -83,6 +85,7 @@ class ExternalChangeWarningTest {
   @AfterEach
   void releaseLog() {
     logger.detachAppender(log);
+    logger.setLevel(null);
   }
 
   private void want(NodeFacts facts) {
