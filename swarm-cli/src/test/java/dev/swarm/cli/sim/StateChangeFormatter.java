@@ -1,9 +1,12 @@
 package dev.swarm.cli.sim;
 
 import dev.swarm.core.model.ClusterVolume;
+import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.NodeVolume;
+import dev.swarm.core.model.StoredEvent;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.StoredKinds;
+import dev.swarm.v1.HistoryEvent;
 import java.util.TreeMap;
 
 final class StateChangeFormatter {
@@ -73,6 +76,8 @@ final class StateChangeFormatter {
                       .clearInfo()
                       .toString()
                       .replaceAll("\\s+", " "));
+      case Change.Put<?> p when p.object() instanceof StoredEvent(Meta _, HistoryEvent event) ->
+          "event " + event.getKind() + " " + event.getObject() + " " + event.getMessage();
       case Change.Put<?> p
           when p.kind() != StoredKinds.DEPLOYS && p.kind() != StoredKinds.DEPLOY_PARTS ->
           "put " + p.object();

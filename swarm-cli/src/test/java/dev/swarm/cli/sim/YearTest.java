@@ -22,6 +22,7 @@ import dev.swarm.core.pki.PeerIdentity;
 import dev.swarm.core.pki.PrivateKeys;
 import dev.swarm.core.pki.Validity;
 import dev.swarm.core.placement.job.JobRuns;
+import dev.swarm.core.report.event.ProblemEvents;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.codec.ImageWriter;
 import dev.swarm.v1.BackupSummary;
@@ -106,6 +107,13 @@ class YearTest {
         passNight();
         Diagnosis health = simulation.leader().orElseThrow().api().diagnose(_ -> true);
         assertEquals(List.of(), health.report().problems(), "day " + day);
+        // A real leader does this every minute, which also removes the expired events.
+        var _ =
+            simulation
+                .leader()
+                .orElseThrow()
+                .control()
+                .submit(ProblemEvents.record(health.problems()));
         DomainStatus blog = ProxyReport.status(state(), now()).getDomains(0);
         assertEquals(DomainStatus.State.SERVING, blog.getState(), "day " + day);
         siteExpiries.add(blog.getExpiresAt().getSeconds());
