@@ -386,11 +386,13 @@ async function nodesAndVolumesChange() {
 
   await open('node', worker);
   await press(button(main(), 'Drain'));
-  await shows('leaves volume files behind', dialog());
+  await shows('files.1 to manager', dialog());
   await check('drain');
   await tabTo(dialog().getByRole('combobox'));
   await page.keyboard.press('ArrowDown');
-  await dialog().getByText('leaves volume files behind').waitFor({ state: 'detached' });
+  await shows('without their volumes', dialog());
+  await page.keyboard.press('ArrowUp');
+  await dialog().getByText('without their volumes').waitFor({ state: 'detached' });
   await confirm('Drain');
   await go('volumes');
   await shows('moved to manager');
