@@ -27,7 +27,13 @@ public enum ClusterFeature {
   /** Nodes keep and send the logs of removed tasks, and a log request can have an end time. */
   KEPT_LOGS(12, "use --until"),
   EVENT_HISTORY(12, "list the swarm's events"),
-  LARGE_PLANS(12, "plan a stack of more than 2000 objects");
+  LARGE_PLANS(12, "plan a stack of more than 2000 objects"),
+
+  /** Also daemons that start a container in another task's namespaces. */
+  SIDECARS(12, "run a sidecar"),
+  FIXED_ADDRESSES(12, "give a service a fixed address"),
+  /** Also daemons that run the hooks. */
+  LIFECYCLE_HOOKS(12, "run a lifecycle hook");
 
   private final int level;
   private final String operation;

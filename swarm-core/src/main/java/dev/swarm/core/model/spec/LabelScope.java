@@ -78,6 +78,8 @@ public enum LabelScope {
                       PlacementRules.WITH_LABEL,
                       ReadOnlySocket.LABEL,
                       RescheduleDelay.LABEL,
+                      Sidecar.OWNER_LABEL,
+                      Sidecar.SHARES_LABEL,
                       SystemService.LABEL))
               .flatMap(Function.identity());
       case CONTAINER ->
