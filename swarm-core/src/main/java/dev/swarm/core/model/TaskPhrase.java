@@ -78,6 +78,8 @@ public enum TaskPhrase {
           + " label "
           + OnDisconnect.LABEL
           + " requires"),
+  /** Why a sidecar's task failed. The leader replaces such a task whatever its restart policy. */
+  OWNER_ENDED("the task of the sidecar's owner ended"),
   AWAITS_PORT(TaskReason.AWAITS_PORT_PREFIX + "{number}"),
   EXITED_UNREADY("the task exited with code 0 before it was ready for requests"),
   AWAITS_NETWORK("waiting for network {word} on this node"),
