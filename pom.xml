@@ -57,6 +57,7 @@
     <!-- The profile "full" overrides these. -->
     <unit.timeout.seconds>1200</unit.timeout.seconds>
     <unit.full>false</unit.full>
+    <unit.excluded.tag>full</unit.excluded.tag>
     <!-- Error Prone's settings in the profile "checks". The profile "release" overrides these. -->
     <lint.checks>-XepDisableAllChecks</lint.checks>
     <lint.excluded>.*/(jmh_generated|src/test/java)/.*</lint.excluded>
@@ -672,6 +673,7 @@
               <include>**/*Test.java</include>
               <include>**/*Properties.java</include>
             </includes>
+            <excludedGroups>${unit.excluded.tag}</excludedGroups>
             <forkCount>${test.forks}</forkCount>
             <runOrder>${test.class.order}</runOrder>
             <runOrderStatisticsFileChecksum>unit</runOrderStatisticsFileChecksum>
@@ -823,14 +825,16 @@
         <skipTests>false</skipTests>
         <maven.compiler.useIncrementalCompilation>${recompile.module}</maven.compiler.useIncrementalCompilation>
         <test.forks>1</test.forks>
+        <unit.excluded.tag>nothing</unit.excluded.tag>
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
       </properties>
     </profile>
     <profile>
-      <!-- -Pfull: more seeds. The profile of the same name in swarm-cli adds end-to-end tests. -->
+      <!-- -Pfull: more seeds, and the long simulations. The profile of the same name in swarm-cli adds end-to-end tests. -->
       <id>full</id>
       <properties>
         <unit.full>true</unit.full>
+        <unit.excluded.tag>nothing</unit.excluded.tag>
         <unit.timeout.seconds>3600</unit.timeout.seconds>
       </properties>
     </profile>

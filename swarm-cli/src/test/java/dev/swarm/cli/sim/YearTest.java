@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.sim.outcome.Operation;
 import dev.swarm.cli.sim.outcome.ScriptLine;
 import dev.swarm.core.api.Clock;
@@ -58,6 +59,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * certificates.
  */
 @ExtendWith(QuietLog.class)
+@FullSuiteOnly
 class YearTest {
   private static final Duration DAY = Duration.ofDays(1);
 

@@ -3,8 +3,8 @@ package dev.swarm.cli.e2e.failpoint;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.base.Throwables;
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.core.pki.NativeCrypto;
-import dev.swarm.testing.TestSuite;
 import java.nio.file.Path;
 import java.security.Provider;
 import java.security.Security;
@@ -36,21 +36,20 @@ import org.junit.jupiter.api.io.TempDir;
  * Interrupts each change of the managers at each of its calls and durable writes. A run without a
  * fault lists those failpoints. See docs/design/testing.md.
  */
+@FullSuiteOnly
 @Tag("alone")
 final class ManagerChangesIT {
   private static final long SEED = Long.getLong("failpoints.seed", 1);
   private static final int SCENARIOS =
-      Integer.getInteger("failpoints.scenarios", TestSuite.FULL ? Integer.MAX_VALUE : 6);
-  private static final int PER_SCENARIO =
-      Integer.getInteger("failpoints.each", TestSuite.FULL ? Integer.MAX_VALUE : 2);
+      Integer.getInteger("failpoints.scenarios", Integer.MAX_VALUE);
+  private static final int PER_SCENARIO = Integer.getInteger("failpoints.each", Integer.MAX_VALUE);
   private static final Pattern SCENARIO =
       Pattern.compile(System.getProperty("failpoints.scenario", ""));
   private static final Pattern INTERRUPTION =
       Pattern.compile(System.getProperty("failpoints.only", ""));
 
   /** A trial mostly waits for timeouts. */
-  private static final int CONCURRENCY =
-      Integer.getInteger("failpoints.concurrency", TestSuite.FULL ? 12 : 6);
+  private static final int CONCURRENCY = Integer.getInteger("failpoints.concurrency", 12);
 
   private static final Path JOURNALS =
       Path.of(System.getProperty("swarm.e2e.records", "target/e2e"), "failpoints");

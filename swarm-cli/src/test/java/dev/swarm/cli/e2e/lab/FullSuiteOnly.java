@@ -7,7 +7,8 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
 /**
- * Marks an end-to-end test that runs only with {@code -Pfull}, or if {@code -Dit.test} names it.
+ * Marks a test that runs only with {@code -Pfull}, or if {@code -Dtest} or {@code -Dit.test} names
+ * it.
  */
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
