@@ -10,6 +10,7 @@ import dev.swarm.compose.mount.ProjectCluster;
 import dev.swarm.compose.project.MachineUse;
 import dev.swarm.compose.project.ProjectDeploy;
 import dev.swarm.core.model.spec.HostPathMount;
+import dev.swarm.core.model.spec.LifecycleHooks;
 import dev.swarm.core.model.spec.ProjectLabels;
 import dev.swarm.core.operation.deploy.StackNamespace;
 import dev.swarm.core.operation.image.ImageVolumeQuery;
@@ -220,6 +221,7 @@ record ContainerComparison(ProjectDeploy deploy, StackNamespace stack, String no
       List<String> had = container.details().at("Config", "Env").texts();
       List<String> changed =
           serviceOf(container).getTask().getContainer().getEnvList().stream()
+              .filter(variable -> !LifecycleHooks.isEntry(variable))
               .filter(variable ->
                   variable.contains("=") && !variable.contains("{{") && !had.contains(variable))
               .map(variable -> variable.split("=", 2)[0])

@@ -10,6 +10,8 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.model.VersionNames;
 import dev.swarm.core.model.spec.DomainRoute;
 import dev.swarm.core.model.spec.DomainWildcards;
+import dev.swarm.core.model.spec.LifecycleHook;
+import dev.swarm.core.model.spec.LifecycleHooks;
 import dev.swarm.core.model.spec.PlacementRules;
 import dev.swarm.core.model.spec.Schedule;
 import dev.swarm.core.model.spec.StackLabel;
@@ -80,6 +82,9 @@ record ServiceRules(Scope scope) {
     ContainerSpec container = spec.getTask().getContainer();
     return SpecRules.all(
         SpecRules.of(spec),
+        Stream.of(LifecycleHooks.values())
+            .filter(phase -> phase.in(container).stream().anyMatch(LifecycleHook::privileged))
+            .map(phase -> Setting.of("privileged", phase.key() + ".privileged", "true")),
         container.getSecretsList().stream()
             .flatMap(it ->
                 data(Grant.SECRET, scope.state().secrets(), it.getSecretId(), it.getSecretName())),

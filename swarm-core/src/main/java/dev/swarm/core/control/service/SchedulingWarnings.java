@@ -26,7 +26,7 @@ public final class SchedulingWarnings {
       ServiceSpec spec, Supplier<List<Node>> nodes, Predicate<String> exists) {
     String name = spec.getAnnotations().getName();
     List<String> warnings = new ArrayList<>();
-    Set<Privilege> needed = ContainerOption.privilegesIn(spec.getAnnotations().getLabelsMap());
+    Set<Privilege> needed = ContainerOption.privilegesIn(spec.getAnnotations(), spec.getTask());
     if (!needed.isEmpty() && nodes.get().stream().noneMatch(node -> allows(node, needed))) {
       warnings.add(
           "the tasks of service %s stay pending until a node's daemon has --%s %s"

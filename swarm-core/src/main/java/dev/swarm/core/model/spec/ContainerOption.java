@@ -1,6 +1,8 @@
 package dev.swarm.core.model.spec;
 
 import dev.swarm.core.api.Privilege;
+import docker.swarmkit.v1.Annotations;
+import docker.swarmkit.v1.TaskSpec;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
@@ -124,6 +126,16 @@ public enum ContainerOption {
     Set<Privilege> needed = EnumSet.noneOf(Privilege.class);
     for (ContainerOption option : values()) {
       option.in(labels).forEach(entry -> needed.addAll(option.privilegesOf(entry)));
+    }
+    return needed;
+  }
+
+  /** Returns the privileges that a node must allow for a task's container and its hooks. */
+  public static Set<Privilege> privilegesIn(Annotations service, TaskSpec task) {
+    Set<Privilege> needed = EnumSet.noneOf(Privilege.class);
+    needed.addAll(privilegesIn(service.getLabelsMap()));
+    if (LifecycleHooks.anyPrivileged(task.getContainer())) {
+      needed.add(Privilege.PRIVILEGED);
     }
     return needed;
   }

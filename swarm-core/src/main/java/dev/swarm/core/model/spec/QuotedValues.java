@@ -3,6 +3,7 @@ package dev.swarm.core.model.spec;
 import dev.swarm.core.base.text.TextSplitter;
 import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.TaskSpec;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -33,7 +34,12 @@ public final class QuotedValues {
             mount -> mount.getVolumeOptions().getDriverConfig().getOptionsMap().values().stream())
         .filter(options -> options.contains("="))
         .forEach(options -> masks.put(options, HiddenValues.HIDDEN));
-    for (String entry : container.getEnvList()) {
+    List<String> variables = new ArrayList<>(container.getEnvList());
+    for (LifecycleHook hook : LifecycleHooks.allIn(container)) {
+      addArguments(hook.command(), masks);
+      variables.addAll(hook.environment());
+    }
+    for (String entry : variables) {
       TextSplitter.Pair variable = TextSplitter.pair(entry);
       if (variable.hasValue()) {
         masks.put(variable.value(), "${" + variable.key() + "}");

@@ -216,6 +216,12 @@ public record TaskPolicy(
     if (SecretVariables.needPlugin(spec)) {
       needed.add(SecretVariables.PLUGIN);
     }
+    if (LifecycleHooks.anyIn(spec.getContainer())) {
+      needed.add(LifecycleHooks.PLUGIN);
+    }
+    if (LifecycleHooks.anyPrivileged(spec.getContainer())) {
+      needed.add(plugin(Privilege.PLUGIN_TYPE, Privilege.PRIVILEGED.key()));
+    }
     if (TaskContext.needsInstance(spec.getContainer())) {
       needed.add(TaskContext.INSTANCE_PLUGIN);
     }

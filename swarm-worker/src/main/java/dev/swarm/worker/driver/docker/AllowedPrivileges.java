@@ -39,7 +39,7 @@ record AllowedPrivileges(Set<Privilege> allowed) {
               .formatted(ReadOnlySocket.LABEL));
     }
     String missing =
-        ContainerOption.privilegesIn(task.getServiceAnnotations().getLabelsMap()).stream()
+        ContainerOption.privilegesIn(task.getServiceAnnotations(), task.getSpec()).stream()
             .filter(privilege -> !allowed.contains(privilege))
             .map(Privilege::key)
             .collect(Collectors.joining(","));

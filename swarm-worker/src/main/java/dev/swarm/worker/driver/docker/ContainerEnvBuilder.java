@@ -1,5 +1,6 @@
 package dev.swarm.worker.driver.docker;
 
+import dev.swarm.core.model.spec.LifecycleHooks;
 import docker.swarmkit.v1.GenericResource;
 import docker.swarmkit.v1.Task;
 import java.util.ArrayList;
@@ -29,6 +30,7 @@ final class ContainerEnvBuilder {
       }
     }
     List<String> env = new ArrayList<>(task.getSpec().getContainer().getEnvList());
+    env.removeIf(LifecycleHooks::isEntry);
     given.forEach((kind, values) ->
         env.add(
             ("DOCKER_RESOURCE_" + kind).toUpperCase(Locale.ROOT) + "=" + String.join(",", values)));
