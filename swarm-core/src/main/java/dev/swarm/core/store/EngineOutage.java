@@ -4,6 +4,7 @@ import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.model.spec.FixedAddress;
 import dev.swarm.core.model.spec.Storage;
 import dev.swarm.core.model.spec.TaskPolicy;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,7 @@ public final class EngineOutage {
         && task.slot() instanceof Slot.Replica
         && task.template().goal() == TaskState.RUNNING
         && Storage.of(task.template().spec()) == Storage.NONE
+        && !FixedAddress.isUsedBy(task.template().spec())
         && ReplacementPolicy.fence(task).isEmpty();
   }
 

@@ -7,6 +7,7 @@ import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskReason;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.model.spec.FixedAddress;
 import dev.swarm.core.model.spec.OnDisconnect;
 import dev.swarm.core.model.spec.StopGrace;
 import dev.swarm.core.model.spec.Storage;
@@ -48,6 +49,7 @@ public final class ReplacementPolicy {
       Snapshot snapshot, Service service, Slot slot, UpdatePolicy policy) {
     return policy.startFirst()
         && OnDisconnect.of(service.at(slot).spec().getAnnotations()).isEmpty()
+        && !FixedAddress.isUsedBy(service.spec().getTask())
         && !hasFencedTask(snapshot, service, slot)
         && snapshot.tasksIn(service.id(), slot).stream()
             .noneMatch(task -> allowsNoOverlap(snapshot, service, task));
@@ -74,7 +76,7 @@ public final class ReplacementPolicy {
                 .anyMatch(task ->
                     task.isRunnable()
                         ? !task.state().isBefore(TaskState.ASSIGNED)
-                        : mustStopFirst(snapshot, task)));
+                        : mustStopFirst(snapshot, service, task)));
   }
 
   /** Returns the desired state of a new task for one that ended, was evicted or is unreachable. */
@@ -82,7 +84,7 @@ public final class ReplacementPolicy {
     return desired(
         service,
         snapshot.tasksIn(service.id(), slot).stream()
-            .anyMatch(task -> mustStopFirst(snapshot, task)));
+            .anyMatch(task -> mustStopFirst(snapshot, service, task)));
   }
 
   /** Returns the desired state of a new task in a vacant slot, whose last task may still run. */
@@ -94,10 +96,14 @@ public final class ReplacementPolicy {
     return held ? TaskState.READY : service.template().goal();
   }
 
-  /** Whether the task allows no second instance, or writes persistent storage on a live node. */
-  private static boolean mustStopFirst(Snapshot snapshot, Task old) {
+  /**
+   * Whether the task allows no second instance, has a fixed address, or writes persistent storage
+   * on a live node.
+   */
+  private static boolean mustStopFirst(Snapshot snapshot, Service service, Task old) {
     return old.occupiesNode()
         && (fence(old).isPresent()
+            || SoleWriters.fixedAddress(service, old).isPresent()
             || (Storage.of(old.template().spec()) != Storage.NONE
                 && snapshot.nodes().find(old.node()).filter(node -> !node.isDown()).isPresent()));
   }

@@ -6,6 +6,7 @@ import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
+import dev.swarm.core.model.spec.FixedAddress;
 import dev.swarm.core.model.spec.HostData;
 import dev.swarm.core.model.spec.HostPathMount;
 import dev.swarm.core.model.spec.MultipleWriters;
@@ -25,7 +26,7 @@ import java.util.stream.Stream;
 
 /**
  * Decides which tasks must be the only writer of their data. A task on a Down node may still run,
- * so no other task may write what that task can reach on shared storage.
+ * so no other task may write what that task can reach on shared storage, or use its fixed address.
  */
 public final class SoleWriters {
   private static final TableIndex<Task, String> STOPPING_BY_SERVICE_NAME =
@@ -82,6 +83,29 @@ public final class SoleWriters {
         && task.slot() instanceof Slot.Replica
         && (hasExclusiveVolume(snapshot, task)
             || sharedSources(snapshot, service, task).findAny().isPresent());
+  }
+
+  /** Whether an assigned task's replacement must not start while the task may still run. */
+  public static boolean isExclusive(Snapshot snapshot, Service service, Task task) {
+    return writesSharedData(snapshot, service, task) || fixedAddress(service, task).isPresent();
+  }
+
+  /**
+   * Returns an address of the task that is fixed: in its own spec, or in the spec of {@code
+   * service}, whose next task needs it.
+   */
+  public static Optional<String> fixedAddress(Service service, Task task) {
+    if (task.networks().isEmpty()) {
+      return Optional.empty();
+    }
+    return Stream.of(task.template().spec(), service.spec().getTask())
+        .flatMap(spec -> FixedAddress.allOf(spec).stream())
+        .map(FixedAddress::address)
+        .filter(address ->
+            task.networks().stream()
+                .flatMap(attachment -> attachment.addresses().stream())
+                .anyMatch(held -> Addresses.bare(held).equals(address)))
+        .findFirst();
   }
 
   static boolean hasExclusiveVolume(Snapshot snapshot, Task task) {
@@ -146,8 +170,9 @@ public final class SoleWriters {
   }
 
   /**
-   * Returns from when the service's next task may write the shared data of a task whose end has not
-   * been reported; {@link Instant#MAX} if only that report or the operator can end the wait.
+   * Returns from when the service's next task may have the shared data or the fixed address of a
+   * task whose end has not been reported; {@link Instant#MAX} if only that report or the operator
+   * can end the wait.
    */
   public static Instant freeAt(Snapshot snapshot, Service service, Task old) {
     Node node = snapshot.nodes().get(old.node());
@@ -155,7 +180,8 @@ public final class SoleWriters {
     if (node == null
         || !old.occupiesNode()
         || old.isHeld()
-        || sharedSources(snapshot, service, old).findAny().isEmpty()
+        || (sharedSources(snapshot, service, old).findAny().isEmpty()
+            && fixedAddress(service, old).isEmpty())
         || node.isDrainedWhileDown()) {
       return Instant.MIN;
     }

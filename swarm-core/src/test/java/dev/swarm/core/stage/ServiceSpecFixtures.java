@@ -1,6 +1,7 @@
 package dev.swarm.core.stage;
 
 import dev.swarm.core.model.spec.Durations;
+import dev.swarm.core.model.spec.FixedAddress;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.EndpointSpec;
@@ -94,6 +95,19 @@ public final class ServiceSpecFixtures {
 
   public static ServiceSpec network(ServiceSpec spec, String target) {
     return with(spec, s -> s.getTaskBuilder().addNetworksBuilder().setTarget(target));
+  }
+
+  /** Attaches the service to one network only, with a fixed address. */
+  public static ServiceSpec fixedAddress(ServiceSpec spec, String network, String address) {
+    return with(
+        spec,
+        builder ->
+            builder
+                .getTaskBuilder()
+                .clearNetworks()
+                .addNetworksBuilder()
+                .setTarget(network)
+                .putDriverAttachmentOpts(FixedAddress.OPTION, address));
   }
 
   public static ServiceSpec constraint(ServiceSpec spec, String constraint) {

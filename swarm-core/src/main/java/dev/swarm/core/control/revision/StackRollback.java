@@ -8,6 +8,7 @@ import dev.swarm.core.control.service.ServiceWarnings;
 import dev.swarm.core.control.service.SpecChange.Origin;
 import dev.swarm.core.model.Payload;
 import dev.swarm.core.model.Service;
+import dev.swarm.core.model.spec.FixedAddress;
 import dev.swarm.core.model.spec.HostAddresses;
 import dev.swarm.core.model.wire.ToWire;
 import dev.swarm.core.store.Change;
@@ -140,7 +141,8 @@ final class StackRollback {
   }
 
   private Optional<Rejection> restore(Step step) {
-    if (step.spec().getEndpoint().getPortsCount() > 0) {
+    if (step.spec().getEndpoint().getPortsCount() > 0
+        || FixedAddress.isUsedBy(step.spec().getTask())) {
       releasePortsFor(step);
     }
     Optional<Service> live =

@@ -1,6 +1,7 @@
 package dev.swarm.core.control.service;
 
 import dev.swarm.core.control.Networks;
+import dev.swarm.core.model.spec.FixedAddress;
 import dev.swarm.core.model.spec.StackLabel;
 import dev.swarm.core.network.view.InterfaceName;
 import docker.swarmkit.v1.Network;
@@ -65,7 +66,8 @@ public final class AttachmentWarnings {
     for (String option : new TreeSet<>(options.keySet())) {
       String ignored = "driver-opt %s has no effect on network %s".formatted(option, name(network));
       if (driver(network).equals(HOST)
-          || !List.of(InterfaceName.OPTION, InterfaceName.SYSCTLS_OPTION).contains(option)) {
+          || !List.of(InterfaceName.OPTION, InterfaceName.SYSCTLS_OPTION, FixedAddress.OPTION)
+              .contains(option)) {
         warnings.add(ignored);
       } else if (option.equals(InterfaceName.OPTION)
           && driver(network).equals(OVERLAY)

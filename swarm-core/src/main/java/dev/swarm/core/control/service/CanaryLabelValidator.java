@@ -4,6 +4,7 @@ import dev.swarm.core.control.Refuse;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.spec.CanaryPolicy;
+import dev.swarm.core.model.spec.FixedAddress;
 import dev.swarm.core.model.spec.OnDisconnect;
 import dev.swarm.core.model.spec.ServiceMode;
 import dev.swarm.core.model.spec.Storage;
@@ -50,6 +51,11 @@ final class CanaryLabelValidator {
       return Optional.of(
           "%s cannot be used with the local %s, because a canary would share the old tasks' data or start without it: set it to 0"
               .formatted(COUNT, Storage.describeLocal(spec.getTask())));
+    }
+    if (FixedAddress.isUsedBy(spec.getTask())) {
+      return Optional.of(
+          COUNT
+              + " cannot be used with a fixed address, which only one task can have: set it to 0");
     }
     ContainerSpec container = spec.getTask().getContainer();
     if (Stream.concat(

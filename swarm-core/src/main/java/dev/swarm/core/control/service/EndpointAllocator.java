@@ -15,11 +15,15 @@ import docker.swarmkit.v1.ServiceSpec;
 import java.util.List;
 import java.util.Optional;
 
-/** Allocates the published ports and virtual IPs of a spec. A service keeps those that it has. */
+/**
+ * Allocates the published ports, fixed addresses and virtual IPs of a spec. A service keeps those
+ * that it has.
+ */
 final class EndpointAllocator {
   private EndpointAllocator() {}
 
   static Endpoint allocate(SpecChange change) throws RejectedException {
+    Refuse.ifPresent(FixedAddressAdmission.check(change));
     ServiceSpec spec = change.spec();
     Endpoint old = change.old().map(Service::endpoint).orElse(Endpoint.getDefaultInstance());
     Endpoint.Builder ports =

@@ -2,37 +2,52 @@ package dev.swarm.core.control.service;
 
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.spec.CanaryPolicy;
+import dev.swarm.core.model.spec.FixedAddress;
 import dev.swarm.core.model.spec.HostAddresses;
 import dev.swarm.core.store.Snapshot;
+import docker.swarmkit.v1.NetworkAttachmentConfig;
 import docker.swarmkit.v1.PortConfig;
 import docker.swarmkit.v1.ServiceSpec;
+import java.util.Collections;
 import java.util.List;
 
 /**
- * Moves a published port between two services that one operation changes. The old owner gives the
- * port up in an update of its own, so that two services can also swap ports, and so that the
- * automatic rollback of its next update does not claim the port again.
+ * Moves a published port or a fixed address between two services that one operation changes. The
+ * old owner gives the port up in an update of its own, so that two services can also swap ports,
+ * and so that the automatic rollback of its next update does not claim the port again.
  */
 public final class PortHandover {
   private PortHandover() {}
 
-  /** Whether the service has a port that keeps {@code other} from being published. */
+  /** Whether the service has a port or a fixed address that {@code other} needs. */
   public static boolean blocks(Service owner, ServiceSpec other) {
-    return owner.endpoint().getPortsList().stream().anyMatch(port -> conflicts(port, other));
+    return owner.endpoint().getPortsList().stream().anyMatch(port -> conflicts(port, other))
+        || shareAddress(owner.spec(), other);
   }
 
-  /** Whether both specs ask for a port that only one service can have. */
+  /** Whether both specs ask for a port or an address that only one service can have. */
   public static boolean conflict(ServiceSpec spec, ServiceSpec other) {
-    return spec.getEndpoint().getPortsList().stream().anyMatch(port -> conflicts(port, other));
+    return spec.getEndpoint().getPortsList().stream().anyMatch(port -> conflicts(port, other))
+        || shareAddress(spec, other);
   }
 
-  /** Returns the owner's spec without the ports that {@code replacement} needs. */
+  private static boolean shareAddress(ServiceSpec spec, ServiceSpec other) {
+    return !Collections.disjoint(FixedAddress.addressesOf(spec), FixedAddress.addressesOf(other));
+  }
+
+  /** Returns the owner's spec without the ports and addresses that {@code replacement} needs. */
   public static ServiceSpec release(Service owner, ServiceSpec replacement) {
     List<PortConfig> released =
         owner.endpoint().getPortsList().stream()
             .filter(port -> conflicts(port, replacement))
             .toList();
     ServiceSpec.Builder spec = owner.spec().toBuilder();
+    List<String> needed = FixedAddress.addressesOf(replacement);
+    for (NetworkAttachmentConfig.Builder network : spec.getTaskBuilder().getNetworksBuilderList()) {
+      if (needed.contains(network.getDriverAttachmentOptsOrDefault(FixedAddress.OPTION, ""))) {
+        network.removeDriverAttachmentOpts(FixedAddress.OPTION);
+      }
+    }
     // The label must not name a port that is gone, so its addresses move into the ports.
     spec.getAnnotationsBuilder().removeLabels(HostAddresses.LABEL);
     if (owner.stable().isEmpty()) {

@@ -3,27 +3,48 @@ package dev.swarm.core.data.volume;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
+import dev.swarm.core.model.spec.FixedAddress;
 import dev.swarm.core.model.spec.Storage;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.SoleWriters;
 import dev.swarm.core.store.StoppingTasks;
 import dev.swarm.core.store.VolumeNodes;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /** Explains why a task waits for a Down node, and how the operator can end that wait. */
 public final class DataWaits {
   private DataWaits() {}
 
-  /** Returns the error of a task whose shared data the task {@code old} may still write. */
+  /**
+   * Returns the error of a task whose shared data or address the task {@code old} may still use.
+   */
   public static String forEarlierWriter(Snapshot snapshot, Task old) {
     Node node = snapshot.nodes().find(old.node()).orElseThrow();
     if (!node.isDown()) {
       return StoppingTasks.explain(snapshot, old);
     }
-    return "%s%s, which is down, and where task %s may still write to the same storage: %s"
+    List<FixedAddress> fixed = FixedAddress.allOf(old.template().spec());
+    return fixed.isEmpty()
+        ? forDownNode(snapshot, old, "write to the same storage")
+        : forAddress(snapshot, old, fixed.getFirst().address());
+  }
+
+  /** Returns the error of a task whose fixed address a task on a Down node may still use. */
+  public static String forAddress(Snapshot snapshot, Task old, String address) {
+    return forDownNode(snapshot, old, "use the address " + address);
+  }
+
+  private static String forDownNode(Snapshot snapshot, Task old, String risk) {
+    Node node = snapshot.nodes().find(old.node()).orElseThrow();
+    return "%s%s, which is down, and where task %s may still %s: %s"
         .formatted(
-            VolumeNodes.WAITING, node.name(), old.id(), VolumeRemedy.confirmOff(snapshot, node));
+            VolumeNodes.WAITING,
+            node.name(),
+            old.id(),
+            risk,
+            VolumeRemedy.confirmOff(snapshot, node));
   }
 
   /** Returns the task on a Down node that keeps a held task from starting. */
@@ -50,7 +71,7 @@ public final class DataWaits {
       return VolumeRemedy.confirmOff(snapshot, down);
     }
     String leave = VolumeRemedy.leaveData(snapshot, service, down);
-    return SoleWriters.writesSharedData(snapshot, service, task)
+    return SoleWriters.isExclusive(snapshot, service, task)
         ? "make sure that the node is off, and then " + leave
         : leave;
   }

@@ -13,6 +13,7 @@ import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskPhrase;
 import dev.swarm.core.model.TaskTemplate;
 import dev.swarm.core.model.spec.ExternalMounts;
+import dev.swarm.core.model.spec.FixedAddress;
 import dev.swarm.core.model.spec.HostPathMount;
 import dev.swarm.core.model.spec.ProjectLabels;
 import dev.swarm.core.model.spec.Storage;
@@ -135,11 +136,14 @@ public final class VolumeEvents {
   }
 
   /**
-   * Whether data can tie the service's pending tasks to a node. If not, a node's change concerns
-   * them only if that node can take them.
+   * Whether data or an address can tie the service's pending tasks to a node. If not, a node's
+   * change concerns them only if that node can take them.
    */
   public static boolean mayBeTiedToNode(Snapshot now, Service service) {
     TaskTemplate template = service.template();
+    if (FixedAddress.isUsedBy(template.spec())) {
+      return true; // the address may be on a Down node
+    }
     int mounts = template.spec().getContainer().getMountsCount();
     if (mounts == 0) {
       return false;

@@ -332,9 +332,9 @@ public final class VolumeRule {
         : delay(snapshot, service, storage);
   }
 
-  /** Whether the task is the only writer of shared data, and its node would not stop it. */
+  /** Whether the task has shared data or a fixed address, and its node would not stop it. */
   public static boolean awaitsOperator(Snapshot snapshot, Service service, Task task) {
-    return SoleWriters.writesSharedData(snapshot, service, task)
+    return SoleWriters.isExclusive(snapshot, service, task)
         && snapshot
             .nodes()
             .find(task.node())

@@ -1,6 +1,7 @@
 package dev.swarm.core.model.spec;
 
 import docker.swarmkit.v1.NetworkAttachmentConfig;
+import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.TaskSpec;
 import java.util.List;
 import java.util.Optional;
@@ -10,7 +11,7 @@ import java.util.regex.Pattern;
  * The IPv4 address that a service's only task has on one network, like Compose's {@code
  * ipv4_address}.
  *
- * @param network the attachment's target; in a stored spec, the network's ID
+ * @param network the attachment's target: a network's ID or name
  * @param address without a prefix length
  */
 public record FixedAddress(String network, String address) {
@@ -41,6 +42,11 @@ public record FixedAddress(String network, String address) {
       return List.of();
     }
     return task.getNetworksList().stream().flatMap(attachment -> of(attachment).stream()).toList();
+  }
+
+  /** Returns a service's fixed addresses, without their networks. */
+  public static List<String> addressesOf(ServiceSpec spec) {
+    return allOf(spec.getTask()).stream().map(FixedAddress::address).toList();
   }
 
   public static boolean isUsedBy(TaskSpec task) {

@@ -4,18 +4,24 @@ import dev.swarm.core.model.Network;
 import dev.swarm.core.store.Addresses;
 import dev.swarm.core.store.Snapshot;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 
 /**
- * Allocates IP addresses on overlay networks. It avoids those in use in a given cluster state and
- * those that it has already returned.
+ * Allocates IP addresses on overlay networks. It avoids those in use in a given cluster state,
+ * fixed addresses, and those that it has already returned.
  */
 public final class AddressBook {
   private final Snapshot snapshot;
+  private final Collection<String> newlyFixed;
   private final Map<String, NetworkAllocations> pages = new HashMap<>();
+  private final Set<String> drawnFixed = new HashSet<>();
 
   private static final class NetworkAllocations {
     private final AddressPool pool;
@@ -33,7 +39,29 @@ public final class AddressBook {
   }
 
   public AddressBook(Snapshot snapshot) {
+    this(snapshot, List.of());
+  }
+
+  /**
+   * @param newlyFixed the fixed addresses of a spec that is not stored yet
+   */
+  AddressBook(Snapshot snapshot, Collection<String> newlyFixed) {
     this.snapshot = snapshot;
+    this.newlyFixed = newlyFixed;
+  }
+
+  /** Whether {@link #drawFixed} can return the address: it does so only once. */
+  boolean hasFixed(Network network, String address) {
+    return !drawnFixed.contains(address) && covers(network, address);
+  }
+
+  /**
+   * Returns a fixed address in CIDR notation, even if a task has it. The scheduler decides when the
+   * next task may have it.
+   */
+  String drawFixed(Network network, String address) {
+    drawnFixed.add(address);
+    return page(network).pool.withPrefixLength(address).orElseThrow();
   }
 
   /**
@@ -55,7 +83,11 @@ public final class AddressBook {
   private NetworkAllocations page(Network network) {
     return pages.computeIfAbsent(
         network.id(),
-        id -> new NetworkAllocations(AddressPool.of(network), snapshot.addressesOf(network.id())));
+        id -> {
+          Set<String> fixed = FixedAddresses.reserved(snapshot);
+          fixed.addAll(newlyFixed);
+          return new NetworkAllocations(AddressPool.of(network, fixed), snapshot.addressesOf(id));
+        });
   }
 
   /** Allocates a free address, in CIDR notation; empty if the network is full. */

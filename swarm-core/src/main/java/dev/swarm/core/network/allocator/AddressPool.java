@@ -1,9 +1,11 @@
 package dev.swarm.core.network.allocator;
 
 import dev.swarm.core.model.Network;
+import dev.swarm.core.model.spec.StackLabel;
 import dev.swarm.core.net.Subnet;
 import dev.swarm.core.store.Addresses;
 import docker.swarmkit.v1.IPAMConfig;
+import docker.swarmkit.v1.NetworkSpec;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -15,13 +17,16 @@ import java.util.Set;
 final class AddressPool {
   private final List<SubnetRange> parts = new ArrayList<>();
 
+  /** The fixed addresses in the network's subnets. */
+  private final Set<String> fixed = new HashSet<>();
+
   /**
    * The allocatable addresses of one subnet, from {@code first} to {@code last} inclusive.
    *
    * @param kept the gateway and the user's reserved addresses, which are never allocated
    */
   private record SubnetRange(Subnet subnet, BigInteger first, BigInteger last, Set<String> kept) {
-    private Optional<String> next(Addresses taken) {
+    private Optional<String> next(Addresses taken, Set<String> fixed) {
       BigInteger size = last.subtract(first).add(BigInteger.ONE);
       if (size.signum() <= 0) {
         return Optional.empty();
@@ -35,17 +40,25 @@ final class AddressPool {
       // If any address is free, one is found within this many candidates.
       long attempts =
           Math.min(
-              taken.taken().size() + kept.size() + 1L,
+              taken.taken().size() + kept.size() + fixed.size() + 1L,
               size.bitLength() < Long.SIZE ? size.longValue() : Long.MAX_VALUE);
       for (long attempt = 0; attempt < attempts; attempt++) {
         String text = subnet.text(candidate);
-        if (!taken.taken().contains(text) && !kept.contains(text)) {
+        if (!taken.taken().contains(text) && !kept.contains(text) && !fixed.contains(text)) {
           return Optional.of(text + "/" + subnet.bits());
         }
         BigInteger following = candidate.add(BigInteger.ONE);
         candidate = isInside(following) ? following : first;
       }
       return Optional.empty();
+    }
+
+    /** Returns the part that people rarely choose addresses from: .128 to .223 of a /24. */
+    private SubnetRange rarelyChosen() {
+      BigInteger eighth = BigInteger.ONE.shiftLeft(subnet.width() - subnet.bits()).shiftRight(3);
+      BigInteger middle = subnet.first().add(eighth.shiftLeft(2));
+      return new SubnetRange(
+          subnet, middle.max(first), subnet.last().subtract(eighth).min(last), kept);
     }
 
     private boolean isInside(BigInteger number) {
@@ -55,12 +68,30 @@ final class AddressPool {
 
   private AddressPool() {}
 
-  static AddressPool of(Network network) {
+  /**
+   * @param fixed the fixed addresses of any network, which {@link #next} skips
+   */
+  static AddressPool of(Network network, Set<String> fixed) {
     AddressPool pool = new AddressPool();
-    for (IPAMConfig config : network.object().getIpam().getConfigsList()) {
+    List<IPAMConfig> configs = network.object().getIpam().getConfigsList();
+    for (IPAMConfig config : configs) {
       Subnet.parse(config.getSubnet()).ifPresent(subnet -> pool.add(subnet, config));
     }
+    fixed.stream().filter(pool::covers).forEach(pool.fixed::add);
+    if ((!pool.fixed.isEmpty() || hasStackSubnet(network))
+        && !pool.parts.isEmpty()
+        && pool.parts.getFirst().subnet().isIpv4()
+        && configs.getFirst().getRange().isEmpty()) {
+      // A later request may ask for another fixed address, most likely a low or a high one.
+      pool.parts.addFirst(pool.parts.getFirst().rarelyChosen());
+    }
     return pool;
+  }
+
+  /** A stack's file usually sets a subnet for its fixed addresses, and may be deployed in parts. */
+  private static boolean hasStackSubnet(Network network) {
+    NetworkSpec spec = network.object().getSpec();
+    return spec.getIpam().getConfigsCount() > 0 && !StackLabel.of(spec.getAnnotations()).isEmpty();
   }
 
   private void add(Subnet subnet, IPAMConfig config) {
@@ -94,19 +125,47 @@ final class AddressPool {
   }
 
   boolean covers(String address) {
-    return parts.stream().anyMatch(subnetRange -> subnetRange.subnet.find(address).isPresent());
+    return rangeOf(address).isPresent();
+  }
+
+  /** Returns an address in CIDR notation, if it is in one of the network's subnets. */
+  Optional<String> withPrefixLength(String address) {
+    return rangeOf(address).map(range -> address + "/" + range.subnet.bits());
+  }
+
+  private Optional<SubnetRange> rangeOf(String address) {
+    return parts.stream().filter(range -> range.subnet.find(address).isPresent()).findFirst();
+  }
+
+  /** Says why an address cannot be a fixed address. It may be outside the IP range. */
+  Optional<String> unusable(String address) {
+    SubnetRange range = rangeOf(address).orElse(null);
+    if (range == null) {
+      List<String> subnets = parts.stream().map(part -> part.subnet.text()).distinct().toList();
+      return Optional.of("it is not in the subnet " + String.join(" or ", subnets));
+    }
+    if (range.kept.contains(address)) {
+      return Optional.of("it is the gateway or an auxiliary address");
+    }
+    BigInteger number = range.subnet.find(address).orElseThrow();
+    return number.compareTo(usableFirst(range.subnet, range.subnet)) < 0
+            || number.compareTo(usableLast(range.subnet, range.subnet)) > 0
+        ? Optional.of("it is the subnet's network or broadcast address")
+        : Optional.empty();
   }
 
   /**
    * Returns the address {@code wanted} in CIDR notation if it is in one of the network's subnets
-   * and is neither taken nor reserved.
+   * and is neither taken, reserved nor fixed.
    */
   Optional<String> find(String wanted, Addresses taken) {
     for (SubnetRange subnetRange : parts) {
       Optional<String> text = subnetRange.subnet.find(wanted).map(subnetRange.subnet::text);
       if (text.isPresent()) {
         boolean free =
-            !taken.taken().contains(text.get()) && !subnetRange.kept.contains(text.get());
+            !taken.taken().contains(text.get())
+                && !subnetRange.kept.contains(text.get())
+                && !fixed.contains(text.get());
         return free ? Optional.of(text.get() + "/" + subnetRange.subnet.bits()) : Optional.empty();
       }
     }
@@ -122,7 +181,9 @@ final class AddressPool {
     boolean hasIpv4 = parts.stream().anyMatch(range -> range.subnet().isIpv4());
     for (SubnetRange subnetRange : parts) {
       Optional<String> found =
-          subnetRange.subnet().isIpv4() == hasIpv4 ? subnetRange.next(taken) : Optional.empty();
+          subnetRange.subnet().isIpv4() == hasIpv4
+              ? subnetRange.next(taken, fixed)
+              : Optional.empty();
       if (found.isPresent()) {
         return found;
       }

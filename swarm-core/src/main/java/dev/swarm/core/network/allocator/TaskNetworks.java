@@ -6,6 +6,7 @@ import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskTemplate;
+import dev.swarm.core.model.spec.FixedAddress;
 import dev.swarm.core.model.spec.ProxyDrain;
 import dev.swarm.core.network.view.DataPathRule;
 import dev.swarm.core.network.view.EncryptionSupport;
@@ -30,6 +31,7 @@ public final class TaskNetworks {
   public static final TaskNetworks NONE =
       new TaskNetworks(
           List.of(),
+          Map.of(),
           Optional.empty(),
           Optional.empty(),
           Optional.empty(),
@@ -39,6 +41,10 @@ public final class TaskNetworks {
           Set.of());
 
   private final List<Network> named;
+
+  /** The task's fixed addresses, by network ID. */
+  private final Map<String, String> fixed;
+
   private final Optional<Network> ingress;
   private final Optional<AddressBook> addressBook;
   private final Optional<NetworkReach> reach;
@@ -60,6 +66,7 @@ public final class TaskNetworks {
 
   private TaskNetworks(
       List<Network> named,
+      Map<String, String> fixed,
       Optional<Network> ingress,
       Optional<AddressBook> addressBook,
       Optional<NetworkReach> reach,
@@ -68,6 +75,7 @@ public final class TaskNetworks {
       Set<NodeId> heldBack,
       Set<NodeId> heldByName) {
     this.named = named;
+    this.fixed = fixed;
     this.ingress = ingress;
     this.addressBook = addressBook;
     this.reach = reach;
@@ -98,8 +106,13 @@ public final class TaskNetworks {
     boolean encrypted =
         ingress.filter(Network::isEncrypted).isPresent()
             || spanning.stream().anyMatch(Network::isEncrypted);
+    Map<String, String> fixed = new HashMap<>();
+    for (FixedAddress one : FixedAddress.allOf(template.spec())) {
+      find(snapshot, one.network()).ifPresent(network -> fixed.put(network.id(), one.address()));
+    }
     return new TaskNetworks(
         named,
+        fixed,
         ingress,
         Optional.of(addressBook),
         spanning.isEmpty() ? Optional.empty() : Optional.of(NetworkReach.of(snapshot, spanning)),
@@ -253,8 +266,22 @@ public final class TaskNetworks {
   }
 
   public boolean isFull() {
-    return named.stream()
-        .anyMatch(network -> network.spansNodes() && !addressBook.orElseThrow().has(network, 1));
+    return named.stream().anyMatch(network -> network.spansNodes() && !hasAddresses(network, 0));
+  }
+
+  /** Whether the network has an address for one task, and {@code more} free addresses. */
+  private boolean hasAddresses(Network network, int more) {
+    AddressBook addresses = addressBook.orElseThrow();
+    String own = fixed.get(network.id());
+    return own == null
+        ? addresses.has(network, 1 + more)
+        : addresses.hasFixed(network, own) && addresses.has(network, more);
+  }
+
+  private String drawForTask(Network network) {
+    AddressBook addresses = addressBook.orElseThrow();
+    String own = fixed.get(network.id());
+    return own == null ? addresses.draw(network).orElseThrow() : addresses.drawFixed(network, own);
   }
 
   /**
@@ -280,7 +307,7 @@ public final class TaskNetworks {
     ingress.filter(network -> node.carriesOverlays()).ifPresent(networks::addFirst);
     for (Network network : networks) {
       if (network.spansNodes()
-          && !addresses.has(network, NodeAttachments.isOn(before, network.id()) ? 1 : 2)) {
+          && !hasAddresses(network, NodeAttachments.isOn(before, network.id()) ? 0 : 1)) {
         return Optional.empty();
       }
     }
@@ -290,8 +317,7 @@ public final class TaskNetworks {
       after = NodeAttachments.join(after, network, addresses).orElseThrow();
       attachments.add(
           new Attachment(
-              network.id(),
-              network.spansNodes() ? List.of(addresses.draw(network).orElseThrow()) : List.of()));
+              network.id(), network.spansNodes() ? List.of(drawForTask(network)) : List.of()));
     }
     nodes.put(node.id(), after);
     return Optional.of(

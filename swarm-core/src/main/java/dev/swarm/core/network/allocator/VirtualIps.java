@@ -1,6 +1,8 @@
 package dev.swarm.core.network.allocator;
 
 import dev.swarm.core.model.Network;
+import dev.swarm.core.model.spec.FixedAddress;
+import dev.swarm.core.store.Addresses;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.Endpoint;
 import docker.swarmkit.v1.EndpointSpec.ResolutionMode;
@@ -16,18 +18,21 @@ public final class VirtualIps {
 
   /**
    * Returns {@code endpoint} with the VIPs that {@code spec} needs, keeping existing ones and
-   * dropping unneeded ones. A full network gets none; see {@link #missing}.
+   * dropping unneeded ones. A VIP that becomes a fixed address is replaced. A full network gets
+   * none; see {@link #missing}.
    */
   public static Endpoint assign(Snapshot snapshot, ServiceSpec spec, Endpoint endpoint) {
     List<Network> networks = networks(snapshot, spec);
     if (networks.isEmpty() && endpoint.getVirtualIpsCount() == 0) {
       return endpoint;
     }
-    AddressBook addressBook = new AddressBook(snapshot);
+    List<String> fixed = FixedAddress.addressesOf(spec);
+    AddressBook addressBook = new AddressBook(snapshot, fixed);
     Endpoint.Builder made = endpoint.toBuilder().clearVirtualIps();
     for (Network network : networks) {
       endpoint.getVirtualIpsList().stream()
           .filter(ip -> ip.getNetworkId().equals(network.id()))
+          .filter(ip -> !fixed.contains(Addresses.bare(ip.getAddr())))
           .findFirst()
           .or(() -> addressBook.draw(network).map(address -> virtualIp(network, address)))
           .ifPresent(made::addVirtualIps);

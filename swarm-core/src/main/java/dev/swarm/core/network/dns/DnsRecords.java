@@ -23,6 +23,7 @@ import java.util.stream.Stream;
  * @param service the lower-case name of the service; empty if unknown
  * @param stack the lower-case name of its stack; empty if it has none
  * @param isIdle whether the service has no tasks
+ * @param ownNames the lower-case names by which a service's only replica finds itself
  * @param addresses the A records by lower-case name; a known name may have none
  * @param pointers the PTR records by address
  */
@@ -30,6 +31,7 @@ record DnsRecords(
     String service,
     String stack,
     boolean isIdle,
+    Set<String> ownNames,
     Map<String, SortedSet<Ipv4>> addresses,
     Map<Ipv4, String> pointers) {
   private static final String TASKS = "tasks.";
@@ -42,7 +44,12 @@ record DnsRecords(
     String fullName = service.map(known -> known.name().toLowerCase(Locale.ROOT)).orElse("");
     DnsRecords dnsRecords =
         new DnsRecords(
-            fullName, stackOf(fullName, tasks), tasks.isEmpty(), new TreeMap<>(), new TreeMap<>());
+            fullName,
+            stackOf(fullName, tasks),
+            tasks.isEmpty(),
+            new HashSet<>(),
+            new TreeMap<>(),
+            new TreeMap<>());
     tasks.forEach(dnsRecords::container);
     Set<String> names = new HashSet<>();
     service.ifPresent(known -> names.add(known.name()));
@@ -50,6 +57,9 @@ record DnsRecords(
     // Many services use their own name as their tasks' hostname; the name still resolves to the
     // service.
     names.forEach(name -> dnsRecords.addresses.remove(name.toLowerCase(Locale.ROOT)));
+    if (isOneReplica(tasks)) {
+      names.forEach(name -> dnsRecords.ownNames.add(name.toLowerCase(Locale.ROOT)));
+    }
     Optional<Ipv4> virtualIp = service.flatMap(NetworkService::virtualIp);
     if (service.isPresent()) {
       for (String name : names) {
@@ -69,9 +79,21 @@ record DnsRecords(
     return dnsRecords;
   }
 
+  /** A replica has two tasks while one replaces the other. */
+  private static boolean isOneReplica(List<NetworkEndpoint> tasks) {
+    return tasks.stream()
+            .filter(task -> !task.draining())
+            .map(task -> task.replica().orElseGet(() -> task.task().value()))
+            .distinct()
+            .limit(2)
+            .count()
+        < 2;
+  }
+
   /** Returns the records of a standalone container, whose aliases resolve to its own address. */
   static DnsRecords attached(NetworkEndpoint container) {
-    DnsRecords dnsRecords = new DnsRecords("", "", false, new TreeMap<>(), new TreeMap<>());
+    DnsRecords dnsRecords =
+        new DnsRecords("", "", false, Set.of(), new TreeMap<>(), new TreeMap<>());
     dnsRecords.container(container);
     dnsRecords.give(container.aliases(), container);
     return dnsRecords;

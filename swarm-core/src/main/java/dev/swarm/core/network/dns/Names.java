@@ -108,6 +108,7 @@ public final class Names {
                   .filter(
                       zone -> network.isEmpty() || network.equalsIgnoreCase(zone.shape().name()))
                   .toList(),
+              asking,
               name.substring(0, end),
               stack);
       known |= found.isPresent();
@@ -126,7 +127,13 @@ public final class Names {
    * the name is unknown. A worse holder never stands in for a better one that is down.
    */
   private static Optional<List<Ipv4>> find(
-      List<NetworkDnsZone> networks, String name, String stack) {
+      List<NetworkDnsZone> networks, NetworkEndpoint asking, String name, String stack) {
+    for (NetworkDnsZone zone : networks) {
+      Optional<Ipv4> own = zone.ownAddress(asking, name);
+      if (own.isPresent()) {
+        return Optional.of(List.of(own.get()));
+      }
+    }
     Optional<DnsRecords.Rank> best =
         networks.stream()
             .flatMap(zone -> zone.holders(name).stream())

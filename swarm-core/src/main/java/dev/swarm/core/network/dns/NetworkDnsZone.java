@@ -164,6 +164,17 @@ final class NetworkDnsZone {
   }
 
   /**
+   * Returns the caller's address if it is a service's only replica and asks for a name of that
+   * service. A program can listen on this address, but not on a VIP.
+   */
+  Optional<Ipv4> ownAddress(NetworkEndpoint asking, String name) {
+    DnsRecords own = addresses.getOrDefault(name, Map.of()).get(asking.service().value());
+    return own != null && own.ownNames().contains(name)
+        ? state.endpoints().find(asking.task()).map(NetworkEndpoint::address)
+        : Optional.empty();
+  }
+
+  /**
    * Returns a task's stack. Without an alias, the first underscore in its service's name ends it.
    */
   Optional<String> stackOf(NetworkEndpoint asking) {

@@ -48,6 +48,16 @@ public record NetworkEndpoint(
     return given.orElseGet(() -> MacAddress.of(address));
   }
 
+  /**
+   * Identifies the replica from its task's name: {@code web.1.<id>} gives {@code web.1}. Empty for
+   * a standalone container.
+   */
+  public Optional<String> replica() {
+    String name = names.isEmpty() ? "" : names.getFirst();
+    int dot = name.lastIndexOf('.');
+    return service.isNone() || dot < 0 ? Optional.empty() : Optional.of(name.substring(0, dot));
+  }
+
   NetworkEndpoint withHealth(boolean passes) {
     return new NetworkEndpoint(
         task, address, given, node, service, names, aliases, draining, passes);

@@ -14,6 +14,7 @@ import dev.swarm.core.model.spec.ProjectLabels;
 import dev.swarm.core.model.spec.StoppedServices;
 import dev.swarm.core.network.route.RouteVersions;
 import dev.swarm.core.network.view.PublishedPort.Transport;
+import dev.swarm.core.store.AddressHolders;
 import dev.swarm.core.store.Handovers;
 import dev.swarm.core.store.Indexes;
 import dev.swarm.core.store.Snapshot;
@@ -99,6 +100,7 @@ final class NetworkStateExtractor {
         && before.holdsAddresses() == after.holdsAddresses()
         && before.isDispatched() == after.isDispatched()
         && before.isRunnable() == after.isRunnable()
+        && AddressHolders.claimsAlike(before, after)
         && StoppingTasks.mayKeepDraining(before) == StoppingTasks.mayKeepDraining(after)
         && isHealthy(before) == isHealthy(after)
         && (before.state() == TaskState.RUNNING) == (after.state() == TaskState.RUNNING)
@@ -117,7 +119,8 @@ final class NetworkStateExtractor {
   /**
    * Returns a task's endpoint. Empty if the task is unassigned, has no address on the network, or
    * is on a removed node. On a Down node, a task that should still run or drain keeps an unhealthy
-   * endpoint, so that its connections survive a brief outage.
+   * endpoint, so that its connections survive a brief outage. Of the tasks that share a fixed
+   * address, only one has an endpoint.
    */
   static Optional<NetworkEndpoint> endpoint(Snapshot snapshot, String network, TaskId id) {
     Optional<Task> holder =
@@ -136,6 +139,8 @@ final class NetworkStateExtractor {
                     .isPresent());
     return holder.flatMap(task ->
         address(task.networks(), network)
+            .filter(
+                address -> AddressHolders.getsTraffic(snapshot, network, address.toString(), task))
             .map(address -> endpoint(snapshot, network, task, address)));
   }
 

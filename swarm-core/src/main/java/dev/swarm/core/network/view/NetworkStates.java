@@ -9,6 +9,7 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.spec.ProjectLabels;
+import dev.swarm.core.store.AddressHolders;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Indexes;
 import dev.swarm.core.store.Snapshot;
@@ -120,6 +121,7 @@ public record NetworkStates(long index, Table<String, NetworkState> networks) {
               changed.before().get(), changed.after().get())) {
         changed.before().ifPresent(dirtyObjects::task);
         changed.after().ifPresent(dirtyObjects::task);
+        AddressHolders.sharingWith(snapshot, changed.latest()).forEach(dirtyObjects::task);
         if (hasProjectTasks(snapshot, changed.latest())) {
           NetworkStateExtractor.siblings(snapshot, changed.latest())
               .filter(NetworkStateExtractor::isStartingInProject)

@@ -85,16 +85,8 @@ public final class Tombstones {
   }
 
   private record Slot(ServiceId service, String name) {
-    /**
-     * Identifies the endpoint's replica from its task name: {@code web.1.<id>} gives {@code web.1}.
-     * Empty for a standalone container.
-     */
     static Optional<Slot> of(NetworkEndpoint endpoint) {
-      String name = endpoint.names().isEmpty() ? "" : endpoint.names().getFirst();
-      int dot = name.lastIndexOf('.');
-      return endpoint.service().isNone() || dot < 0
-          ? Optional.empty()
-          : Optional.of(new Slot(endpoint.service(), name.substring(0, dot)));
+      return endpoint.replica().map(name -> new Slot(endpoint.service(), name));
     }
   }
 

@@ -70,7 +70,9 @@ public final class DeployControl {
   private static DryRun validate(StagedCluster trial, DeployRequest request)
       throws RejectedException {
     DeployRequests.requirePlannable(request);
-    return DryRun.of(trial.admit(request), trial);
+    DeployRequest admitted = trial.admit(request);
+    trial.reserveAddresses(admitted);
+    return DryRun.of(admitted, trial);
   }
 
   private static DryRun dryRun(StagedCluster trial, DeployRequest request, Instant now)
@@ -145,6 +147,7 @@ public final class DeployControl {
     caller.user().map(UserSpecs::of).ifPresent(first::setUser);
     Deployment deploy = first.build();
     StagedCluster cluster = new StagedCluster(stack, draft, context, caller);
+    cluster.reserveAddresses(request);
     for (Change detach : ExternalData.detach(request, draft, caller)) {
       // A change holds the object's data. The next deploy detaches the objects that do not fit.
       if (!cluster.isFull()) {

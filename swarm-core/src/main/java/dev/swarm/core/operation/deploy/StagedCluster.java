@@ -24,6 +24,7 @@ import dev.swarm.core.model.Payload;
 import dev.swarm.core.model.PushedImage;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.model.spec.FixedAddress;
 import dev.swarm.core.model.wire.ToWire;
 import dev.swarm.core.progress.ServiceConvergence;
 import dev.swarm.core.store.Change;
@@ -36,6 +37,8 @@ import dev.swarm.core.store.plan.Verdict;
 import dev.swarm.v1.ApplyDataRequest;
 import dev.swarm.v1.ApplyDataResponse;
 import dev.swarm.v1.DataKind;
+import dev.swarm.v1.DeployRequest;
+import dev.swarm.v1.DeployStep;
 import dev.swarm.v1.FinishRevisionRequest;
 import dev.swarm.v1.ListRevisionsRequest;
 import dev.swarm.v1.RecordRevisionRequest;
@@ -46,6 +49,8 @@ import dev.swarm.v1.RollBackStackResponse;
 import dev.swarm.v1.RollbackAccess;
 import dev.swarm.v1.ServiceProgress;
 import dev.swarm.v1.ServiceProgressRequest;
+import dev.swarm.v1.StackService;
+import dev.swarm.v1.StackSpec;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.CreateNetworkRequest;
 import docker.swarmkit.v1.CreateServiceRequest;
@@ -74,6 +79,7 @@ final class StagedCluster implements StackCluster {
   private final Permissions caller;
   private final Set<String> warnings = new LinkedHashSet<>();
   private @Nullable List<RevisionSummary> history;
+  private int reservations;
   private int measured;
   private int bytes;
 
@@ -95,8 +101,23 @@ final class StagedCluster implements StackCluster {
     return caller.admit(Role.DEPLOYER, request, snapshot());
   }
 
+  /**
+   * Keeps the steps from allocating a later step's fixed address dynamically, until the deploy's
+   * objects are stored and do that. Call it first: it is not among the {@link #changes}.
+   */
+  void reserveAddresses(DeployRequest request) {
+    for (StackService service : request.getSpec().getServicesList()) {
+      if (FixedAddress.isUsedBy(service.getSpec().getTask())) {
+        String key = StackParts.key(DeployStep.Kind.SERVICE, StackParts.name(service));
+        StackSpec part = StackSpec.newBuilder().addServices(service).build();
+        staged.add(StoredDeploys.putPart(stack, request.getId(), key, part));
+      }
+    }
+    reservations = staged.changes().size();
+  }
+
   List<Change> changes() {
-    return staged.changes();
+    return staged.changes().subList(reservations, staged.changes().size());
   }
 
   List<String> warnings() {

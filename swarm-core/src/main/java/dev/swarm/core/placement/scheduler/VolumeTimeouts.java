@@ -43,6 +43,10 @@ record VolumeTimeouts(Snapshot snapshot, Service service, VolumeRule rule, Insta
 
   /** A held task waits for its slot's earlier tasks after its assignment, with its image pulled. */
   Optional<Choice.Wait> waitForEarlierWriter(Task task) {
+    Optional<Choice.Wait> forAddress = new AddressWaits(snapshot, service, now).of(task);
+    if (forAddress.isPresent()) {
+      return forAddress;
+    }
     return SoleWriters.earlierWriter(snapshot, service, task, now)
         .filter(old ->
             !(task.isHeld()

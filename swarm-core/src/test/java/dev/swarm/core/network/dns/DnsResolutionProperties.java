@@ -44,7 +44,8 @@ class DnsResolutionProperties {
   }
 
   @Property
-  void answersHoldOnlyVipsAndServingTasksOfTheClientsNetworks(@ForAll long seed, @ForAll int turn) {
+  void answersHoldOnlyTheClientAndTheVipsAndServingTasksOfItsNetworks(
+      @ForAll long seed, @ForAll int turn) {
     NetworkView view = new RandomNetworkGenerator(seed).view(1);
     Names names = Names.none(SELF).after(view);
 
@@ -64,6 +65,7 @@ class DnsResolutionProperties {
     for (NetworkState state : view.networks().values()) {
       if (!state.shape().ingress() && state.endpoints().contains(asking.task())) {
         state.services().values().forEach(service -> service.virtualIp().ifPresent(allowed::add));
+        state.endpoints().find(asking.task()).ifPresent(own -> allowed.add(own.address()));
         state.endpoints().values().stream()
             .filter(NetworkEndpoint::serves)
             .forEach(endpoint -> allowed.add(endpoint.address()));

@@ -1,10 +1,13 @@
 package dev.swarm.cli.client.command.spec;
 
 import dev.swarm.core.base.text.TextSplitter;
+import dev.swarm.core.model.spec.FixedAddress;
 import docker.swarmkit.v1.NetworkAttachmentConfig;
 import java.util.List;
 
-/** Parses {@code --network}: a name, or {@code name=net,alias=web,driver-opt=key=value}. */
+/**
+ * Parses {@code --network}: a name, or {@code name=net,alias=web,ip=10.0.1.5,driver-opt=key=value}.
+ */
 final class NetworkAttachmentParser {
   private NetworkAttachmentParser() {}
 
@@ -24,6 +27,13 @@ final class NetworkAttachmentParser {
       switch (pair.key()) {
         case "name" -> network.setTarget(pair.value());
         case "alias" -> network.addAliases(pair.value());
+        case "ip" -> {
+          if (!FixedAddress.isValid(pair.value())) {
+            throw new IllegalArgumentException(
+                "ip must be an IPv4 address, not " + TextSplitter.quoted(pair.value()));
+          }
+          network.putDriverAttachmentOpts(FixedAddress.OPTION, pair.value());
+        }
         case "driver-opt" -> {
           TextSplitter.Pair option = TextSplitter.pair(pair.value());
           if (!option.hasValue()) {
@@ -36,7 +46,7 @@ final class NetworkAttachmentParser {
             throw new IllegalArgumentException(
                 "unknown option "
                     + TextSplitter.quoted(pair.key())
-                    + "; valid options are name, alias and driver-opt");
+                    + "; valid options are name, alias, ip and driver-opt");
       }
     }
     named(network.getTarget());

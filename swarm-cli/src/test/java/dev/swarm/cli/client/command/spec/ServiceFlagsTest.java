@@ -197,6 +197,10 @@ class ServiceFlagsTest {
             "--network net1 --network name=a,alias=x,alias=y,driver-opt=k=v",
             "/TaskTemplate/Networks",
             "[{'Target':'id-a','Aliases':['x','y'],'DriverOpts':{'k':'v'}},{'Target':'id-net1'}]"),
+        c(
+            "--network name=a,ip=10.0.1.53",
+            "/TaskTemplate/Networks",
+            "[{'Target':'id-a','DriverOpts':{'dev.swarm.ipv4-address':'10.0.1.53'}}]"),
         c("--no-healthcheck", C + "/Healthcheck", "{'Test':['NONE']}"),
         c("--oom-score-adj -500", C + "/OomScoreAdj", "-500"),
         c(
