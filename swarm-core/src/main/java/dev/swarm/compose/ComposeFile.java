@@ -138,7 +138,7 @@ public final class ComposeFile implements StackSource {
   @Override
   public StackSpec toSpec(String stack, boolean ordered) {
     Arguments.notNull("stack", stack);
-    StackNamespace namespace = StackNamespace.named(stack);
+    StackNamespace namespace = project.namespace(stack);
     project.requireNoUnreadVariable();
     if (project.isProject()) {
       return new ProjectTranslator(project, namespace).toSpec();
@@ -159,7 +159,7 @@ public final class ComposeFile implements StackSource {
   @Override
   public List<String> inactiveServices(String stack) {
     Arguments.notNull("stack", stack);
-    return project.inactiveServices().stream().map(StackNamespace.named(stack)::scope).toList();
+    return project.inactiveServices().stream().map(project.namespace(stack)::scope).toList();
   }
 
   /** Returns the project's name; empty if the files were read as a stack. */
@@ -184,7 +184,7 @@ public final class ComposeFile implements StackSource {
    */
   public List<String> volumeNames(String stack) {
     Arguments.notNull("stack", stack);
-    StackNamespace namespace = StackNamespace.named(stack);
+    StackNamespace namespace = project.namespace(stack);
     YamlValue.Mapping declared = project.whole().child("volumes");
     return declared.names().stream()
         .filter(key -> !declared.child(key).on("external"))

@@ -1,6 +1,7 @@
 package dev.swarm.cli.json;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.swarm.core.model.spec.ServiceNames;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +22,16 @@ public final class ApiViews {
 
     public static Named of(JsonNode json) {
       return RecordJson.readResponse(Named.class, json);
+    }
+
+    /** Returns a service's name in its Compose file. */
+    public String shortName() {
+      return ServiceNames.shortName(spec.name(), spec.labels());
+    }
+
+    /** See {@link ServiceNames#displayName}. */
+    public String displayName() {
+      return ServiceNames.displayName(spec.name(), spec.labels());
     }
   }
 

@@ -42,7 +42,7 @@ public final class EarlyBuilds implements AutoCloseable {
         CompletableFuture.runAsync(
             () -> {
               try {
-                startAll(project, StackNamespace.named(project.name().orElseThrow()), json);
+                startAll(project, project.namespace(), json);
               } catch (IOException | ComposeError e) {
                 // An image has never been built, or the deploy will report the same error.
               }

@@ -28,7 +28,7 @@ public final class ProjectPull {
   /** Looks up the tags of the project's selected services, and changes nothing. */
   public ProjectPull(ComposeProject project, ImageLookups lookups, ProjectCluster cluster) {
     this.cluster = cluster;
-    stack = StackNamespace.named(project.name().orElseThrow());
+    stack = project.namespace();
     deployed = cluster.services();
     ProjectImages images = new ProjectImages(project, stack, List.of());
     for (String name : project.selection().all()) {

@@ -13,6 +13,7 @@ import dev.swarm.compose.yaml.YamlMappingSchema;
 import dev.swarm.compose.yaml.YamlValue.Mapping;
 import dev.swarm.core.base.text.NumberParser;
 import dev.swarm.core.data.csi.ClusterVolumes;
+import dev.swarm.core.model.spec.NameSyntax;
 import dev.swarm.core.model.spec.VolumeAccessNames;
 import dev.swarm.core.operation.deploy.StackNamespace;
 import docker.swarmkit.v1.Topology;
@@ -164,6 +165,8 @@ public record ComposeClusterVolumes(Mapping tree) {
   /** A name that the file does not declare is a secret's name in the swarm. */
   private String secretName(StackNamespace stack, String key) {
     Mapping declared = tree.child("secrets");
-    return declared.has(key) ? ComposeValues.name(stack, key, declared.child(key)) : key;
+    return declared.has(key)
+        ? NameSyntax.FILE_NAME.derive(ComposeValues.name(stack, key, declared.child(key)))
+        : key;
   }
 }

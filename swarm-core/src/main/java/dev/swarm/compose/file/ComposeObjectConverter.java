@@ -77,7 +77,7 @@ public record ComposeObjectConverter(ComposeProject project, StackNamespace stac
   private Annotations.Builder annotations(String section, String name) {
     Mapping object = project.tree().child(section).child(name);
     return Annotations.newBuilder()
-        .setName(ComposeValues.name(stack, name, object))
+        .setName(project.objectName(stack, section, name))
         .putAllLabels(stack.labelled(object.map("labels")));
   }
 

@@ -2,10 +2,12 @@ package dev.swarm.compose.file;
 
 import dev.swarm.compose.ComposeError;
 import dev.swarm.compose.yaml.ComposeDialect;
+import dev.swarm.compose.yaml.ComposeValues;
 import dev.swarm.compose.yaml.ComposeWarnings;
 import dev.swarm.compose.yaml.YamlValue.Mapping;
 import dev.swarm.compose.yaml.YamlWriter;
 import dev.swarm.core.model.Node;
+import dev.swarm.core.model.spec.NameSyntax;
 import dev.swarm.core.operation.deploy.StackNamespace;
 import dev.swarm.v1.ListVolumesResponse;
 import docker.swarmkit.v1.ServiceSpec;
@@ -154,7 +156,7 @@ public final class ComposeProject {
   public ComposeProject withDeployed(String stack, Supplier<List<ServiceSpec>> deployed) {
     Set<String> kept = new HashSet<>(inactiveServices());
     if (!kept.isEmpty()) {
-      StackNamespace namespace = StackNamespace.named(stack);
+      StackNamespace namespace = namespace(stack);
       kept.retainAll(
           deployed.get().stream()
               .map(spec -> namespace.descope(spec.getAnnotations().getName()))
@@ -189,6 +191,41 @@ public final class ComposeProject {
     return path.startsWith("services.")
         ? serviceNames().stream().anyMatch(name -> path.startsWith("services." + name + "."))
         : !path.startsWith("x-");
+  }
+
+  /**
+   * Returns the namespace in which the files are deployed as {@code stack}.
+   *
+   * @throws IllegalArgumentException if the stack's name is invalid
+   */
+  public StackNamespace namespace(String stack) {
+    return StackNamespace.named(stack).withServices(allServices().names());
+  }
+
+  /** Returns the namespace of a project, which has its own name. */
+  public StackNamespace namespace() {
+    return namespace(name().orElseThrow());
+  }
+
+  /**
+   * Returns the name in the swarm of a declared network, secret or config.
+   *
+   * @param section {@code networks}, {@code secrets} or {@code configs}
+   */
+  public String objectName(StackNamespace stack, String section, String key) {
+    Mapping all = whole.child(section);
+    Mapping declared = (tree.child(section).has(key) ? tree.child(section) : all).child(key);
+    String name = ComposeValues.name(stack, key, declared);
+    NameSyntax syntax = section.equals("networks") ? NameSyntax.DNS_LABEL : NameSyntax.FILE_NAME;
+    if (declared.on("external")) {
+      return syntax.derive(name);
+    }
+    List<String> ownNames =
+        all.names().stream()
+            .filter(other -> !all.child(other).on("external"))
+            .map(other -> ComposeValues.name(stack, other, all.child(other)))
+            .toList();
+    return syntax.derive(name, ownNames);
   }
 
   public ServiceSelection selection() {

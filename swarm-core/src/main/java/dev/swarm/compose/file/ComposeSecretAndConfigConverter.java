@@ -103,6 +103,6 @@ record ComposeSecretAndConfigConverter(ComposeProject project, StackNamespace st
               "undefined %1$s \"%2$s\"; declare it under \"%1$ss:\""
                   .formatted(noun, source.text()));
     }
-    return ComposeValues.name(stack, source.text(), all.child(source.text()));
+    return project.objectName(stack, noun + "s", source.text());
   }
 }

@@ -3,6 +3,7 @@ package dev.swarm.compose.file;
 import dev.swarm.compose.yaml.ComposeValues;
 import dev.swarm.compose.yaml.YamlValue.Mapping;
 import dev.swarm.core.model.spec.PortSyntax;
+import dev.swarm.core.model.spec.ServiceNames;
 import dev.swarm.core.operation.deploy.StackNamespace;
 import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.NetworkAttachmentConfig;
@@ -26,6 +27,7 @@ record ComposeServiceConverter(ComposeProject project, StackNamespace stack) {
         .setName(stack.scope(name))
         .putAllLabels(stack.labelled(service.child("deploy").map("labels")))
         .putAllLabels(project.optionLabels(name))
+        .putAllLabels(ServiceNames.labels(stack.name(), name))
         .putLabels(StackNamespace.IMAGE_LABEL, service.text("image").orElse(""));
     TaskSpec.Builder task = spec.getTaskBuilder();
     if (ComposeProcessSpecConverter.isProcess(service)) {
@@ -75,7 +77,7 @@ record ComposeServiceConverter(ComposeProject project, StackNamespace stack) {
             .getOrDefault(inner, wanted.position())
             .error("undefined network \"" + inner + "\"; declare it under \"networks:\"");
       }
-      String target = ComposeValues.name(stack, inner, declared.child(inner));
+      String target = project.objectName(stack, "networks", inner);
       networks.add(
           NetworkAttachmentConfig.newBuilder()
               .setTarget(target)

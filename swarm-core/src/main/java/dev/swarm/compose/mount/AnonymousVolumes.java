@@ -88,7 +88,7 @@ public final class AnonymousVolumes {
   public static boolean isAnonymous(StackNamespace stack, String volume) {
     return volume.matches(
         "[0-9a-f]{64}|"
-            + Pattern.quote(stack.scope(PREFIX))
+            + Pattern.quote(stack.prefixed(PREFIX))
             + ".+-[a-z]{"
             + TOKEN_LENGTH
             + "}(-\\d+)?");
@@ -216,7 +216,7 @@ public final class AnonymousVolumes {
 
   /** Returns a name without its replica. A new service takes a volume that was restored for it. */
   private String stem(String service, String part) {
-    String prefix = stack.scope(PREFIX + part + "-");
+    String prefix = stack.prefixed(PREFIX + part + "-");
     if (deployed.containsKey(service) || renewed.contains(service) || !adopted.isEmpty()) {
       return prefix + token;
     }

@@ -10,6 +10,7 @@ import dev.swarm.compose.local.VolumePaths;
 import dev.swarm.compose.yaml.SourcePosition;
 import dev.swarm.compose.yaml.YamlValue.Mapping;
 import dev.swarm.compose.yaml.YamlValue.Scalar;
+import dev.swarm.core.model.spec.NameSyntax;
 import dev.swarm.core.operation.deploy.StackNamespace;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -74,7 +75,7 @@ public final class LocalBinds implements BindSources {
           continue;
         }
         if (Files.isRegularFile(path)
-            || (!Files.exists(path) && existing.contains(fileName(path)))) {
+            || (!Files.exists(path) && existing.contains(name("file-", path)))) {
           files.add(path);
         } else if (Files.exists(path) && !Files.isDirectory(path)) {
           continue;
@@ -212,13 +213,14 @@ public final class LocalBinds implements BindSources {
     return name(isFile(source) ? "file-" : "dir-", source);
   }
 
+  /** Returns the name of the config or secret that has a file's content. */
   String fileName(Path file) {
-    return name("file-", file);
+    return NameSyntax.FILE_NAME.derive(name("file-", file));
   }
 
   private String name(String kind, Path path) {
     String text = shown(path).replaceFirst("^\\./", "");
-    String prefix = stack.scope(kind);
+    String prefix = stack.prefixed(kind);
     if (text.matches("[a-z0-9_.-]*[a-z0-9]")
         && prefix.length() + text.length() <= NAME_LENGTH_MAX) {
       return prefix + text;

@@ -4,7 +4,6 @@ import dev.swarm.compose.file.ComposeObjectConverter;
 import dev.swarm.compose.file.ComposePathResolver;
 import dev.swarm.compose.file.ComposeProject;
 import dev.swarm.compose.file.ComposeStackConverter;
-import dev.swarm.compose.yaml.ComposeValues;
 import dev.swarm.compose.yaml.YamlValue.Mapping;
 import dev.swarm.compose.yaml.YamlValue.Scalar;
 import dev.swarm.core.model.spec.TaskFiles;
@@ -113,8 +112,8 @@ public final class MountedFiles {
     Mapping all = project.whole().child(section);
     Mapping files =
         all.retain(key ->
-            used.contains(ComposeValues.name(stack, key, all.child(key)))
-                && !kept.has(section, ComposeValues.name(stack, key, all.child(key)))
+            used.contains(project.objectName(stack, section, key))
+                && !kept.has(section, project.objectName(stack, section, key))
                 && all.child(key).text("file").map(Path::of).filter(Files::exists).isPresent());
     new ComposeObjectConverter(project.withTree(empty().with(section, files)), stack)
         .addObjects(objects);

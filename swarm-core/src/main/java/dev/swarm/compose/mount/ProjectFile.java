@@ -2,7 +2,6 @@ package dev.swarm.compose.mount;
 
 import dev.swarm.compose.file.ComposeProject;
 import dev.swarm.compose.file.InputFiles;
-import dev.swarm.compose.yaml.ComposeValues;
 import dev.swarm.compose.yaml.YamlValue.Mapping;
 import dev.swarm.core.model.spec.TaskFiles;
 import dev.swarm.core.operation.deploy.StackNamespace;
@@ -101,9 +100,10 @@ public record ProjectFile(
   /** A pipe is no file of the checkout. */
   private static Optional<Path> declared(
       Reference reference, ComposeProject project, StackNamespace stack) {
-    Mapping all = project.whole().child(reference.noun() + "s");
+    String section = reference.noun() + "s";
+    Mapping all = project.whole().child(section);
     return all.names().stream()
-        .filter(key -> ComposeValues.name(stack, key, all.child(key)).equals(reference.object()))
+        .filter(key -> project.objectName(stack, section, key).equals(reference.object()))
         .flatMap(key -> all.child(key).text("file").stream())
         .map(file -> Path.of(file).normalize())
         .filter(path -> !InputFiles.isPipe(path))

@@ -58,7 +58,7 @@ public final class JobMounts {
   /** {@code localNode} is the ID of the node on which the client runs. */
   public JobMounts(ComposeProject project, ProjectCluster cluster, Optional<String> localNode) {
     this.project = project;
-    stack = new StackNamespace(project.name().orElseThrow());
+    stack = project.namespace();
     this.cluster = cluster;
     this.localNode = localNode;
   }

@@ -121,6 +121,10 @@ public final class ProjectDeploy {
     return parts.origin();
   }
 
+  public StackNamespace namespace() {
+    return stack;
+  }
+
   public LocalBinds binds() {
     return draft.translator().binds().local();
   }
@@ -214,7 +218,7 @@ public final class ProjectDeploy {
   /** Builds the images on the client, and returns their local names by service. */
   public static Map<String, String> build(ComposeProject project, ProjectCluster cluster)
       throws IOException {
-    StackNamespace stack = StackNamespace.named(project.name().orElseThrow());
+    StackNamespace stack = project.namespace();
     ListVolumesResponse listing = cluster.volumes();
     List<Node> nodes = cluster.nodes();
     List<ServiceSpec> deployed = cluster.services();

@@ -8,7 +8,9 @@ import dev.swarm.compose.file.InputFiles;
 import dev.swarm.compose.yaml.ComposeDialect;
 import dev.swarm.core.model.spec.ContainerOption;
 import dev.swarm.core.model.spec.ExecLabels;
+import dev.swarm.core.model.spec.NameSyntax;
 import dev.swarm.core.model.spec.ProjectLabels;
+import dev.swarm.core.model.spec.ServiceNames;
 import dev.swarm.core.model.spec.SocketLabelMistakes;
 import dev.swarm.core.model.spec.StackLabel;
 import dev.swarm.core.operation.deploy.DeployReport;
@@ -34,7 +36,8 @@ import java.util.regex.Pattern;
 
 /** Derives the job of {@code swarm compose run} from a project's service. */
 public final class ProjectJob {
-  private static final int NAME_LENGTH_MAX = 63;
+  /** Docker's rule for a container's name, which also admits a single character here. */
+  private static final Pattern NAME = Pattern.compile("\\p{Alnum}[\\w.-]{0,252}");
 
   private static final Pattern OLD_ENGINE = Pattern.compile("(1\\d?|20)\\..*");
 
@@ -83,11 +86,10 @@ public final class ProjectJob {
 
   /** Checks a name for {@link #rename}. */
   public static void checkName(ComposeProject project, String name) {
-    String scoped = new StackNamespace(project.name().orElseThrow()).scope(name);
-    if (!name.matches("\\p{Alnum}([\\w-]*\\p{Alnum})?") || scoped.length() > NAME_LENGTH_MAX) {
+    if (!NAME.matcher(name).matches()) {
       throw new ComposeError(
-          "invalid job name %s: use letters and digits, with - or _ between them, and at most %d characters"
-              .formatted(scoped, NAME_LENGTH_MAX));
+          "invalid job name %s: use up to 253 letters, digits, '_', '.' and '-', and begin with a letter or digit"
+              .formatted(name));
     }
     if (project.allServices().has(name)) {
       throw new ComposeError(
@@ -100,8 +102,10 @@ public final class ProjectJob {
    * prefix.
    */
   public static void rename(ServiceSpec.Builder job, ServiceSpec service, String name) {
+    String stack = StackLabel.of(service.getAnnotations());
     job.getAnnotationsBuilder()
-        .setName(new StackNamespace(StackLabel.of(service.getAnnotations())).scope(name))
+        .setName(ServiceNames.fullName(stack, name))
+        .putAllLabels(ServiceNames.labels(stack, name))
         .putLabels(ExecLabels.CONTAINER_NAME, name);
     for (int i = 0; i < service.getTask().getNetworksCount(); i++) {
       // The host's network allows no aliases.
@@ -178,9 +182,8 @@ public final class ProjectJob {
   private static String freeName(String service, List<ServiceSpec> deployed) {
     for (int number = 1; ; number++) {
       String suffix = "-run-" + number;
-      String name =
-          service.substring(0, Math.min(service.length(), NAME_LENGTH_MAX - suffix.length()))
-              + suffix;
+      int room = NameSyntax.DNS_LABEL.lengthMax() - suffix.length();
+      String name = service.substring(0, Math.min(service.length(), room)) + suffix;
       if (deployed.stream().noneMatch(other -> other.getAnnotations().getName().equals(name))) {
         return name;
       }

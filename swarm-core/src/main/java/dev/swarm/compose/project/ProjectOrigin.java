@@ -11,7 +11,6 @@ import dev.swarm.compose.mount.Inspected;
 import dev.swarm.compose.mount.LocalBinds;
 import dev.swarm.compose.mount.ProjectCluster;
 import dev.swarm.compose.mount.ProjectMode;
-import dev.swarm.compose.yaml.ComposeValues;
 import dev.swarm.compose.yaml.YamlValue.Mapping;
 import dev.swarm.core.base.text.Printable;
 import dev.swarm.core.model.Node;
@@ -241,7 +240,7 @@ public final class ProjectOrigin {
     return container.getRunning()
         || ComposeObjectConverter.usedNetworks(project.services()).stream()
             .filter(name -> !networks.child(name).on("external"))
-            .map(name -> ComposeValues.name(stack, name, networks.child(name)))
+            .map(name -> project.objectName(stack, "networks", name))
             .anyMatch(container.getNetworksList()::contains)
         || (!deployed
             && container.getVolumesList().stream()

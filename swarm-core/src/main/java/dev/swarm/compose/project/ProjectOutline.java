@@ -28,7 +28,7 @@ public final class ProjectOutline {
 
   public ProjectOutline(ComposeProject project) {
     this.project = project;
-    stack = StackNamespace.named(project.name().orElseThrow());
+    stack = project.namespace();
   }
 
   /** Whether any profile has the service. */

@@ -38,7 +38,7 @@ record ProjectPlanner(
 
   private ProjectParts read(ComposeProject given, ImageLookups lookups, ProjectMode mode)
       throws IOException {
-    StackNamespace stack = StackNamespace.named(header.getStack());
+    StackNamespace stack = given.namespace(header.getStack());
     Map<String, ServiceSpec> deployed = new HashMap<>();
     cluster.services().forEach(spec -> deployed.put(spec.getAnnotations().getName(), spec));
     List<Node> nodes = cluster.nodes();

@@ -86,7 +86,7 @@ public final class ProjectRestart {
     this.cluster = cluster;
     this.project = project;
     confirmed = options.confirmed();
-    stack = StackNamespace.named(project.name().orElseThrow());
+    stack = project.namespace();
     local = asDeployed(volumesOf(cluster.services()));
     listing = cluster.volumes();
     placed =

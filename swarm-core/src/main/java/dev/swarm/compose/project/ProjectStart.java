@@ -91,7 +91,7 @@ public final class ProjectStart<W> {
   }
 
   private static List<List<Service>> stages(ComposeProject project, List<Service> services) {
-    StackNamespace stack = new StackNamespace(project.name().orElseThrow());
+    StackNamespace stack = project.namespace();
     return ProjectStops.stages(project, services, service -> stack.descope(nameOf(service)));
   }
 

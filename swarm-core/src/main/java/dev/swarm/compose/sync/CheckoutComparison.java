@@ -9,7 +9,6 @@ import dev.swarm.compose.mount.KeptFiles;
 import dev.swarm.compose.mount.LocalBinds;
 import dev.swarm.compose.mount.ProjectFile;
 import dev.swarm.compose.mount.ProjectOptions;
-import dev.swarm.compose.yaml.ComposeValues;
 import dev.swarm.compose.yaml.YamlValue.Mapping;
 import dev.swarm.compose.yaml.YamlWriter;
 import dev.swarm.core.base.text.Printable;
@@ -421,7 +420,7 @@ public final class CheckoutComparison {
     for (String noun : List.of("secret", "config")) {
       Mapping all = project.tree().child(noun + "s");
       for (String key : all.names()) {
-        String name = noun + " " + ComposeValues.name(stack, key, all.child(key));
+        String name = noun + " " + project.objectName(stack, noun + "s", key);
         Path path = all.child(key).text("file").map(file -> Path.of(file).normalize()).orElse(null);
         Part there = fromOwnDirectory.get(name);
         if (path != null

@@ -49,7 +49,7 @@ final class EjectedImages {
       throws IOException {
     this.project = project;
     this.cluster = cluster;
-    stack = new StackNamespace(state.getStack());
+    stack = project.namespace(state.getStack());
     names = new ProjectImages(project, stack, List.of());
     for (KeptImage kept : state.getImagesList()) {
       if (!kept.getImage().isEmpty()

@@ -9,7 +9,6 @@ import dev.swarm.core.base.io.Reason;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.spec.Durations;
 import dev.swarm.core.operation.deploy.DeployRequests;
-import dev.swarm.core.operation.deploy.StackNamespace;
 import dev.swarm.host.HeldNameRelease;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.DeployResponse;
@@ -68,7 +67,7 @@ public final class ProjectAdoption {
     Node node = deploy.origin().client().orElseThrow();
     onNode = new TakeoverVolumes(cluster, node.idText());
     resumed = !cluster.services().isEmpty();
-    check = new ContainerComparison(deploy, new StackNamespace(stack), node.name());
+    check = new ContainerComparison(deploy, deploy.namespace(), node.name());
     volumes = check.matchVolumes();
     check.requireSameLocalImages(cluster);
     check.requirePlacement(deploy.plan(), false);

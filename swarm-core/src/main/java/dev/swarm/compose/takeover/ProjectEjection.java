@@ -68,7 +68,7 @@ public final class ProjectEjection {
   public ProjectEjection(ComposeProject given, String stackName, TakeoverCluster cluster)
       throws IOException {
     this.cluster = cluster;
-    stack = StackNamespace.named(stackName);
+    stack = given.namespace(stackName);
     placeholders = new Placeholders(stack, cluster);
     services = cluster.services();
     checkClusterVolumes(given);
@@ -163,7 +163,7 @@ public final class ProjectEjection {
     }
     for (ServiceSpec service : services) {
       for (Mount mount : service.getTask().getContainer().getMountsList()) {
-        if (mount.getSource().matches(Pattern.quote(stack.scope("")) + "(dir|file)-.*")
+        if (mount.getSource().matches(Pattern.quote(stack.prefixed("")) + "(dir|file)-.*")
             && !local.isSourceVolume(mount.getSource())
             && !declared().contains(mount.getSource())) {
           throw refusal(
@@ -254,7 +254,7 @@ public final class ProjectEjection {
     Mapping networks = project.whole().child("networks");
     return ComposeObjectConverter.usedNetworks(project.allServices()).stream()
         .filter(key -> networks.child(key).on("external") == external)
-        .map(key -> ComposeValues.name(stack, key, networks.child(key)))
+        .map(key -> project.objectName(stack, "networks", key))
         .toList();
   }
 

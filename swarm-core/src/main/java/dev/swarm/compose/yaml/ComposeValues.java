@@ -75,13 +75,14 @@ public final class ComposeValues {
   }
 
   /**
-   * Returns the name in the swarm of a declared network, volume, secret or config: its {@code
-   * name:} if set, else {@code inner}, with the stack's prefix unless the object is external.
+   * Returns Docker's name for a declared network, volume, secret or config: its {@code name:} if
+   * set, else {@code inner}, with the stack's prefix unless the object is external. In the swarm,
+   * only a volume is sure to have this name.
    */
   public static String name(StackNamespace stack, String inner, Mapping declared) {
     return declared
         .text("name")
-        .orElseGet(() -> declared.on("external") ? inner : stack.scope(inner));
+        .orElseGet(() -> declared.on("external") ? inner : stack.prefixed(inner));
   }
 
   /** Reads {@code driver} and an object's driver options. */

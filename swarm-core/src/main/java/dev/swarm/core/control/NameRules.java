@@ -1,17 +1,12 @@
 package dev.swarm.core.control;
 
+import dev.swarm.core.model.spec.NameSyntax;
 import dev.swarm.core.store.plan.Rejection;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Validates the names of services, networks, secrets, configs and runtimes. */
 public final class NameRules {
-  private static final int DNS_LABEL_CHARS_MAX = 63;
-  private static final int SECRET_CHARS_MAX = 64;
-  private static final Pattern DNS_LABEL =
-      Pattern.compile("[a-zA-Z0-9](?:[a-zA-Z0-9_-]*[a-zA-Z0-9])?");
-  private static final Pattern SECRET =
-      Pattern.compile("[a-zA-Z0-9](?:[a-zA-Z0-9_.-]*[a-zA-Z0-9])?");
   private static final Pattern RUNTIME = Pattern.compile("[a-zA-Z0-9]{3,32}");
 
   private NameRules() {}
@@ -21,13 +16,14 @@ public final class NameRules {
     if (name.isEmpty()) {
       return Checks.refuseIf(true, "a " + what + " needs a name");
     }
-    if (name.length() > DNS_LABEL_CHARS_MAX) {
+    if (name.length() > NameSyntax.DNS_LABEL.lengthMax()) {
       return Checks.refuseIf(
           true,
-          "the name of a %s must have at most %d characters".formatted(what, DNS_LABEL_CHARS_MAX));
+          "the name of a %s must have at most %d characters"
+              .formatted(what, NameSyntax.DNS_LABEL.lengthMax()));
     }
     return Checks.refuseIf(
-        !DNS_LABEL.matcher(name).matches(),
+        !NameSyntax.DNS_LABEL.accepts(name),
         () ->
             ("'%s' is not a valid %s name: use letters, digits, - and _, and begin and end with a"
                     + " letter or digit")
@@ -40,11 +36,11 @@ public final class NameRules {
       return Checks.refuseIf(true, "a " + what + " needs a name");
     }
     return Checks.refuseIf(
-        name.length() > SECRET_CHARS_MAX || !SECRET.matcher(name).matches(),
+        !NameSyntax.FILE_NAME.accepts(name),
         () ->
             ("'%s' is not a valid %s name: use at most %d letters, digits, -, _ and ., and begin"
                     + " and end with a letter or digit")
-                .formatted(name, what, SECRET_CHARS_MAX));
+                .formatted(name, what, NameSyntax.FILE_NAME.lengthMax()));
   }
 
   public static Optional<Rejection> runtime(String kind) {

@@ -4,8 +4,8 @@ import dev.swarm.core.model.RegistryError;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.spec.ProjectLabels;
+import dev.swarm.core.model.spec.ServiceNames;
 import dev.swarm.core.model.spec.StackLabel;
-import java.util.regex.Pattern;
 
 /** Says what to do about a failed service, in the commands with which its owner manages it. */
 final class FailureAdvice {
@@ -50,7 +50,7 @@ final class FailureAdvice {
 
   private static String diagnosis(Service service) {
     return "Run 'swarm compose logs %1$s' and 'swarm compose ps --all --no-trunc %1$s' to find the cause."
-        .formatted(service.name().replaceFirst("^" + Pattern.quote(stackOf(service) + "_"), ""));
+        .formatted(ServiceNames.shortName(service.spec().getAnnotations()));
   }
 
   private static boolean isOfProject(Service service) {

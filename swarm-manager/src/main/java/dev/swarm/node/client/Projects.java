@@ -71,7 +71,7 @@ public final class Projects {
             .filter(service -> ProjectStops.canStop(service.getSpec()))
             .map(Projects::name)
             .toList();
-    ProjectStops.stages(project.contents(), services, new StackNamespace(cluster.stack())::descope)
+    ProjectStops.stages(project.contents(), services, project.contents().namespace()::descope)
         .reversed()
         .forEach(cluster::stop);
   }
@@ -192,7 +192,7 @@ public final class Projects {
 
   /** Returns the deployed services with these short names. */
   private List<Service> deployed(ComposeFile project, Collection<String> names) {
-    StackNamespace stack = StackNamespace.named(cluster(project).stack());
+    StackNamespace stack = project.contents().namespace(cluster(project).stack());
     List<Service> all = client.services().list(Map.of(StackNamespace.LABEL, stack.name()));
     if (all.isEmpty()) {
       throw new NotFoundException("nothing found in stack: " + stack.name(), null);

@@ -1,6 +1,7 @@
 package dev.swarm.core.control.service;
 
 import dev.swarm.core.model.spec.Durations;
+import dev.swarm.core.model.spec.ServiceNames;
 import dev.swarm.v1.CheckoutRecord;
 import dev.swarm.v1.CheckoutRecord.Part;
 import dev.swarm.v1.CheckoutRecord.PartOrBuilder;
@@ -80,7 +81,7 @@ final class CheckoutRecords {
           checkout.getPartsList().stream()
               .filter(part ->
                   checkout.getOwnDirectory()
-                      || !service.equals(project.getStack() + "_" + part.getService()))
+                      || !ServiceNames.matches(service, project.getStack(), part.getService()))
               .toList();
       if (rest.stream().anyMatch(part -> !part.getService().isEmpty())) {
         project.addCheckouts(checkout.toBuilder().clearParts().addAllParts(rest));

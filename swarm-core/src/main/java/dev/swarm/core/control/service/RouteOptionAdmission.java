@@ -10,6 +10,7 @@ import dev.swarm.core.model.spec.RouteOption;
 import dev.swarm.core.model.spec.RouteOptionException;
 import dev.swarm.core.model.spec.RouteOptionParser;
 import dev.swarm.core.model.spec.RouteOptions;
+import dev.swarm.core.model.spec.ServiceNames;
 import dev.swarm.core.model.spec.StackLabel;
 import dev.swarm.core.model.spec.TaskFiles;
 import dev.swarm.core.net.HostPort;
@@ -63,7 +64,8 @@ public final class RouteOptionAdmission {
   private static Optional<Service> named(
       Snapshot state, ServiceSpec spec, RouteOptions.ForwardAuth endpoint) {
     return state
-        .serviceNamed(StackLabel.of(spec.getAnnotations()) + "_" + endpoint.service())
+        .serviceNamed(
+            ServiceNames.fullName(StackLabel.of(spec.getAnnotations()), endpoint.service()))
         .or(() -> state.serviceNamed(endpoint.service()));
   }
 

@@ -7,6 +7,7 @@ import dev.swarm.core.model.Project;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.spec.ExecLabels;
 import dev.swarm.core.model.spec.ProjectLabels;
+import dev.swarm.core.model.spec.ServiceNames;
 import dev.swarm.core.model.spec.StackLabel;
 import dev.swarm.core.model.spec.StoppedServices;
 import dev.swarm.core.store.Delta;
@@ -23,7 +24,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -107,7 +107,7 @@ public final class ComposeNames {
       return Stream.of(custom);
     }
     String project = projectOf(service);
-    String name = service.name().replaceFirst("^" + Pattern.quote(project + "_"), "");
+    String name = ServiceNames.shortName(spec.getAnnotations());
     boolean writes =
         spec.getTask().getContainer().getMountsList().stream()
             .anyMatch(mount -> !mount.getReadonly());

@@ -79,11 +79,10 @@ public record PlacementRules(String stack, List<String> conflicts, List<String> 
   /** Returns the first {@code --conflicts} pattern that matches {@code service}. */
   public Optional<String> patternMatching(Annotations service) {
     String name = service.getName();
-    boolean sibling =
-        !stack.isEmpty() && stack.equals(stackOf(service)) && name.startsWith(stack + "_");
+    boolean sibling = !stack.isEmpty() && stack.equals(stackOf(service));
     for (String glob : conflicts) {
       if (Glob.matches(glob, name)
-          || (sibling && Glob.matches(glob, name.substring(stack.length() + 1)))) {
+          || (sibling && Glob.matches(glob, ServiceNames.shortName(service)))) {
         return Optional.of(glob);
       }
     }
@@ -97,6 +96,10 @@ public record PlacementRules(String stack, List<String> conflicts, List<String> 
    * @param exists whether a service with a given full name exists
    */
   public String resolve(String entry, Predicate<String> exists) {
-    return !stack.isEmpty() && exists.test(stack + "_" + entry) ? stack + "_" + entry : entry;
+    if (stack.isEmpty()) {
+      return entry;
+    }
+    String inStack = ServiceNames.fullName(stack, entry);
+    return exists.test(inStack) ? inStack : entry;
   }
 }

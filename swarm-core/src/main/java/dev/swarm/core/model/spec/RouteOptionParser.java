@@ -244,7 +244,9 @@ public final class RouteOptionParser {
    */
   private PasswordFile passwords(Label label) throws RouteOptionException {
     List<SecretReference> mounted = TaskFiles.secrets(spec.getTask());
-    String scoped = StackLabel.of(spec.getAnnotations()) + "_" + label.value;
+    String scoped =
+        NameSyntax.FILE_NAME.derive(
+            ServiceNames.prefixed(StackLabel.of(spec.getAnnotations()), label.value));
     SecretReference secret =
         Stream.of(
                 mounted.stream().filter(one -> isVersionOf(one, scoped)),

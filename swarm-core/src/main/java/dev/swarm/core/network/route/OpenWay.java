@@ -4,6 +4,7 @@ import dev.swarm.core.model.spec.DomainRoute;
 import dev.swarm.core.model.spec.HostAddresses;
 import dev.swarm.core.model.spec.OpenedWays;
 import dev.swarm.core.model.spec.RouteOptions;
+import dev.swarm.core.model.spec.ServiceNames;
 import dev.swarm.core.model.spec.StackLabel;
 import dev.swarm.core.net.IpLiteral;
 import docker.swarmkit.v1.PortConfig;
@@ -143,10 +144,10 @@ public record OpenWay(String service, String entrance, String page) {
 
   /** Visitors must reach the sign-in page of the service that a forward-auth label names. */
   private static boolean isAuthService(Site site, RouteOptions of) {
-    String prefix = StackLabel.of(site.spec().getAnnotations()) + "_";
+    String stack = StackLabel.of(site.spec().getAnnotations());
     return of.forwardAuth()
         .map(RouteOptions.ForwardAuth::service)
-        .filter(name -> site.name().equals(name) || site.name().equals(prefix + name))
+        .filter(name -> site.name().equals(name) || ServiceNames.matches(site.name(), stack, name))
         .isPresent();
   }
 

@@ -115,7 +115,7 @@ public final class DeployRequests {
     StackNamespace stack;
     try {
       require(request.getStack().length() <= NAME_LENGTH_MAX, "the name of the stack is too long");
-      stack = StackNamespace.named(request.getStack());
+      stack = StackNamespace.named(request.getStack()).withServicesOf(request.getSpec());
       var _ = DeployOrder.stages(stack, request.getSpec().getServicesList());
     } catch (IllegalArgumentException e) {
       throw new RejectedException(Refuse.invalid(String.valueOf(e.getMessage())));

@@ -62,7 +62,8 @@ public final class DryRun {
         .forEach(service -> wanted.put(StackParts.name(service), service.getSpec()));
     stages =
         DeployOrder.stages(
-            new StackNamespace(request.getStack()), request.getSpec().getServicesList());
+            new StackNamespace(request.getStack()).withServicesOf(request.getSpec()),
+            request.getSpec().getServicesList());
   }
 
   /**

@@ -1,12 +1,20 @@
 package dev.swarm.core.operation.deploy;
 
+import dev.swarm.core.model.spec.ServiceNames;
 import dev.swarm.core.model.spec.StackLabel;
+import dev.swarm.v1.StackSpec;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** A stack's name, used to prefix and label its services, networks and other objects. */
-public record StackNamespace(String name) {
+/**
+ * A stack's name, used to prefix and label its services, networks and other objects.
+ *
+ * @param shortNames the short names of the services that it knows, by their full names
+ */
+public record StackNamespace(String name, Map<String, String> shortNames) {
   private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_-]*");
 
   /** The label that identifies the objects of a stack. */
@@ -14,6 +22,10 @@ public record StackNamespace(String name) {
 
   /** The label that records a service's image as written in the Compose file. */
   public static final String IMAGE_LABEL = StackLabel.IMAGE;
+
+  public StackNamespace(String name) {
+    this(name, Map.of());
+  }
 
   /**
    * Validates a stack name.
@@ -29,18 +41,40 @@ public record StackNamespace(String name) {
     return new StackNamespace(name);
   }
 
-  /**
-   * Prefixes a name with the stack's name: {@code web} in stack {@code shop} becomes {@code
-   * shop_web}.
-   */
-  public String scope(String inner) {
-    return name + "_" + inner;
+  /** Returns this stack with the services that have these short names. */
+  public StackNamespace withServices(Collection<String> services) {
+    Map<String, String> byFullName = new HashMap<>();
+    services.forEach(shortName -> byFullName.put(scope(shortName), shortName));
+    return new StackNamespace(name, Map.copyOf(byFullName));
   }
 
-  /** Removes the stack's prefix from an object name, if it has one. */
-  public String descope(String outer) {
-    String prefix = name + "_";
-    return outer.startsWith(prefix) ? outer.substring(prefix.length()) : outer;
+  /** Returns this stack with the services of a spec. */
+  public StackNamespace withServicesOf(StackSpec spec) {
+    return withServices(
+        spec.getServicesList().stream()
+            .map(service -> ServiceNames.shortName(service.getSpec().getAnnotations()))
+            .toList());
+  }
+
+  /**
+   * Returns a service's full name: {@code web} in stack {@code shop} becomes {@code shop_web}. If a
+   * swarm would reject that name, the result is {@linkplain ServiceNames derived} from it.
+   */
+  public String scope(String shortName) {
+    return ServiceNames.fullName(name, shortName);
+  }
+
+  /**
+   * Returns a service's short name. A derived name only loses the stack's prefix, unless it belongs
+   * to a service from {@link #withServices}.
+   */
+  public String descope(String fullName) {
+    return shortNames.getOrDefault(fullName, ServiceNames.withoutPrefix(name, fullName));
+  }
+
+  /** Prefixes a name with the stack's name, and derives nothing. This is how a volume is named. */
+  public String prefixed(String inner) {
+    return ServiceNames.prefixed(name, inner);
   }
 
   /** Returns {@code labels} with the label that names this stack. */

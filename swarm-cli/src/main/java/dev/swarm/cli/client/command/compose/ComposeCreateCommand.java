@@ -13,7 +13,7 @@ import dev.swarm.compose.ComposeFile;
 import dev.swarm.compose.project.ProjectDeploy;
 import dev.swarm.compose.project.ProjectStops;
 import dev.swarm.core.base.text.Printable;
-import dev.swarm.core.operation.deploy.StackNamespace;
+import dev.swarm.core.model.spec.ServiceNames;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.StackService;
 import java.io.IOException;
@@ -83,9 +83,7 @@ public final class ComposeCreateCommand {
             context, request, prompt, new DeployWatcher(context, true, false, true), context::warn);
     if (code == 0) {
       for (StackService service : request.getSpec().getServicesList()) {
-        context.line(
-            new StackNamespace(stack).descope(service.getSpec().getAnnotations().getName())
-                + ": created");
+        context.line(ServiceNames.shortName(service.getSpec().getAnnotations()) + ": created");
       }
     }
     return code;

@@ -263,7 +263,7 @@ public record ComposeInvocation(CommandContext context, ParsedFlags flags, Input
   static List<JsonNode> servicesIn(JsonNode listed, String stack, List<String> names)
       throws IOException {
     Map<String, JsonNode> all = new TreeMap<>();
-    listed.forEach(json -> all.put(shortName(stack, json), json));
+    listed.forEach(json -> all.put(Named.of(json).shortName(), json));
     for (String name : names) {
       if (!all.containsKey(name)) {
         throw new IOException(
@@ -273,10 +273,6 @@ public record ComposeInvocation(CommandContext context, ParsedFlags flags, Input
     return names.isEmpty()
         ? List.copyOf(all.values())
         : names.stream().distinct().map(all::get).toList();
-  }
-
-  static String shortName(String stack, JsonNode service) {
-    return new StackNamespace(stack).descope(Named.of(service).spec().name());
   }
 
   static String nameOf(Service service) {

@@ -105,7 +105,7 @@ public final class ComposeServiceCommands {
           .filter(service ->
               (flags.on("all") && statuses.isEmpty())
                   || serviceIds.contains(Named.of(service).id()))
-          .map(service -> ComposeInvocation.shortName(stack, service))
+          .map(service -> Named.of(service).shortName())
           .forEach(compose.context()::line);
     } else {
       Optional<RequestTarget> stats =
@@ -116,6 +116,7 @@ public final class ComposeServiceCommands {
           compose.context(),
           flags,
           listed,
+          services,
           stats.stream().toList(),
           options ->
               TaskTableFormatter.renderProject(

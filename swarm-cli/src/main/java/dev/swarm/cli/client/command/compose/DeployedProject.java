@@ -8,7 +8,7 @@ import dev.swarm.cli.json.VolumeJsonMappings;
 import dev.swarm.compose.ComposeFile;
 import dev.swarm.compose.project.ProjectOutline;
 import dev.swarm.compose.project.ProjectStops;
-import dev.swarm.core.operation.deploy.StackNamespace;
+import dev.swarm.core.model.spec.ServiceNames;
 import dev.swarm.v1.ListVolumesResponse;
 import docker.swarmkit.v1.Service;
 import docker.swarmkit.v1.Task;
@@ -36,7 +36,7 @@ record DeployedProject(
   }
 
   String shortName(Service service) {
-    return new StackNamespace(stack).descope(ComposeInvocation.nameOf(service));
+    return ServiceNames.shortName(service.getSpec().getAnnotations());
   }
 
   /** Returns the named services, or else all. Omits a service that is declared but not deployed. */

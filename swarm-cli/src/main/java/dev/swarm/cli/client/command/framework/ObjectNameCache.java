@@ -31,6 +31,7 @@ public final class ObjectNameCache {
   private final CommandContext commandContext;
   private final boolean resolve;
   private final Map<String, String> known = new HashMap<>();
+  private final Map<String, String> displayNames = new HashMap<>();
 
   public ObjectNameCache(CommandContext commandContext, boolean resolve) {
     this.commandContext = commandContext;
@@ -91,12 +92,21 @@ public final class ObjectNameCache {
     }
   }
 
+  /** Names these services as their Compose file does, if the swarm has derived other names. */
+  public void useDisplayNames(Iterable<JsonNode> services) {
+    for (JsonNode json : services) {
+      Named service = Named.of(json);
+      displayNames.put(service.id(), service.displayName());
+    }
+  }
+
   public String node(String id) {
     return name("nodes", id);
   }
 
   public String service(String id) {
-    return name("services", id);
+    String displayName = displayNames.get(id);
+    return resolve && displayName != null ? displayName : name("services", id);
   }
 
   public String network(String id) {

@@ -1,5 +1,6 @@
 package dev.swarm.cli.client.command.service;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.ObjectNameCache;
@@ -52,6 +53,11 @@ public final class ServiceLogFormatter {
     this.parsedFlags = parsedFlags;
     this.slotDigits = slotDigits;
     this.objectNameCache = new ObjectNameCache(commandContext, !parsedFlags.on("no-resolve"));
+  }
+
+  /** See {@link ObjectNameCache#useDisplayNames}. */
+  void useDisplayNames(Iterable<JsonNode> services) {
+    objectNameCache.useDisplayNames(services);
   }
 
   /** Formats one line from the daemon, including its line terminator. */

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.connection.RequestTarget;
+import dev.swarm.cli.json.ApiViews.Named;
 import dev.swarm.cli.json.ApiViews.ServiceView;
 import dev.swarm.cli.json.ApiViews.TaskView;
 import dev.swarm.cli.json.RecordJson;
@@ -89,13 +90,14 @@ public final class ServiceLogPrinter {
     int nameWidth = 0;
     long slots = 1;
     for (JsonNode json : services) {
-      ServiceView service = RecordJson.readResponse(ServiceView.class, json);
-      nameWidth = Math.max(nameWidth, service.spec().name().length());
-      slots = Math.max(slots, service.slots());
+      nameWidth = Math.max(nameWidth, Named.of(json).displayName().length());
+      slots = Math.max(slots, RecordJson.readResponse(ServiceView.class, json).slots());
     }
+    ServiceLogFormatter formatter = formatter(nameWidth, slots);
+    formatter.useDisplayNames(services);
     boolean sorted = !parsedFlags.on("follow");
     try (InputStream stream = open("stacks", stack, sorted || parsedFlags.on("timestamps"))) {
-      copy(stream, formatter(nameWidth, slots), sorted);
+      copy(stream, formatter, sorted);
     }
   }
 

@@ -47,6 +47,7 @@ public final class DeployWatcher {
   private final boolean brief;
   private final Set<String> announced = new HashSet<>();
   private final Set<String> shownWaits = new HashSet<>();
+  private StackSpec deployed = StackSpec.getDefaultInstance();
   private int steps;
   private int warnings;
   private boolean awaitsUser;
@@ -73,6 +74,11 @@ public final class DeployWatcher {
   /** Ends the wait when the services are healthy, and leaves their monitoring to the managers. */
   public void stopWhenHealthy() {
     untilHealthy = true;
+  }
+
+  /** Shows the services of {@code spec} by their names in its Compose file. */
+  void useNamesOf(StackSpec spec) {
+    deployed = spec;
   }
 
   /** Follows a deploy that the managers run, and returns the command's exit code. */
@@ -186,7 +192,8 @@ public final class DeployWatcher {
                 .count()
             == 1;
     status.getServicesList().forEach(service -> printer.show(service, alone));
-    status.getServicesList().forEach(service -> showWait(deploy.getStack(), service));
+    StackNamespace stack = new StackNamespace(deploy.getStack()).withServicesOf(deployed);
+    status.getServicesList().forEach(service -> showWait(stack, service));
     showSteps(deploy);
     deploy.getFailuresList().forEach(printer::showFailure);
     deploy.getWarningsList().stream().skip(warnings).map(Printable::lines).forEach(context::warn);
@@ -209,8 +216,8 @@ public final class DeployWatcher {
   }
 
   /** A terminal has a line for each service that is not done. A log gets only the obstacles. */
-  private void showWait(String stack, ServiceProgress service) {
-    String name = new StackNamespace(stack).descope(service.getName());
+  private void showWait(StackNamespace stack, ServiceProgress service) {
+    String name = stack.descope(service.getName());
     boolean ready =
         service.getProgress().getState() == Progress.State.DONE
             || (untilHealthy && service.getHealthy());

@@ -58,6 +58,7 @@ public final class StackDeployCommand {
       Consumer<String> warnings)
       throws IOException {
     String stack = request.getStack();
+    watcher.useNamesOf(request.getSpec());
     StackRequests requests = new StackRequests(context, stack);
     Optional<JsonNode> reply =
         prompt.sendSpec(requests.target("deploy"), target -> requests.deploy(target, request));

@@ -32,21 +32,24 @@ public final class TaskListPrinter {
         parsedFlags,
         tasks,
         List.of(),
+        List.of(),
         options -> TaskTableFormatter.render(tasks, options));
   }
 
   /**
    * Like the other {@code print}, with another table, which needs the responses to {@code
-   * requests}.
+   * requests}. The tasks of {@code services} are named as in their Compose file.
    */
   public static void print(
       CommandContext commandContext,
       ParsedFlags parsedFlags,
       Iterable<JsonNode> tasks,
+      List<JsonNode> services,
       List<RequestTarget> requests,
       Function<TaskTableFormatter.Options, String> table) {
     ObjectNameCache objectNameCache =
         new ObjectNameCache(commandContext, !parsedFlags.on("no-resolve"));
+    objectNameCache.useDisplayNames(services);
     objectNameCache.prefetch(tasks, requests);
     TaskTableFormatter.Options options =
         new TaskTableFormatter.Options(
