@@ -9,6 +9,7 @@ import dev.swarm.compose.yaml.ComposeDialect;
 import dev.swarm.core.model.spec.ContainerOption;
 import dev.swarm.core.model.spec.ExecLabels;
 import dev.swarm.core.model.spec.NameSyntax;
+import dev.swarm.core.model.spec.FixedAddress;
 import dev.swarm.core.model.spec.ProjectLabels;
 import dev.swarm.core.model.spec.ServiceNames;
 import dev.swarm.core.model.spec.SocketLabelMistakes;
@@ -52,8 +53,8 @@ public final class ProjectJob {
   private ProjectJob() {}
 
   /**
-   * Returns a job with the service's image, networks, files and volumes. It has no ports and no DNS
-   * aliases, so it gets none of the service's traffic.
+   * Returns a job with the service's image, networks, files and volumes. It has no ports, DNS
+   * aliases or fixed addresses, so it gets none of the service's traffic.
    */
   public static ServiceSpec.Builder of(ServiceSpec service, List<ServiceSpec> deployed) {
     ServiceSpec.Builder job = ServiceSpec.newBuilder().setTask(service.getTask());
@@ -69,7 +70,9 @@ public final class ProjectJob {
         .forEach(label -> job.getAnnotationsBuilder().putLabels(label.getKey(), label.getValue()));
     TaskSpec.Builder task = job.getTaskBuilder().clearRestart();
     task.getRestartBuilder().setCondition(docker.swarmkit.v1.RestartPolicy.RestartCondition.NONE);
-    task.getNetworksBuilderList().forEach(NetworkAttachmentConfig.Builder::clearAliases);
+    for (NetworkAttachmentConfig.Builder network : task.getNetworksBuilderList()) {
+      network.clearAliases().removeDriverAttachmentOpts(FixedAddress.OPTION);
+    }
     if (!task.hasContainer()) {
       throw new ComposeError(
           "cannot run a command for service "

@@ -5,6 +5,7 @@ import static java.util.function.Predicate.not;
 import dev.swarm.core.control.service.PortHandover;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.spec.Durations;
+import dev.swarm.core.model.spec.FixedAddress;
 import dev.swarm.core.model.spec.Schedule;
 import dev.swarm.core.store.plan.Rejection;
 import dev.swarm.core.store.plan.Rejection.RejectedException;
@@ -31,6 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Finds the steps of a deploy by running them, without any waiting, on a cluster whose changes are
@@ -114,7 +116,7 @@ public final class DryRun {
     }
   }
 
-  /** Returns a step for each service that has a port that another asks for. */
+  /** Returns a step for each service that has a port or a fixed address that another asks for. */
   private List<DeployStep> handovers() {
     Map<Integer, List<Service>> owners = new HashMap<>();
     for (Service owner : before.values()) {
@@ -125,8 +127,7 @@ public final class DryRun {
     owners.remove(0);
     List<DeployStep> handovers = new ArrayList<>();
     wanted.forEach((name, spec) ->
-        spec.getEndpoint().getPortsList().stream()
-            .flatMap(port -> owners.getOrDefault(port.getPublishedPort(), List.of()).stream())
+        possibleOwners(spec, owners)
             .filter(owner -> !owner.name().equals(name) && PortHandover.blocks(owner, spec))
             .map(owner ->
                 DeploySteps.of(Kind.RELEASE_PORTS, owner.name()).toBuilder()
@@ -135,6 +136,13 @@ public final class DryRun {
             .distinct()
             .forEach(handovers::add));
     return handovers;
+  }
+
+  private Stream<Service> possibleOwners(ServiceSpec spec, Map<Integer, List<Service>> byPort) {
+    return FixedAddress.isUsedBy(spec.getTask())
+        ? before.values().stream()
+        : spec.getEndpoint().getPortsList().stream()
+            .flatMap(port -> byPort.getOrDefault(port.getPublishedPort(), List.of()).stream());
   }
 
   private ServiceSpec spec(String name) {
