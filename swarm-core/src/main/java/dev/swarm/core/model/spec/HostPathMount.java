@@ -13,6 +13,7 @@ import java.util.stream.Stream;
  * A bind mount that limits the nodes of a Compose project's service.
  *
  * @param path the normalized source
+ * @param writes whether the mount is writable, or a deploy has created its missing source
  * @param creates whether the engine creates a missing source
  */
 public record HostPathMount(String path, boolean writes, boolean creates) {
@@ -67,12 +68,21 @@ public record HostPathMount(String path, boolean writes, boolean creates) {
   public static Stream<HostPathMount> binds(TaskSpec task) {
     return task.getContainer().getMountsList().stream()
         .filter(mount -> mount.getType() == Mount.Type.BIND && mount.getSource().startsWith("/"))
-        .map(mount ->
-            new HostPathMount(
-                normalize(mount.getSource()),
-                !mount.getReadonly(),
-                mount.getBindOptions().getCreatemountpoint()))
+        .map(mount -> bind(mount, task))
         .distinct();
+  }
+
+  private static HostPathMount bind(Mount mount, TaskSpec task) {
+    String path = normalize(mount.getSource());
+    boolean creates = mount.getBindOptions().getCreatemountpoint();
+    boolean writes = !mount.getReadonly() || (creates && createdPaths(task).contains(path));
+    return new HostPathMount(path, writes, creates);
+  }
+
+  /** Returns the entries of the label {@link ProjectLabels#CREATED_PATHS}. */
+  public static List<String> createdPaths(TaskSpec task) {
+    String paths = task.getContainer().getLabelsOrDefault(ProjectLabels.CREATED_PATHS, "");
+    return paths.isEmpty() ? List.of() : List.of(paths.split(":", -1));
   }
 
   /** Returns the entries of the label {@link ProjectLabels#SHARED_PATHS}. */

@@ -40,6 +40,9 @@ public final class ProjectLabels {
   /** On a service or its containers; lists the host paths that are the same on all nodes. */
   public static final String SHARED_PATHS = "swarm.compose.shared-paths";
 
+  /** On a container; lists, between colons, the read-only host paths that a deploy has created. */
+  public static final String CREATED_PATHS = "swarm.compose.created-paths";
+
   /** On a service from an earlier version, whose writable files stay read-only configs. */
   public static final String READ_ONLY_FILES = "swarm.compose.read-only-files";
 

@@ -80,6 +80,13 @@ final class HostPathCheck {
             .map(use -> new NodeId(use.getNodeId()))
             .distinct()
             .toList();
+    if (HostPathMount.createdPaths(service.spec().getTask()).contains(path)
+        && record.getContentsMap().values().stream()
+            .allMatch(HostPathContent.PATH_MISSING::equals)) {
+      return Optional.of(
+          "no node has read-only host path %s, so the node of service %s creates it as an empty directory, and the service stays on that node."
+              .formatted(path, service.name()));
+    }
     if (used.size() > 1) {
       return Optional.of(
           "host path %1$s is split: the project has written it on several nodes. If they have the same files, set the label %2$s=%1$s."

@@ -6,6 +6,7 @@ import dev.swarm.core.control.revision.StagedChanges;
 import dev.swarm.core.control.volume.HostPathSurvey;
 import dev.swarm.core.data.volume.HeldPaths;
 import dev.swarm.core.data.volume.HostPathGroups;
+import dev.swarm.core.data.volume.MissingPaths;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
@@ -35,15 +36,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Finds out where a project's host paths have data, before its deploy or its plan. */
 public final class HostPathPreparation {
+  private final Snapshot before;
+  private final DeployRequest request;
   private final Snapshot planned;
   private final HostPathSurvey survey;
 
-  private HostPathPreparation(Snapshot planned, String stack) {
+  private HostPathPreparation(Snapshot before, DeployRequest request, Snapshot planned) {
+    this.before = before;
+    this.request = request;
     this.planned = planned;
-    survey = HostPathSurvey.of(planned, stack);
+    survey = HostPathSurvey.of(planned, request.getStack());
   }
 
   public static boolean concerns(DeployRequest request) {
@@ -59,7 +65,7 @@ public final class HostPathPreparation {
       Snapshot snapshot, DeployRequest request, Instant now, Permissions caller)
       throws RejectedException {
     return DeployControl.outcome(snapshot, request, now, caller)
-        .map(planned -> new HostPathPreparation(planned, request.getStack()));
+        .map(planned -> new HostPathPreparation(snapshot, request, planned));
   }
 
   public HostPathSurvey survey() {
@@ -105,8 +111,52 @@ public final class HostPathPreparation {
     }
   }
 
-  public Findings findings(Map<NodeId, HostPathsResponse> answers) {
-    Snapshot answered = findings(answers, Map.of()).applyTo(planned);
+  /** A deploy's final request, and what to store before that request. */
+  public record Prepared(DeployRequest request, Findings findings) {
+    public Prepared after(Findings earlier) {
+      return new Prepared(request, earlier.and(findings));
+    }
+  }
+
+  /**
+   * Evaluates the answers. The request then creates its {@link MissingPaths}, if the caller may.
+   */
+  public Prepared complete(
+      Map<NodeId, HostPathsResponse> answers, Instant now, Permissions caller) {
+    MissingPaths missing =
+        new MissingPaths(before, planned, (node, path) -> isMissing(answers.get(node), path));
+    DeployRequest.Builder builder = request.toBuilder();
+    builder
+        .getSpecBuilder()
+        .getServicesBuilderList()
+        .forEach(service -> service.setSpec(missing.create(service.getSpec())));
+    DeployRequest creating = builder.build();
+    Optional<Snapshot> outcome =
+        creating.equals(request) ? Optional.empty() : outcomeIfAllowed(creating, now, caller);
+    return outcome.isPresent()
+        ? new Prepared(creating, findings(outcome.get(), answers))
+        : new Prepared(request, findings(planned, answers));
+  }
+
+  private boolean isMissing(@Nullable HostPathsResponse answer, String path) {
+    int index = survey.paths().indexOf(path);
+    return answer != null
+        && index >= 0
+        && answer.getContentsCount() == survey.paths().size()
+        && answer.getContents(index) == HostPathContent.PATH_MISSING;
+  }
+
+  private Optional<Snapshot> outcomeIfAllowed(
+      DeployRequest creating, Instant now, Permissions caller) {
+    try {
+      return DeployControl.outcome(before, creating, now, caller);
+    } catch (RejectedException _) {
+      return Optional.empty(); // the given request then fails, because its path is missing
+    }
+  }
+
+  private Findings findings(Snapshot outcome, Map<NodeId, HostPathsResponse> answers) {
+    Snapshot answered = findings(outcome, answers, Map.of()).applyTo(outcome);
     Set<String> grouped = new HashSet<>();
     Map<String, Set<HostPathGroup>> byPath = new HashMap<>();
     for (Service service : StackMembers.services(answered, survey.stack())) {
@@ -117,17 +167,19 @@ public final class HostPathPreparation {
         byPath.computeIfAbsent(mounts.getFirst().path(), key -> new LinkedHashSet<>()).add(group);
       }
     }
-    return findings(answers, byPath);
+    return findings(outcome, answers, byPath);
   }
 
   private Findings findings(
-      Map<NodeId, HostPathsResponse> answers, Map<String, Set<HostPathGroup>> groups) {
+      Snapshot outcome,
+      Map<NodeId, HostPathsResponse> answers,
+      Map<String, Set<HostPathGroup>> groups) {
     return snapshot ->
         survey.changes(
             snapshot,
             answers,
             state ->
-                followData(snapshot, state, answers)
+                followData(snapshot, outcome, state, answers)
                     .clearGroups()
                     .addAllGroups(groups.getOrDefault(state.getPath(), Set.of()))
                     .build());
@@ -138,12 +190,15 @@ public final class HostPathPreparation {
    * Only a deploy does that: at any other time, the operator may still be copying the files.
    */
   private HostPathState.Builder followData(
-      Snapshot snapshot, HostPathState state, Map<NodeId, HostPathsResponse> answers) {
+      Snapshot snapshot,
+      Snapshot outcome,
+      HostPathState state,
+      Map<NodeId, HostPathsResponse> answers) {
     // Nested paths move together, so the outermost one decides.
     HostPaths records = new HostPaths(snapshot.table(StoredKinds.HOST_PATHS), survey.stack());
     HostPathMount outer =
         records
-            .services(planned.services())
+            .services(outcome.services())
             .flatMap(service -> HostPathMount.of(service.spec()).stream())
             .filter(mount -> mount.writes() && mount.overlaps(state.getPath()))
             .min(Comparator.comparingInt(mount -> mount.path().length()))

@@ -219,8 +219,57 @@ class ProjectHostPathsTest {
   }
 
   @Test
-  void readOnlyPathMustExist() {
-    assertContains("read-only host path /srv/app does not exist", refusal(READER));
+  void readOnlyPathThatNoNodeHasIsCreatedOnOneNodeOnly() {
+    assertContains("as an empty directory", up(READER));
+    ServiceSpec deployed = service("reader").spec();
+    Mount mount = deployed.getTask().getContainer().getMounts(0);
+    assertTrue(mount.getReadonly() && mount.getBindOptions().getCreatemountpoint());
+    NodeId home = tasks("reader").getFirst().node();
+    assertRunOn(home, "reader");
+
+    put(home, PATH, PATH_DATA);
+    assertEquals("[]", up(READER));
+    assertEquals(deployed, service("reader").spec());
+
+    cluster.availability(home, Availability.DRAIN);
+    assertWaits("reader", "host path /srv/app");
+  }
+
+  @Test
+  void createdReadOnlyPathFollowsFilesOnAnotherNode() {
+    up(READER);
+    NodeId home = tasks("reader").getFirst().node();
+    NodeId other = home.equals(c) ? b : c;
+    put(home, PATH, PATH_EMPTY);
+    put(other, PATH, PATH_DATA);
+    down();
+    up(READER);
+    assertRunOn(other, "reader");
+  }
+
+  @Test
+  void readOnlyPathIsNotCreatedIfThatCouldHideFiles() {
+    String missing = "read-only host path /srv/app does not exist";
+    ServiceSpec withOptions =
+        with(
+            READER,
+            all ->
+                all.getTaskBuilder()
+                    .getContainerBuilder()
+                    .getMountsBuilder(0)
+                    .setBindOptions(Mount.BindOptions.getDefaultInstance()));
+    assertContains(missing, refusal(withOptions));
+
+    put(b, PATH, PATH_DATA);
+    assertContains(missing, refusal(on(c, READER)));
+
+    up(READER);
+    put(b, PATH, PATH_MISSING);
+    assertContains(missing, refusal(READER));
+  }
+
+  @Test
+  void readOnlyPathDecidesTheNode() {
     put(b, PATH, PATH_DATA);
     up(READER);
     assertRunOn(b, "reader");
@@ -440,7 +489,7 @@ class ProjectHostPathsTest {
   void newVolumeIsImportedBesideThePath() throws RejectedException {
     put(c, PATH, PATH_DATA);
     DeployRequest request = stack.request(volume(replicas(WEB, 1), "data")).build();
-    Snapshot state = findings(request).applyTo(cluster.snapshot());
+    Snapshot state = prepare(request).findings().applyTo(cluster.snapshot());
     DeployControl.Preview preview =
         DeployControl.preview(state, request, cluster.now(), stack.caller);
     assertEquals(
@@ -659,12 +708,13 @@ class ProjectHostPathsTest {
     HostPathSurvey.due(cluster.snapshot()).forEach(due -> cluster.accept(due.record(answers(due))));
   }
 
-  private HostPathPreparation.Findings findings(DeployRequest request) throws RejectedException {
+  private HostPathPreparation.Prepared prepare(DeployRequest request) throws RejectedException {
     HostPathPreparation.Findings copies = copies(request);
     return HostPathPreparation.of(
             copies.applyTo(cluster.snapshot()), request, cluster.now(), stack.caller)
-        .map(valid -> copies.and(valid.findings(answers(valid.survey()))))
-        .orElse(copies);
+        .map(valid ->
+            valid.complete(answers(valid.survey()), cluster.now(), stack.caller).after(copies))
+        .orElse(new HostPathPreparation.Prepared(request, copies));
   }
 
   private HostPathPreparation.Findings copies(DeployRequest request) {
@@ -681,7 +731,8 @@ class ProjectHostPathsTest {
 
   private Decision<DeployControl.Started> deploy(DeployRequest request) {
     try {
-      return findings(request).before(DeployControl.start(request, stack.caller));
+      HostPathPreparation.Prepared prepared = prepare(request);
+      return prepared.findings().before(DeployControl.start(prepared.request(), stack.caller));
     } catch (RejectedException e) {
       return (draft, context) -> Verdict.reject(e.rejection());
     }

@@ -14,6 +14,7 @@ import dev.swarm.core.operation.deploy.DeployControl;
 import dev.swarm.core.operation.deploy.DeployRequests;
 import dev.swarm.core.operation.deploy.HostPathPreparation;
 import dev.swarm.core.operation.deploy.HostPathPreparation.Findings;
+import dev.swarm.core.operation.deploy.HostPathPreparation.Prepared;
 import dev.swarm.core.progress.ServiceConvergence;
 import dev.swarm.core.report.preview.StackSummaries;
 import dev.swarm.core.store.Snapshot;
@@ -135,13 +136,16 @@ public final class DeploysService extends DeploysGrpc.DeploysImplBase {
       DeployRequest request, Permissions caller, RetriedRequest retried) {
     Attribution attribution = Attribution.current();
     return findPaths(request, caller)
-        .thenCompose(findings -> upload(request, caller, findings).thenApply(_ -> findings))
-        .thenCompose(findings ->
+        .thenCompose(prepared ->
+            upload(prepared.request(), caller, prepared.findings()).thenApply(_ -> prepared))
+        .thenCompose(prepared ->
             requests.submit(
                 attribution.of(
                     retried.whileExists(
                         state -> state.table(StoredKinds.DEPLOYS).contains(request.getStack()),
-                        findings.before(DeployControl.start(request, caller))))))
+                        prepared
+                            .findings()
+                            .before(DeployControl.start(prepared.request(), caller))))))
         .thenComposeAsync(
             started ->
                 images
@@ -151,7 +155,7 @@ public final class DeploysService extends DeploysGrpc.DeploysImplBase {
             executor);
   }
 
-  private CompletionStage<Findings> findPaths(DeployRequest request, Permissions caller) {
+  private CompletionStage<Prepared> findPaths(DeployRequest request, Permissions caller) {
     List<ServiceSpec> specs =
         request.getSpec().getServicesList().stream().map(service -> service.getSpec()).toList();
     return paths
@@ -159,9 +163,10 @@ public final class DeploysService extends DeploysGrpc.DeploysImplBase {
         .thenCompose(copies -> findProjectPaths(request, caller, copies));
   }
 
-  private CompletionStage<Findings> findProjectPaths(
+  private CompletionStage<Prepared> findProjectPaths(
       DeployRequest request, Permissions caller, Findings copies) {
-    CompletionStage<Findings> none = CompletableFuture.completedStage(copies);
+    CompletionStage<Prepared> none =
+        CompletableFuture.completedStage(new Prepared(request, copies));
     if (!HostPathPreparation.concerns(request)) {
       return none;
     }
@@ -173,7 +178,12 @@ public final class DeploysService extends DeploysGrpc.DeploysImplBase {
                 .map(deploy ->
                     paths
                         .ask(deploy.survey())
-                        .thenApplyAsync(answers -> copies.and(deploy.findings(answers)), executor))
+                        .thenApplyAsync(
+                            answers ->
+                                deploy
+                                    .complete(answers, now(requests.snapshot()), caller)
+                                    .after(copies),
+                            executor))
                 .orElse(none));
   }
 
@@ -198,7 +208,8 @@ public final class DeploysService extends DeploysGrpc.DeploysImplBase {
     return new Receiver<>(
         observer,
         request ->
-            findPaths(request, caller).thenCompose(findings -> plan(request, caller, findings)));
+            findPaths(request, caller)
+                .thenCompose(prepared -> plan(prepared.request(), caller, prepared.findings())));
   }
 
   private CompletionStage<StackPlan> plan(
