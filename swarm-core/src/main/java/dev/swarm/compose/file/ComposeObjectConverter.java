@@ -84,7 +84,8 @@ public record ComposeObjectConverter(ComposeProject project, StackNamespace stac
   public static Set<String> usedNetworks(Mapping services) {
     Set<String> names = new LinkedHashSet<>();
     for (YamlValue service : services.entries().values()) {
-      if (!ComposeProcessSpecConverter.isProcess((Mapping) service)) {
+      if (!ComposeProcessSpecConverter.isProcess((Mapping) service)
+          && !ComposeSidecars.joinsNetwork((Mapping) service)) {
         Set<String> own = ((Mapping) service).child("networks").entries().keySet();
         names.addAll(own.isEmpty() ? Set.of(DEFAULT_NETWORK) : own);
       }

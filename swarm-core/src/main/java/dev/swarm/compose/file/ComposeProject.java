@@ -337,6 +337,8 @@ public final class ComposeProject {
 
   public String yaml() {
     // Docker Compose escapes dollar signs, so that its output can be read again.
-    return isProject() ? YamlWriter.write(tree).replace("$", "$$") : YamlWriter.write(whole);
+    return isProject()
+        ? YamlWriter.write(VolumesFrom.asWritten(tree)).replace("$", "$$")
+        : YamlWriter.write(whole);
   }
 }

@@ -35,7 +35,10 @@ record ComposeServiceConverter(ComposeProject project, StackNamespace stack) {
           ComposeProcessSpecConverter.process(service)
               .addAllSecrets(new ComposeSecretAndConfigConverter(project, stack).secrets(service)));
     } else {
-      task.setContainer(container(service)).addAllNetworks(networks(name, service));
+      task.setContainer(container(service));
+      if (!ComposeSidecars.joinsNetwork(service)) {
+        task.addAllNetworks(networks(name, service));
+      }
     }
     service
         .get("logging")

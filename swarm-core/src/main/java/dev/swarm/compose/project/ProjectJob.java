@@ -9,9 +9,11 @@ import dev.swarm.compose.yaml.ComposeDialect;
 import dev.swarm.core.model.spec.ContainerOption;
 import dev.swarm.core.model.spec.ExecLabels;
 import dev.swarm.core.model.spec.FixedAddress;
+import dev.swarm.core.model.spec.LifecycleHooks;
 import dev.swarm.core.model.spec.NameSyntax;
 import dev.swarm.core.model.spec.ProjectLabels;
 import dev.swarm.core.model.spec.ServiceNames;
+import dev.swarm.core.model.spec.Sidecar;
 import dev.swarm.core.model.spec.SocketLabelMistakes;
 import dev.swarm.core.model.spec.StackLabel;
 import dev.swarm.core.operation.deploy.DeployReport;
@@ -42,9 +44,11 @@ public final class ProjectJob {
 
   private static final Pattern OLD_ENGINE = Pattern.compile("(1\\d?|20)\\..*");
 
-  /** The labels that place a job with its service's host paths. */
+  /** The labels that place a job with its service's host paths, and in its owner's namespaces. */
   private static final List<String> INHERITED_LABELS =
       List.of(
+          Sidecar.OWNER_LABEL,
+          Sidecar.SHARES_LABEL,
           ProjectLabels.PROJECT,
           ProjectLabels.NODE,
           ProjectLabels.ON_NODE,
@@ -81,6 +85,9 @@ public final class ProjectJob {
     }
     ContainerSpec.Builder container = task.getContainerBuilder().setTty(false).setOpenStdin(false);
     container.setHealthcheck(HealthConfig.newBuilder().addTest("NONE"));
+    // Docker Compose runs only post_start for a one-off container.
+    LifecycleHooks.PRE_START.set(container, List.of());
+    LifecycleHooks.PRE_STOP.set(container, List.of());
     container.getMountsBuilderList().stream()
         .filter(mount -> ProjectLabels.isAnonymous(mount.build()))
         .forEach(mount -> mount.clearSource().clearVolumeOptions());

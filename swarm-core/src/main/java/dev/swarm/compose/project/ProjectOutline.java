@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.swarm.compose.file.ComposeProfiles;
 import dev.swarm.compose.file.ComposeProject;
 import dev.swarm.compose.file.ServiceSelection;
+import dev.swarm.compose.file.VolumesFrom;
 import dev.swarm.compose.mount.AnonymousVolumes;
 import dev.swarm.compose.yaml.ComposeValues;
 import dev.swarm.compose.yaml.YamlValue.Mapping;
@@ -118,7 +119,7 @@ public final class ProjectOutline {
   /** Like {@link #yaml}, which also escapes dollar signs. */
   public String json() {
     return new ObjectMapper()
-            .valueToTree(YamlWriter.plain(selected()))
+            .valueToTree(YamlWriter.plain(VolumesFrom.asWritten(selected())))
             .toPrettyString()
             .replace("$", "$$")
         + "\n";
