@@ -8,6 +8,7 @@ import dev.swarm.compose.file.InputFiles;
 import dev.swarm.compose.file.ProjectLimits;
 import dev.swarm.compose.file.ProjectNormalizer;
 import dev.swarm.compose.file.ServiceSelection;
+import dev.swarm.compose.file.VolumesFrom;
 import dev.swarm.compose.yaml.ComposeDialect;
 import dev.swarm.compose.yaml.YamlValue;
 import dev.swarm.compose.yaml.YamlValue.Mapping;
@@ -170,7 +171,8 @@ public final class ProjectReader {
     String project = projectName(new ComposeLoader(shared, folder, all), found);
     all.put(NAME_VARIABLE, project);
     ComposeLoader loader = new ComposeLoader(shared, folder, Map.copyOf(all));
-    Mapping whole = loader.load(found).without("version").with("name", project);
+    Mapping merged = loader.load(found).without("version").with("name", project);
+    Mapping whole = new VolumesFrom(merged).expand();
     shared.warnings.handled(ProjectLimits.keys());
     List<String> active = new ArrayList<>(ComposeProfiles.of(profiles, all).active());
     for (String service : services) {

@@ -17,6 +17,7 @@ import static dev.swarm.compose.yaml.ComposeValueSchemas.list;
 import static dev.swarm.compose.yaml.ComposeValueSchemas.map;
 import static dev.swarm.compose.yaml.ComposeValueSchemas.oneOf;
 
+import dev.swarm.compose.yaml.ComposeSchema;
 import dev.swarm.compose.yaml.ComposeValueSchemas;
 import dev.swarm.compose.yaml.ComposeWarnings;
 import dev.swarm.compose.yaml.SourcePosition;
@@ -113,7 +114,7 @@ final class ComposeServiceSchema {
           // The docker CLI would ignore this key, and mount a file.
           .forbidden("to pass a secret as a variable, write \"target: env:VARIABLE\"", "env");
 
-  private static final YamlMappingSchema NETWORK =
+  static final YamlMappingSchema NETWORK =
       new YamlMappingSchema()
           .field("aliases", TEXTS)
           .field("driver_opts", OPTIONS)
@@ -144,7 +145,7 @@ final class ComposeServiceSchema {
           .field("ports", ComposePortSchema.PORTS)
           .field("volumes", ComposeVolumeSchema.VOLUMES)
           .field("tmpfs", ComposeVolumeSchema::tmpfs)
-          .field("networks", ComposeServiceSchema::networks)
+          .field("networks", networks(NETWORK))
           .field("secrets", list(ComposeServiceSchema::file))
           .field("configs", list(ComposeServiceSchema::file))
           .field("deploy", DEPLOY)
@@ -254,10 +255,14 @@ final class ComposeServiceSchema {
   }
 
   /** Reads a service's networks. A list of names becomes a mapping of networks without options. */
-  private static YamlValue networks(YamlValue yamlValue, ComposeWarnings composeWarnings) {
-    if (!(yamlValue instanceof Sequence)) {
-      return map(NETWORK).read(yamlValue, composeWarnings);
-    }
+  static ComposeSchema networks(YamlMappingSchema attachment) {
+    return (value, warnings) ->
+        value instanceof Sequence
+            ? networkNames(value, warnings)
+            : map(attachment).read(value, warnings);
+  }
+
+  private static YamlValue networkNames(YamlValue yamlValue, ComposeWarnings composeWarnings) {
     Map<String, YamlValue> entries = new LinkedHashMap<>();
     Map<String, SourcePosition> keys = new LinkedHashMap<>();
     for (YamlValue name : ((Sequence) TEXTS.read(yamlValue, composeWarnings)).items()) {

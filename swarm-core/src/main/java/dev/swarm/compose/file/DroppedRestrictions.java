@@ -56,7 +56,17 @@ public final class DroppedRestrictions {
 
   /** For a project, {@link ProjectLimits} checks these keys, and the ports get their address. */
   private void checkStackService(Mapping service) {
-    checkValue(service, "network_mode", OPEN_NETWORK_MODES);
+    if (service.get("network_mode").orElse(null) instanceof Scalar mode
+        && ServiceReferences.isReference(mode.text())) {
+      problems.add(
+          service
+              .at("network_mode")
+              .describe(
+                  "a stack would run the service outside that network; deploy the file with 'swarm"
+                      + " compose up'"));
+    } else {
+      checkValue(service, "network_mode", OPEN_NETWORK_MODES);
+    }
     checkValue(service, "runtime", PLAIN_RUNTIMES);
     problems.addAll(bridges.unboundPorts(service));
   }

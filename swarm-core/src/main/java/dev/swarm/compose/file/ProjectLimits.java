@@ -12,31 +12,28 @@ import java.util.Set;
 /** Rejects the settings of a project that cannot work across nodes. */
 public final class ProjectLimits {
   private static final String NAMESPACE =
-      "tasks cannot share a namespace; remove the key, or run both programs in one service";
+      "a task cannot share this namespace; remove the key, or run both programs in one service";
+  private static final String SERVICE_NAMESPACE =
+      "a task can share only another service's namespace; write service:NAME, or remove the key";
   private static final String ADDRESS =
-      "a task gets a new address when it is replaced; remove the key, and connect to the service's"
-          + " name";
+      "a task can choose only its IPv4 address; remove the key, or use \"ipv4_address:\"";
+  private static final String SERVICE = "|(service|container):.*";
   private static final String HOOK = "tasks have no hooks; run the command from the entrypoint";
   private static final String PLUGIN =
       "the nodes do not run Compose plugins; run it as a service with an image";
   private static final Map<String, String> REMEDIES =
       Map.ofEntries(
-          Map.entry("pid", NAMESPACE),
-          Map.entry("ipc", NAMESPACE),
+          Map.entry("pid", SERVICE_NAMESPACE),
+          Map.entry("ipc", SERVICE_NAMESPACE),
           Map.entry("uts", NAMESPACE),
           Map.entry("cgroup", NAMESPACE),
           Map.entry("userns_mode", NAMESPACE),
-          Map.entry("ipv4_address", ADDRESS),
-          Map.entry("ipv6_address", ADDRESS),
           Map.entry("mac_address", ADDRESS),
           Map.entry("link_local_ips", ADDRESS),
           Map.entry("post_start", HOOK),
           Map.entry("pre_stop", HOOK),
           Map.entry("provider", PLUGIN),
           Map.entry("models", PLUGIN),
-          Map.entry(
-              "volumes_from",
-              "tasks cannot borrow mounts; declare a volume, and mount it in each service"),
           Map.entry(
               "volume_driver", "a service has no volume driver; set \"driver:\" on each volume"),
           Map.entry("cpuset", "the nodes have different CPUs; use \"cpus:\""),
@@ -61,11 +58,13 @@ public final class ProjectLimits {
   private static final Map<String, String> ALLOWED =
       Map.of(
           "ipc",
-          "private|shareable",
+          "private|shareable" + SERVICE,
+          "pid",
+          SERVICE,
           "cgroup",
           "private",
           "network_mode",
-          "host|bridge|default",
+          "host|bridge|default" + SERVICE,
           "runtime",
           "runc|process",
           "platform",
@@ -91,10 +90,16 @@ public final class ProjectLimits {
                   "the project has no active service; add one, or activate a profile with"
                       + " --profile"));
     }
+    ComposeSidecars sidecars = new ComposeSidecars(tree);
+    VolumesFrom volumesFrom = new VolumesFrom(tree);
     for (Mapping service : tree.child("services").children()) {
       checkKeys(service, problems);
+      problems.addAll(sidecars.problems(service));
+      problems.addAll(volumesFrom.problems(service));
       service.child("networks").children().forEach(network -> checkKeys(network, problems));
-      if (service.has("network_mode") && !service.child("networks").names().isEmpty()) {
+      if (service.has("network_mode")
+          && !ComposeSidecars.joinsNetwork(service)
+          && !service.child("networks").names().isEmpty()) {
         problems.add(
             service
                 .at("network_mode")

@@ -1,8 +1,10 @@
 package dev.swarm.compose.file;
 
+import dev.swarm.compose.yaml.SourcePosition;
 import dev.swarm.compose.yaml.YamlValue;
 import dev.swarm.compose.yaml.YamlValue.Mapping;
 import dev.swarm.compose.yaml.YamlValue.Scalar;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -22,7 +24,9 @@ public final class ProjectNormalizer {
             "services",
             given -> {
               Mapping service = files.resolveInProject(given, "env_file", "environment");
-              service = withDefaults(files.resolveInProject(service, "label_file", "labels"));
+              service =
+                  withDefaults(files.resolveInProject(service, "label_file", "labels"), whole);
+              checkShared(service, active, whole);
               checkDependencies(service.child("depends_on"), active, whole.child("services"));
               return service;
             });
@@ -50,20 +54,20 @@ public final class ProjectNormalizer {
             .flatMap(each -> each.text("source").stream());
   }
 
-  public static Mapping withDefaults(Mapping given) {
+  /**
+   * Adds a service's implied dependencies and network. {@code project} is the top-level mapping.
+   */
+  public static Mapping withDefaults(Mapping given, Mapping project) {
     Mapping service = given;
     for (YamlValue link : given.items("links")) {
       String name = ((Scalar) link).text().split(":", 2)[0];
-      service =
-          service.edit(
-              "depends_on",
-              all ->
-                  all.has(name)
-                      ? all
-                      : all.with(
-                          name,
-                          ProjectSchema.started(link.position())
-                              .with("restart", Scalar.yes(link.position()))));
+      service = dependOn(service, name, restarting(link.position()));
+    }
+    for (var owner : new ComposeSidecars(project).namedBy(given).entrySet()) {
+      service = dependOn(service, owner.getKey(), restarting(owner.getValue()));
+    }
+    for (VolumesFrom.Lender lender : new VolumesFrom(project).lendersOf(given).reversed()) {
+      service = dependOn(service, lender.service(), ProjectSchema.started(lender.position()));
     }
     if (given.child("networks").names().isEmpty()
         && !given.has("network_mode")
@@ -78,6 +82,34 @@ public final class ProjectNormalizer {
     return service;
   }
 
+  private static Mapping restarting(SourcePosition position) {
+    return ProjectSchema.started(position).with("restart", Scalar.yes(position));
+  }
+
+  /** A dependency that the file declares stays as it is. */
+  private static Mapping dependOn(Mapping service, String name, Mapping dependency) {
+    return service.edit("depends_on", all -> all.has(name) ? all : all.with(name, dependency));
+  }
+
+  /** A service cannot run without its owner or its lenders, even with {@code required: false}. */
+  private static void checkShared(Mapping service, Mapping active, Mapping whole) {
+    Map<String, SourcePosition> needed =
+        new LinkedHashMap<>(new ComposeSidecars(whole).namedBy(service));
+    new VolumesFrom(whole)
+        .lendersOf(service)
+        .forEach(lender -> needed.putIfAbsent(lender.service(), lender.position()));
+    needed.forEach((name, position) -> {
+      if (!active.has(name)) {
+        throw position.error(describeInactive(name, whole.child("services")));
+      }
+    });
+  }
+
+  private static String describeInactive(String name, Mapping all) {
+    return "service %s is not active; activate its profile with --profile %s"
+        .formatted(name, ComposeProfiles.namesOf(all.child(name)).getFirst());
+  }
+
   private static void checkDependencies(Mapping dependencies, Mapping active, Mapping all) {
     for (String name : dependencies.names()) {
       if (all.has(name)
@@ -85,9 +117,7 @@ public final class ProjectNormalizer {
           && !dependencies.child(name).text("required").orElse("").equals("false")) {
         throw dependencies
             .at(name)
-            .error(
-                "service %s is not active; activate its profile with --profile %s, or set \"required: false\""
-                    .formatted(name, ComposeProfiles.namesOf(all.child(name)).getFirst()));
+            .error(describeInactive(name, all) + ", or set \"required: false\"");
       }
     }
   }

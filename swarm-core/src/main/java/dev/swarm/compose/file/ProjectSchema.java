@@ -49,6 +49,9 @@ public final class ProjectSchema {
           .unsupported(
               "isolation", "privileged", "ulimits", "provenance", "sbom", "no_cache_filter");
 
+  private static final YamlMappingSchema ATTACHMENT =
+      ComposeServiceSchema.NETWORK.copy().field("ipv4_address", TEXT);
+
   private static final YamlMappingSchema SERVICE =
       ComposeServiceSchema.SERVICE
           .copy()
@@ -66,6 +69,10 @@ public final class ProjectSchema {
           .field("expose", TEXTS)
           .field("profiles", TEXTS)
           .field("network_mode", TEXT)
+          .field("pid", TEXT)
+          .field("ipc", TEXT)
+          .field("volumes_from", TEXTS)
+          .field("networks", ComposeServiceSchema.networks(ATTACHMENT))
           .field("platform", TEXT)
           .field("pull_policy", ComposeValueSchemas.checked(PullSchedule::interval))
           .field("runtime", TEXT)
@@ -79,7 +86,7 @@ public final class ProjectSchema {
           .field("memswap_limit", ComposeValueSchemas.checked(ProjectSchema::swapLimit))
           .unsupported("cpu_shares")
           .ignored("develop")
-          .unchecked("cpuset", "volumes_from", "volume_driver");
+          .unchecked("cpuset", "volume_driver");
 
   static final YamlMappingSchema FILE =
       ComposeFileSchema.FILE

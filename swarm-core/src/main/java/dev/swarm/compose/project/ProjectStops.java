@@ -116,7 +116,8 @@ public final class ProjectStops {
   public static Map<String, Integer> startOrder(ComposeProject project) {
     YamlValue.Mapping services =
         ComposePathResolver.named(
-            project.allServices(), (name, service) -> ProjectNormalizer.withDefaults(service));
+            project.allServices(),
+            (name, service) -> ProjectNormalizer.withDefaults(service, project.whole()));
     Set<String> left = new HashSet<>(services.names());
     Map<String, Integer> order = new HashMap<>();
     for (int position = 0; ; position++) {

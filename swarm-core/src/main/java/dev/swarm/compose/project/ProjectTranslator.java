@@ -11,6 +11,7 @@ import dev.swarm.compose.file.ComposeObjectConverter;
 import dev.swarm.compose.file.ComposePathResolver;
 import dev.swarm.compose.file.ComposeProcessSpecConverter;
 import dev.swarm.compose.file.ComposeProject;
+import dev.swarm.compose.file.ComposeSidecars;
 import dev.swarm.compose.file.ComposeStackConverter;
 import dev.swarm.compose.file.DroppedRestrictions;
 import dev.swarm.compose.file.ProjectLimits;
@@ -22,7 +23,6 @@ import dev.swarm.compose.mount.ProjectCluster;
 import dev.swarm.compose.mount.ProjectOptions;
 import dev.swarm.compose.mount.WritableFiles;
 import dev.swarm.compose.yaml.ComposeValueSchemas;
-import dev.swarm.compose.yaml.ComposeValues;
 import dev.swarm.compose.yaml.ComposeWarnings;
 import dev.swarm.compose.yaml.YamlValue.Mapping;
 import dev.swarm.compose.yaml.YamlValue.Scalar;
@@ -102,14 +102,14 @@ public final class ProjectTranslator {
     images = new ProjectImages(project, stack, binds.embedded());
     project.allServices().children().forEach(this::findReferences);
     BridgeOptions bridges = new BridgeOptions(bound.child("networks"));
+    ComposeSidecars sidecars = new ComposeSidecars(bound);
     Mapping services =
         ComposePathResolver.named(
             bound.child("services"),
-            (name, given) ->
-                networks(
-                    name,
-                    bridges.bindPorts(
-                        restart(name, resources(container(images.named(name, given)))))));
+            (name, given) -> {
+              Mapping service = restart(name, resources(container(images.named(name, given))));
+              return networks(name, bridges.bindPorts(sidecars.label(service, stack)));
+            });
     // A secret that only a build uses stays on the client.
     Set<String> mounted =
         Stream.concat(
@@ -133,13 +133,13 @@ public final class ProjectTranslator {
             .with("external", Scalar.yes(bound.position()));
     tree =
         ComposePathResolver.each(
-                bound.with("services", services), "networks", ProjectTranslator::overlay)
+                bound.with("services", services), "networks", OverlayNetworks::translate)
             .edit("networks", all -> all.with(HOST_NETWORK, host));
   }
 
   /** A kept secret or config counts as external, so that the deploy does not send it. */
   private Mapping unlessKept(String section, String key, Mapping object, KeptFiles kept) {
-    String name = ComposeValues.name(stack, key, object);
+    String name = project.objectName(stack, section, key);
     return kept.has(section, name)
         ? Mapping.empty(object.position())
             .with("name", name)
@@ -327,16 +327,6 @@ public final class ProjectTranslator {
     }
   }
 
-  private static Mapping overlay(Mapping network) {
-    return network.text("driver").orElse("").equals("overlay")
-        ? network
-        : network
-            .without("driver")
-            .edit(
-                "driver_opts",
-                options -> options.retain(key -> !key.startsWith(BridgeOptions.PREFIX)));
-  }
-
   private static Mapping container(Mapping given) {
     Mapping service = given;
     // A swarm would expand these as templates.
@@ -414,7 +404,7 @@ public final class ProjectTranslator {
 
   private Mapping networks(String name, Mapping service) {
     Mapping none = Mapping.empty(service.at("networks"));
-    if (ComposeProcessSpecConverter.isProcess(service)) {
+    if (ComposeProcessSpecConverter.isProcess(service) || ComposeSidecars.joinsNetwork(service)) {
       return service;
     }
     if (service.text("network_mode").orElse("").equals("host")) {
@@ -426,9 +416,9 @@ public final class ProjectTranslator {
     aliases.addAll(linkAliases.getOrDefault(name, Set.of()));
     aliases.removeIf(alias -> alias.equals(name) || !alias.matches("[\\w.-]+"));
     Mapping result =
-        service.has("network_mode")
+        service.child("networks").names().isEmpty()
             ? service.with("networks", none.with(ComposeObjectConverter.DEFAULT_NETWORK, none))
-            : service;
+            : OverlayNetworks.withFixedAddresses(service);
     for (String alias : aliases) {
       result =
           ComposePathResolver.each(

@@ -159,7 +159,8 @@ final class StackDraft {
    */
   void replan(ImageInspection inspection) throws IOException {
     StackSpec.Builder spec =
-        parts.anonymous().keep(base, plan, translator.binds().embedded()).toBuilder();
+        BorrowedVolumes.addTo(base, project, stack, deployed, this::withAnonymousVolumes)
+            .toBuilder();
     spec.getServicesBuilderList().forEach(service -> adapt(service.getSpecBuilder()));
     boolean changed = !spec.build().equals(request.getSpec());
     request =
@@ -176,6 +177,10 @@ final class StackDraft {
     if (changed) {
       plan = cluster.plan(request);
     }
+  }
+
+  private StackSpec withAnonymousVolumes(StackSpec spec) {
+    return parts.anonymous().keep(spec, plan, translator.binds().embedded());
   }
 
   private void adapt(ServiceSpec.Builder service) {

@@ -9,6 +9,7 @@ import dev.swarm.compose.mount.Inspected;
 import dev.swarm.compose.mount.ProjectCluster;
 import dev.swarm.compose.project.MachineUse;
 import dev.swarm.compose.project.ProjectDeploy;
+import dev.swarm.compose.project.ProjectStops;
 import dev.swarm.core.model.spec.HostPathMount;
 import dev.swarm.core.model.spec.LifecycleHooks;
 import dev.swarm.core.model.spec.ProjectLabels;
@@ -45,7 +46,7 @@ record ContainerComparison(ProjectDeploy deploy, StackNamespace stack, String no
     requireNoOtherContainers(replaced);
     Map<String, String> volumes = new LinkedHashMap<>();
     Map<String, Integer> replicas = new HashMap<>();
-    for (AdoptedContainer container : replaced) {
+    for (AdoptedContainer container : lendersFirst(replaced)) {
       ServiceSpec service = serviceOf(container);
       int replica = replicas.merge(container.service(), 1, Integer::sum);
       long replicasMax =
@@ -68,7 +69,7 @@ record ContainerComparison(ProjectDeploy deploy, StackNamespace stack, String no
         } else if (ProjectLabels.isAnonymous(mount)
             && container.anonymousVolumes().containsKey(target)) {
           volumes.put(source, AnonymousVolumes.nameFor(service, mount, replica));
-        } else if (!isSame(source, mount)) {
+        } else if (!isSame(volumes.getOrDefault(source, source), mount)) {
           String planned = mount.getSource().isEmpty() ? "other files" : mount.getSource();
           throw refusal(
               "container %s has %s at %s, but its task would have %s; use the directory, files and variables that Docker Compose had, or apply the change with 'docker compose up -d' first"
@@ -77,6 +78,14 @@ record ContainerComparison(ProjectDeploy deploy, StackNamespace stack, String no
       }
     }
     return volumes;
+  }
+
+  /** With {@code volumes_from}, a container has anonymous volumes that another one passes on. */
+  private List<AdoptedContainer> lendersFirst(List<AdoptedContainer> containers) {
+    return ProjectStops.stages(deploy.origin().project(), containers, AdoptedContainer::service)
+        .stream()
+        .flatMap(List::stream)
+        .toList();
   }
 
   private void requireNoOtherContainers(List<AdoptedContainer> replaced) {

@@ -70,8 +70,6 @@ class DroppedRestrictionsTest {
       textBlock =
           """
           network_mode: none                       | "internal: true"
-          network_mode: 'service:vpn'              | "internal: true"
-          network_mode: 'container:vpn'            | "internal: true"
           runtime: runsc                           | default runtime
           security_opt: [seccomp=missing.json]     | cannot read the seccomp profile
           security_opt: [no-new-privilege]         | correct or remove the entry
@@ -87,6 +85,15 @@ class DroppedRestrictionsTest {
           """)
   void fileCanBeReadButNotDeployed(String keys, String remedy) throws IOException {
     assertRejected(stack(keys), remedy);
+    assertRejected(project(FILE.formatted(keys)), remedy);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"service:vpn, declare it", "container:vpn, add its service to this project"})
+  void serviceIsNeverDeployedOutsideTheNetworkThatItJoins(String mode, String remedy)
+      throws IOException {
+    String keys = "network_mode: '%s'".formatted(mode);
+    assertRejected(stack(keys), "deploy the file with 'swarm compose up'");
     assertRejected(project(FILE.formatted(keys)), remedy);
   }
 

@@ -246,10 +246,10 @@ class ProjectTranslatorTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "network_mode: service:db|networks:",
-        "pid: host|one service",
-        "volumes_from: [db]|declare a volume",
-        "networks: {default: {ipv4_address: 10.0.0.2}}|name",
+        "network_mode: service:db|--profile p",
+        "pid: host|service:NAME",
+        "volumes_from: [db]|--profile p",
+        "networks: {default: {ipv4_address: 10.0.0.256}}|must be an IPv4 address",
         "extends: web|cycle",
         "extends: nope|has no service",
         "extends: {file: no.yml, service: a}|no such file",

@@ -3,6 +3,7 @@ package dev.swarm.core.operation.deploy;
 import dev.swarm.core.model.spec.RestartPolicy;
 import dev.swarm.core.model.spec.Schedule;
 import dev.swarm.core.model.spec.ServiceMode;
+import dev.swarm.core.model.spec.Sidecar;
 import dev.swarm.core.model.spec.Storage;
 import dev.swarm.v1.Dependency;
 import dev.swarm.v1.ServiceProgressRequest.Goal;
@@ -16,6 +17,8 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.SequencedSet;
 import java.util.Set;
@@ -66,6 +69,20 @@ public final class DeployOrder {
     all.forEach(service -> services.put(StackParts.name(service), service));
   }
 
+  /** A sidecar follows its owner, even if it does not list that dependency. */
+  private List<Dependency> dependencies(StackService service) {
+    List<Dependency> all = new ArrayList<>(service.getAfterList());
+    ownerOf(service)
+        .filter(services::containsKey)
+        .map(owner -> Dependency.newBuilder().setService(owner).setGoal(Goal.STARTED).build())
+        .ifPresent(all::add);
+    return all;
+  }
+
+  private static Optional<String> ownerOf(StackService service) {
+    return Sidecar.of(service.getSpec().getAnnotations()).map(Sidecar::owner);
+  }
+
   /**
    * Returns the stages in deploy order.
    *
@@ -77,17 +94,17 @@ public final class DeployOrder {
     for (StackService service : services) {
       byDepth.computeIfAbsent(order.depth(service), key -> new ArrayList<>()).add(service);
     }
-    return byDepth.values().stream().map(DeployOrder::stage).toList();
+    return byDepth.values().stream().map(order::stage).toList();
   }
 
-  private static Stage stage(List<StackService> services) {
+  private Stage stage(List<StackService> members) {
     Map<String, Dependency> after = new LinkedHashMap<>();
     BinaryOperator<Dependency> stronger =
         BinaryOperator.maxBy(
             Comparator.comparingInt(each -> WEAKEST_FIRST.indexOf(each.getGoal())));
-    services.forEach(service ->
-        service.getAfterList().forEach(each -> after.merge(each.getService(), each, stronger)));
-    return new Stage(List.copyOf(after.values()), writersFirst(services));
+    members.forEach(service ->
+        dependencies(service).forEach(each -> after.merge(each.getService(), each, stronger)));
+    return new Stage(List.copyOf(after.values()), writersFirst(members));
   }
 
   /** A volume's readers would otherwise start on other nodes, before its writer has chosen one. */
@@ -108,20 +125,20 @@ public final class DeployOrder {
   /** Searches without recursion, because a chain can be as long as the stack is large. */
   private int depth(StackService root) {
     SequencedMap<String, Iterator<Dependency>> path = new LinkedHashMap<>();
-    path.put(StackParts.name(root), root.getAfterList().iterator());
+    path.put(StackParts.name(root), dependencies(root).iterator());
     while (!path.isEmpty()) {
       Map.Entry<String, Iterator<Dependency>> last = path.lastEntry();
       if (last.getValue().hasNext()) {
         Dependency next = last.getValue().next();
         StackService found = checked(next, path.sequencedKeySet());
         if (!depths.containsKey(next.getService())) {
-          path.put(next.getService(), found.getAfterList().iterator());
+          path.put(next.getService(), dependencies(found).iterator());
         }
       } else {
         path.remove(last.getKey());
         depths.put(
             last.getKey(),
-            services.getOrDefault(last.getKey(), root).getAfterList().stream()
+            dependencies(services.getOrDefault(last.getKey(), root)).stream()
                 .mapToInt(each -> 1 + depths.getOrDefault(each.getService(), 0))
                 .max()
                 .orElse(0));
@@ -138,13 +155,7 @@ public final class DeployOrder {
     if (found == null) {
       problem = "undefined service \"%s\"; add it to the stack".formatted(shown);
     } else if (path.contains(name)) {
-      String cycle =
-          path.stream()
-              .dropWhile(each -> !each.equals(name))
-              .map(stack::descope)
-              .collect(Collectors.joining(" -> "));
-      problem =
-          "dependency cycle: %s -> %s; remove one of these dependencies".formatted(cycle, shown);
+      problem = describeCycle(path.stream().dropWhile(each -> !each.equals(name)).toList());
     } else if (dependency.getGoal() == Goal.COMPLETED && !ends(found.getSpec())) {
       problem =
           "service \"%s\" never completes, because its tasks are always restarted; give it \"deploy: {mode: replicated-job}\""
@@ -159,6 +170,24 @@ public final class DeployOrder {
       return found;
     }
     throw new InvalidDependency(path.getLast(), name, problem);
+  }
+
+  /** Never advises a sidecar to leave its owner, whose network may be a VPN. */
+  private String describeCycle(List<String> cycle) {
+    String remedy = "remove one of these dependencies";
+    for (int i = 0; i < cycle.size(); i++) {
+      String next = cycle.get((i + 1) % cycle.size());
+      if (ownerOf(Objects.requireNonNull(services.get(cycle.get(i)))).equals(Optional.of(next))) {
+        remedy =
+            "%s must start after its owner %s, so remove another of these dependencies"
+                .formatted(stack.descope(cycle.get(i)), stack.descope(next));
+      }
+    }
+    return "dependency cycle: %s -> %s; %s"
+        .formatted(
+            cycle.stream().map(stack::descope).collect(Collectors.joining(" -> ")),
+            stack.descope(cycle.getFirst()),
+            remedy);
   }
 
   private static boolean ends(ServiceSpec spec) {

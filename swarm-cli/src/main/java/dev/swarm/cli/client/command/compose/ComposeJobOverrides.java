@@ -67,7 +67,11 @@ final class ComposeJobOverrides {
 
   void applyTo(ServiceSpec.Builder job, ServiceSpec service) {
     if (flags.on("use-aliases")) {
-      job.getTaskBuilder().clearNetworks().addAllNetworks(service.getTask().getNetworksList());
+      for (int i = 0; i < service.getTask().getNetworksCount(); i++) {
+        job.getTaskBuilder()
+            .getNetworksBuilder(i)
+            .addAllAliases(service.getTask().getNetworks(i).getAliasesList());
+      }
     }
     if (flags.has("name")) {
       ProjectJob.rename(job, service, flags.text("name"));
