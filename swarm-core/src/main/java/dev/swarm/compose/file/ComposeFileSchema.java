@@ -80,6 +80,7 @@ final class ComposeFileSchema {
           .field("configs", named(CONFIG))
           .ignored("name")
           .unsupported("models")
+          .forbidden("write each job as a service with \"deploy: {mode: replicated-job}\"", "jobs")
           .forbidden(
               "pass the other file with an additional -c flag instead, or use 'swarm compose up'",
               "include");

@@ -125,7 +125,8 @@ final class ComposeServiceSchema {
               "mac_address",
               "priority",
               "gw_priority",
-              "interface_name");
+              "interface_name",
+              ProjectLimits.NAME_ALIAS);
 
   private static final YamlMappingSchema ULIMIT =
       new YamlMappingSchema().field("soft", INTEGER).field("hard", INTEGER);
@@ -176,7 +177,7 @@ final class ComposeServiceSchema {
                   .field("config", TEXT)
                   .field("file", TEXT)
                   .field("registry", TEXT))
-          .ignored("depends_on", "annotations", "pull_policy", "attach")
+          .ignored("depends_on", "annotations", "pull_policy", "pull_refresh_after", "attach")
           .unchecked("profiles", "shm_size", "devices", "gpus", "security_opt", "privileged")
           .deprecated("container_name", "Setting the container name is not supported.")
           .deprecated(
@@ -185,6 +186,8 @@ final class ComposeServiceSchema {
                   + " other's containers on any port.")
           .forbidden(LIMITS, "cpu_quota", "cpu_shares", "cpuset", "mem_limit", "memswap_limit")
           .forbidden(LIMITS, "cpus", "mem_reservation", "pids_limit", "cpu_period")
+          .forbidden("deploy the file with 'swarm compose up'", "pre_start")
+          .forbidden("set the umask in the entrypoint", "umask")
           .forbidden(VOLUMES, "volume_driver", "volumes_from")
           .forbidden(
               "define the service in full, or use a YAML anchor or 'swarm compose up'", "extends")

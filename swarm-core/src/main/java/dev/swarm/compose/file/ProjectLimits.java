@@ -3,6 +3,7 @@ package dev.swarm.compose.file;
 import dev.swarm.compose.ComposeError;
 import dev.swarm.compose.yaml.YamlValue.Mapping;
 import dev.swarm.compose.yaml.YamlValue.Scalar;
+import dev.swarm.core.model.spec.Schedule;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +12,8 @@ import java.util.Set;
 
 /** Rejects the settings of a project that cannot work across nodes. */
 public final class ProjectLimits {
+  static final String NAME_ALIAS = "use_service_name_alias";
+
   private static final String NAMESPACE =
       "a task cannot share this namespace; remove the key, or run both programs in one service";
   private static final String SERVICE_NAMESPACE =
@@ -18,7 +21,6 @@ public final class ProjectLimits {
   private static final String ADDRESS =
       "a task can choose only its IPv4 address; remove the key, or use \"ipv4_address:\"";
   private static final String SERVICE = "|(service|container):.*";
-  private static final String HOOK = "tasks have no hooks; run the command from the entrypoint";
   private static final String PLUGIN =
       "the nodes do not run Compose plugins; run it as a service with an image";
   private static final Map<String, String> REMEDIES =
@@ -30,8 +32,8 @@ public final class ProjectLimits {
           Map.entry("userns_mode", NAMESPACE),
           Map.entry("mac_address", ADDRESS),
           Map.entry("link_local_ips", ADDRESS),
-          Map.entry("post_start", HOOK),
-          Map.entry("pre_stop", HOOK),
+          Map.entry(
+              "umask", "a task cannot set its umask; remove the key, and set it in the entrypoint"),
           Map.entry("provider", PLUGIN),
           Map.entry("models", PLUGIN),
           Map.entry(
@@ -96,7 +98,7 @@ public final class ProjectLimits {
       checkKeys(service, problems);
       problems.addAll(sidecars.problems(service));
       problems.addAll(volumesFrom.problems(service));
-      service.child("networks").children().forEach(network -> checkKeys(network, problems));
+      service.child("networks").children().forEach(network -> checkAttachment(network, problems));
       if (service.has("network_mode")
           && !ComposeSidecars.joinsNetwork(service)
           && !service.child("networks").names().isEmpty()) {
@@ -123,8 +125,34 @@ public final class ProjectLimits {
                         + " network and mark it \"external: true\""));
       }
     }
+    checkJobs(tree, problems);
     if (!problems.isEmpty()) {
       throw new ComposeError(String.join("\n", problems));
+    }
+  }
+
+  private static void checkAttachment(Mapping network, List<String> problems) {
+    checkKeys(network, problems);
+    if (network.text(NAME_ALIAS).orElse("").equals("false")) {
+      problems.add(
+          network
+              .at(NAME_ALIAS)
+              .describe(
+                  "a service's name resolves on all its networks; remove the key, and rename the"
+                      + " service if its name conflicts with another"));
+    }
+  }
+
+  /** A job that is triggered only by {@code run} does not concern a deploy. */
+  private static void checkJobs(Mapping tree, List<String> problems) {
+    for (Mapping job : tree.child("jobs").children()) {
+      if (job.child("triggers").has("schedule")) {
+        problems.add(
+            job.position()
+                .describe(
+                    "a scheduled job would not run; move it to \"services:\", with \"mode: replicated-job\" and the label %s under \"deploy:\""
+                        .formatted(Schedule.LABEL)));
+      }
     }
   }
 

@@ -50,9 +50,12 @@ public final class ProjectSchema {
               "isolation", "privileged", "ulimits", "provenance", "sbom", "no_cache_filter");
 
   private static final YamlMappingSchema ATTACHMENT =
-      ComposeServiceSchema.NETWORK.copy().field("ipv4_address", TEXT);
+      ComposeServiceSchema.NETWORK
+          .copy()
+          .field("ipv4_address", TEXT)
+          .field(ProjectLimits.NAME_ALIAS, BOOLEAN);
 
-  private static final YamlMappingSchema SERVICE =
+  private static final YamlMappingSchema CONTAINER =
       ComposeServiceSchema.SERVICE
           .copy()
           .field("build", shortFor("context", BUILD))
@@ -75,6 +78,7 @@ public final class ProjectSchema {
           .field("networks", ComposeServiceSchema.networks(ATTACHMENT))
           .field("platform", TEXT)
           .field("pull_policy", ComposeValueSchemas.checked(PullSchedule::interval))
+          .field("pull_refresh_after", ComposeValueSchemas.checked(PullSchedule::refreshInterval))
           .field("runtime", TEXT)
           .field("cpus", CPUS)
           .field("cpu_quota", INTEGER)
@@ -86,12 +90,23 @@ public final class ProjectSchema {
           .field("memswap_limit", ComposeValueSchemas.checked(ProjectSchema::swapLimit))
           .unsupported("cpu_shares")
           .ignored("develop")
-          .unchecked("cpuset", "volume_driver");
+          .unchecked("cpuset", "umask", "volume_driver");
+
+  private static final YamlMappingSchema SERVICE =
+      CONTAINER
+          .copy()
+          .field("pre_start", ComposeHooks.steps(CONTAINER))
+          .field("post_start", ComposeHooks.COMMANDS)
+          .field("pre_stop", ComposeHooks.COMMANDS);
+
+  private static final YamlMappingSchema JOB =
+      CONTAINER.copy().field("triggers", new YamlMappingSchema().unchecked("manual", "schedule"));
 
   static final YamlMappingSchema FILE =
       ComposeFileSchema.FILE
           .copy()
           .field("name", TEXT)
+          .field("jobs", ProjectSchema::jobs)
           .field("services", ComposeFileSchema.services(SERVICE))
           .field(
               "include",
@@ -116,6 +131,12 @@ public final class ProjectSchema {
         schema.read(
             value instanceof Scalar ? Mapping.empty(value.position()).with(key, value) : value,
             warnings);
+  }
+
+  /** The jobs are read only to find those that a deploy would have to schedule. */
+  private static YamlValue jobs(YamlValue value, ComposeWarnings warnings) {
+    warnings.unsupported("jobs");
+    return map(JOB).read(value, new ComposeWarnings());
   }
 
   private static YamlValue dependencies(YamlValue value, ComposeWarnings warnings) {

@@ -1,5 +1,6 @@
 package dev.swarm.compose.file;
 
+import dev.swarm.compose.yaml.YamlValue.Mapping;
 import dev.swarm.core.model.spec.Durations;
 import dev.swarm.v1.ListVolumesResponse;
 import java.time.Duration;
@@ -14,6 +15,7 @@ public final class PullSchedule {
   public static final String PART = "pull";
 
   private static final Pattern AMOUNT = Pattern.compile("(\\d{1,9})([wdhms])");
+  private static final String AMOUNTS = "(\\d{1,9}[wdhms]){1,5}";
   private static final Map<String, Duration> UNITS =
       Map.of(
           "w",
@@ -29,6 +31,21 @@ public final class PullSchedule {
 
   private PullSchedule() {}
 
+  /** Returns a service's policy, in which {@code pull_refresh_after} has become an interval. */
+  public static String policyOf(Mapping service) {
+    String policy = service.text("pull_policy").orElse("");
+    String after = service.text("pull_refresh_after").orElse("");
+    return policy.equals("refresh") && !after.isEmpty() ? "every_" + after : policy;
+  }
+
+  /** Checks the value of {@code pull_refresh_after}, and returns it. */
+  static String refreshInterval(String text) {
+    if (!text.isEmpty() && !text.matches(AMOUNTS)) {
+      throw new IllegalArgumentException("must be an interval, such as 12h or 1d");
+    }
+    return text;
+  }
+
   /**
    * Returns the time between lookups; empty if the policy keeps an image.
    *
@@ -41,7 +58,7 @@ public final class PullSchedule {
       case "daily" -> interval("every_1d");
       case "weekly" -> interval("every_1w");
       default -> {
-        if (!policy.matches("every_(\\d{1,9}[wdhms]){1,5}")) {
+        if (!policy.matches("every_" + AMOUNTS)) {
           throw new IllegalArgumentException(
               "must be always, never, missing, build, daily, weekly or an interval such as"
                   + " every_12h");

@@ -199,7 +199,7 @@ final class ProjectTags {
   }
 
   private String pullPolicy(String service) {
-    return origin.project().services().child(service).text("pull_policy").orElse("");
+    return PullSchedule.policyOf(origin.project().services().child(service));
   }
 
   /**

@@ -7,6 +7,7 @@ import dev.swarm.compose.build.ProjectPlatforms;
 import dev.swarm.compose.file.BridgeOptions;
 import dev.swarm.compose.file.ComposeClusterVolumes;
 import dev.swarm.compose.file.ComposeDeployConverter;
+import dev.swarm.compose.file.ComposeHooks;
 import dev.swarm.compose.file.ComposeObjectConverter;
 import dev.swarm.compose.file.ComposePathResolver;
 import dev.swarm.compose.file.ComposeProcessSpecConverter;
@@ -30,6 +31,7 @@ import dev.swarm.core.base.template.Template;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.spec.ExecLabels;
 import dev.swarm.core.model.spec.HostPathMount;
+import dev.swarm.core.model.spec.LifecycleHooks;
 import dev.swarm.core.model.spec.ProjectLabels;
 import dev.swarm.core.model.spec.ReadOnlySocket;
 import dev.swarm.core.model.spec.RescheduleDelay;
@@ -237,30 +239,28 @@ public final class ProjectTranslator {
             .map(Mount::getSource)
             .collect(Collectors.toSet());
     for (StackService.Builder service : spec.getServicesBuilderList()) {
-      service.getAfterBuilderList().forEach(this::awaitDnsName);
+      service.getAfterBuilderList().forEach(this::awaitPreStart);
       ServiceSpec.Builder own = service.setStartExited(true).getSpecBuilder();
-      label(own);
-      OpenUpdateSettings.label(
-          own,
-          project.services().child(stack.descope(own.getAnnotations().getName())).child("deploy"));
+      String name = stack.descope(own.getAnnotations().getName());
+      Mapping given = project.services().child(name);
+      label(own, given);
+      OpenUpdateSettings.label(own, given.child("deploy"));
       if (own.getTask().hasContainer()) {
         keepWithData(own, perNode);
-        swap(
-            tree.child("services").child(stack.descope(own.getAnnotations().getName())),
-            own.getTaskBuilder().getResourcesBuilder());
+        swap(tree.child("services").child(name), own.getTaskBuilder().getResourcesBuilder());
+        ComposeHooks.addTo(own.getTaskBuilder().getContainerBuilder(), given, project.loader());
       }
     }
     return project.selection().applyTo(spec, stack).build();
   }
 
-  /**
-   * Compose resolves a container's name once it starts, but a swarm only once a task is healthy.
-   */
-  private void awaitDnsName(Dependency.Builder dependency) {
-    Mapping deploy =
-        tree.child("services").child(stack.descope(dependency.getService())).child("deploy");
-    if (dependency.getGoal() == Goal.STARTED && !deploy.text("mode").orElse("").endsWith("job")) {
-      dependency.setGoal(Goal.CONVERGED);
+  /** A task counts as started while its {@code pre_start} steps run, but a container does not. */
+  private void awaitPreStart(Dependency.Builder dependency) {
+    Mapping service = tree.child("services").child(stack.descope(dependency.getService()));
+    if (dependency.getGoal() == Goal.STARTED
+        && service.has(LifecycleHooks.PRE_START.key())
+        && !service.child("deploy").text("mode").orElse("").endsWith("job")) {
+      dependency.setGoal(Goal.HEALTHY);
     }
   }
 
@@ -268,8 +268,7 @@ public final class ProjectTranslator {
    * Docker Compose never stops an unhealthy container. A swarm's setting for failures asks for the
    * swarm's behavior. An unlimited restart policy makes that safe once the task has been healthy.
    */
-  private void label(ServiceSpec.Builder service) {
-    Mapping given = project.services().child(stack.descope(service.getAnnotations().getName()));
+  private void label(ServiceSpec.Builder service, Mapping given) {
     Mapping deploy = given.child("deploy");
     service.getAnnotationsBuilder().putLabels(ProjectLabels.PROJECT, stack.name());
     given

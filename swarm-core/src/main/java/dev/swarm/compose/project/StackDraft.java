@@ -158,11 +158,25 @@ final class StackDraft {
    * Completes the request with what the last plan says about the images, and plans it if it is new.
    */
   void replan(ImageInspection inspection) throws IOException {
-    StackSpec.Builder spec =
-        BorrowedVolumes.addTo(base, project, stack, deployed, this::withAnonymousVolumes)
-            .toBuilder();
-    spec.getServicesBuilderList().forEach(service -> adapt(service.getSpecBuilder()));
-    boolean changed = !spec.build().equals(request.getSpec());
+    StackSpec own =
+        BorrowedVolumes.addTo(base, project, stack, deployed, this::withAnonymousVolumes);
+    setRequest(adapted(own), inspection);
+    // Only the new plan shows which dependencies change.
+    setRequest(adapted(own), inspection);
+  }
+
+  private StackSpec adapted(StackSpec own) {
+    DependentUpdates dependents = new DependentUpdates(project.services(), stack, plan, recreated);
+    StackSpec.Builder spec = own.toBuilder();
+    for (StackService.Builder service : spec.getServicesBuilderList()) {
+      dependents.awaitUpdates(service);
+      adapt(service.getSpecBuilder(), dependents.restarts(service.getSpec()));
+    }
+    return spec.build();
+  }
+
+  private void setRequest(StackSpec spec, ImageInspection inspection) throws IOException {
+    boolean changed = !spec.equals(request.getSpec());
     request =
         header.toBuilder()
             .setSpec(spec)
@@ -183,7 +197,7 @@ final class StackDraft {
     return parts.anonymous().keep(spec, plan, translator.binds().embedded());
   }
 
-  private void adapt(ServiceSpec.Builder service) {
+  private void adapt(ServiceSpec.Builder service, boolean followsDependency) {
     String name = service.getAnnotations().getName();
     service.getAnnotationsBuilder().putAllLabels(restarts.labels(name));
     ComposeRoutes.exposeImagePorts(service, plan);
@@ -196,6 +210,8 @@ final class StackDraft {
     if (recreated.contains(name)) {
       service.getTaskBuilder().setForceUpdate(old.getTask().getForceUpdate() + 1);
       recreation = Long.toString(service.getTask().getForceUpdate());
+    } else if (followsDependency) {
+      service.getTaskBuilder().setForceUpdate(old.getTask().getForceUpdate() + 1);
     }
     if (!recreation.isEmpty()) {
       service.getAnnotationsBuilder().putLabels(ProjectLabels.RECREATED, recreation);

@@ -114,7 +114,8 @@ class BorrowedVolumesTest {
         """);
 
     assertEquals(
-        List.of("/anon=app_second", "/named=app_anon-two-named-1", "/own=app_second"), mounts("app"));
+        List.of("/anon=app_second", "/named=app_anon-two-named-1", "/own=app_second"),
+        mounts("app"));
   }
 
   @Test

@@ -9,9 +9,7 @@ import dev.swarm.compose.ComposeFile;
 import dev.swarm.core.model.spec.RescheduleDelay;
 import dev.swarm.core.operation.deploy.StackNamespace;
 import dev.swarm.testing.ComposeFixture;
-import dev.swarm.v1.ServiceProgressRequest.Goal;
 import dev.swarm.v1.StackService;
-import dev.swarm.v1.StackSpec;
 import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.RestartPolicy.RestartCondition;
 import docker.swarmkit.v1.ServiceSpec;
@@ -83,13 +81,6 @@ class ProjectTranslatorTest {
     assertTrue(all.get(2).getTask().hasRestart());
     assertEquals(RestartCondition.NONE, all.get(2).getTask().getRestart().getCondition());
     assertEquals("A={{\"{{\"}}b}}", all.get(2).getTask().getContainer().getEnv(0));
-  }
-
-  @Test
-  void dependentServiceWaitsUntilTheNameOfItsDependencyResolves() throws IOException {
-    StackSpec spec =
-        translate("services: {proxy: {image: p, depends_on: [web]}, web: {image: w}}").toSpec();
-    assertEquals(Goal.CONVERGED, spec.getServices(0).getAfter(0).getGoal());
   }
 
   @Test
@@ -250,6 +241,12 @@ class ProjectTranslatorTest {
         "pid: host|service:NAME",
         "volumes_from: [db]|--profile p",
         "networks: {default: {ipv4_address: 10.0.0.256}}|must be an IPv4 address",
+        "networks: {default: {use_service_name_alias: false}}|rename the service",
+        "umask: 0077|entrypoint",
+        "pull_refresh_after: soon|must be an interval",
+        "post_start: [{user: root}]|needs a command",
+        "pre_stop: [{command: x, image: other}]|unknown key",
+        "pre_start: [{command: x, volumes: [/v]}]|set it on the service",
         "extends: web|cycle",
         "extends: nope|has no service",
         "extends: {file: no.yml, service: a}|no such file",

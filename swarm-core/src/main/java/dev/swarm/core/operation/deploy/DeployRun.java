@@ -19,9 +19,11 @@ import docker.swarmkit.v1.TaskState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -40,6 +42,7 @@ public final class DeployRun {
 
   private final Deployment.Builder deploy;
   private final StackCluster cluster;
+  private final Function<String, Optional<StackSpec>> parts;
   private final StepRunner runner;
   private final ConcurrentChanges others;
   private final Instant now;
@@ -53,6 +56,7 @@ public final class DeployRun {
       Instant now) {
     this.deploy = deploy.toBuilder();
     this.cluster = cluster;
+    this.parts = parts;
     this.runner = new StepRunner(cluster, this.deploy, parts);
     this.others = new ConcurrentChanges(cluster, this.deploy);
     this.now = now;
@@ -134,8 +138,11 @@ public final class DeployRun {
       return false;
     }
     DeployStep next = deploy.getPending(0);
-    if (next.getKind() == Kind.WAIT || next.getKind() == Kind.CONVERGE) {
-      return await(next.getKind() == Kind.WAIT);
+    if (next.getKind() == Kind.WAIT) {
+      return await(true) || (deploy.getState() == State.RUNNING && bringReadyServiceForward());
+    }
+    if (next.getKind() == Kind.CONVERGE) {
+      return await(false);
     }
     if (next.getKind() == Kind.RESTORE && !mayRestore()) {
       return false;
@@ -159,6 +166,24 @@ public final class DeployRun {
                   .build()));
       return false;
     }
+  }
+
+  /** Returns whether a service that need not wait has become the next step. */
+  private boolean bringReadyServiceForward() {
+    ReadyServices ready = new ReadyServices(deploy, cluster, parts);
+    OptionalInt index = ready.find();
+    wakeWhenStable(ready.checked());
+    if (index.isPresent()) {
+      DeployStep step = deploy.getPending(index.getAsInt());
+      deploy.removePending(index.getAsInt()).addPending(0, step);
+    }
+    return index.isPresent();
+  }
+
+  private void wakeWhenStable(Collection<ServiceProgress> services) {
+    services.stream()
+        .filter(ServiceProgress::hasStableIn)
+        .forEach(service -> isDue(now.plus(Durations.toJava(service.getStableIn()))));
   }
 
   private void awaitEnd(RunningJob job) {
@@ -262,9 +287,7 @@ public final class DeployRun {
         && !isHealthyInTime()) {
       timed.forEach(service -> failed.add(timedOut(service, timeout)));
     } else if (!decided) {
-      waiting.stream()
-          .filter(ServiceProgress::hasStableIn)
-          .forEach(service -> isDue(now.plus(Durations.toJava(service.getStableIn()))));
+      wakeWhenStable(waiting);
       waiting.stream()
           .filter(ServiceProgress::hasFailsIn)
           .forEach(service -> isDue(now.plus(Durations.toJava(service.getFailsIn()))));
