@@ -3,16 +3,16 @@ package dev.swarm.compose.project;
 import dev.swarm.compose.file.ComposeProject;
 import dev.swarm.compose.mount.ProjectCluster;
 import dev.swarm.compose.mount.ProjectOptions;
-import dev.swarm.core.operation.deploy.StackNamespace;
 import docker.swarmkit.v1.Service;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.TaskState;
 import java.io.IOException;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -42,6 +42,9 @@ public final class ProjectStart<W> {
 
     /** Returns whether all changes have succeeded. */
     boolean await(List<W> changes) throws IOException;
+
+    /** Waits until the changes' tasks have started, or cannot. {@link #await} follows later. */
+    default void awaitStarted(List<W> changes) throws IOException {}
   }
 
   private final Services<W> client;
@@ -71,7 +74,7 @@ public final class ProjectStart<W> {
             .map(Service::getSpec)
             .toList();
     return run(
-        stages(project, services),
+        StartQueue.of(project, services),
         new ProjectRestart(project, starting, options, cluster).send(client));
   }
 
@@ -79,7 +82,9 @@ public final class ProjectStart<W> {
   public boolean runUnchanged(Optional<ComposeProject> project, List<Service> selected)
       throws IOException {
     List<Service> services = startable(selected);
-    return run(project.map(found -> stages(found, services)).orElse(List.of(services)), Map.of());
+    return run(
+        project.map(found -> StartQueue.of(found, services)).orElse(StartQueue.unordered(services)),
+        Map.of());
   }
 
   /** A job starts only if {@code create} has left it stopped. */
@@ -90,28 +95,32 @@ public final class ProjectStart<W> {
         .toList();
   }
 
-  private static List<List<Service>> stages(ComposeProject project, List<Service> services) {
-    StackNamespace stack = project.namespace();
-    return ProjectStops.stages(project, services, service -> stack.descope(nameOf(service)));
-  }
-
-  private boolean run(List<List<Service>> stages, Map<String, ServiceSpec> edited)
+  private boolean run(List<StartQueue.Batch> batches, Map<String, ServiceSpec> edited)
       throws IOException {
     boolean succeeded = true;
-    for (List<Service> stage : stages) {
-      List<W> changes = new ArrayList<>();
-      for (Service service : stage) {
-        start(service, edited.getOrDefault(nameOf(service), service.getSpec()))
-            .ifPresent(changes::add);
-      }
-      if (!client.await(changes)) {
+    Map<Service, W> open = new LinkedHashMap<>();
+    for (StartQueue.Batch batch : batches) {
+      Map<Service, W> needed = select(open, batch.converged());
+      open.keySet().removeAll(needed.keySet());
+      if (!client.await(List.copyOf(needed.values()))) {
         succeeded = false;
-        if (!stage.stream().map(Service::getSpec).allMatch(ProjectStops::canStop)) {
-          break; // later stages need the job to complete
+        if (!needed.keySet().stream().map(Service::getSpec).allMatch(ProjectStops::canStop)) {
+          break; // later services need the job to complete
         }
       }
+      client.awaitStarted(List.copyOf(select(open, batch.started()).values()));
+      for (Service service : batch.services()) {
+        start(service, edited.getOrDefault(nameOf(service), service.getSpec()))
+            .ifPresent(change -> open.put(service, change));
+      }
     }
-    return succeeded;
+    return client.await(List.copyOf(open.values())) && succeeded;
+  }
+
+  private Map<Service, W> select(Map<Service, W> changes, Set<String> names) {
+    Map<Service, W> selected = new LinkedHashMap<>(changes);
+    selected.keySet().removeIf(service -> !names.contains(nameOf(service)));
+    return selected;
   }
 
   private Optional<W> start(Service service, ServiceSpec wanted) throws IOException {

@@ -188,6 +188,11 @@ public final class Projects {
       changes.forEach(rollout -> rollout.awaitConverged(timeout));
       return true;
     }
+
+    @Override
+    public void awaitStarted(List<Rollout> changes) {
+      changes.forEach(rollout -> rollout.awaitStarted(timeout));
+    }
   }
 
   /** Returns the deployed services with these short names. */

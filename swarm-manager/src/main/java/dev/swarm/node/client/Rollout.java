@@ -172,6 +172,11 @@ public final class Rollout {
     var _ = await(timeout, ServiceProgressRequest.Goal.CONVERGED, "start");
   }
 
+  /** Waits until all tasks have started, even if they are not healthy yet. */
+  void awaitStarted(Duration timeout) {
+    var _ = await(timeout, ServiceProgressRequest.Goal.STARTED, "start");
+  }
+
   private List<Task> await(Duration timeout, ServiceProgressRequest.Goal goal, String verb) {
     ServiceProgressRequest request =
         ServiceProgressRequest.newBuilder()

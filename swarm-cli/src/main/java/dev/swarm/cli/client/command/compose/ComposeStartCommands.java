@@ -167,5 +167,16 @@ public final class ComposeStartCommands {
     public boolean await(List<ServiceWaiter.Watched> changes) throws IOException {
       return ServiceWaiter.await(compose.context(), changes, true) == 0;
     }
+
+    @Override
+    public void awaitStarted(List<ServiceWaiter.Watched> changes) throws IOException {
+      var _ = await(changes.stream().map(Requests::untilStarted).toList());
+    }
+
+    private static ServiceWaiter.Watched untilStarted(ServiceWaiter.Watched change) {
+      return new ServiceWaiter.Watched(
+          change.name(),
+          change.request().toBuilder().setGoal(ServiceProgressRequest.Goal.STARTED).build());
+    }
   }
 }
