@@ -53,6 +53,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
   private final NetworkKeeper keeper;
   private final OverlayEncryption encryption;
   private final OutboundFirewall outbound;
+  private final BridgeFirewall bridges;
   private final NetworkStateFile file;
   private final KernelFeatures features;
   private final AttachedContainers attachedContainers = new AttachedContainers();
@@ -107,6 +108,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
     settings = features.sysctls();
     encryption = kernel.encryption();
     outbound = kernel.newOutboundFirewall();
+    bridges = kernel.newBridgeFirewall();
     // Probes the kernel now, so that the node's registration does not wait for the result.
     loop.execute(() -> encryption.checkSupport(features));
     keeper = new NetworkKeeper(loop, kernel);
@@ -140,6 +142,7 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
     loop.schedule(NetworkKeeper.AUDIT_EVERY, this::checkHost);
     encryption.checkSupport(features);
     outbound.audit();
+    bridges.audit();
     followHost();
   }
 
@@ -230,6 +233,10 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
     var _ = outbound.allow();
   }
 
+  public BridgeFirewall bridgeFirewall() {
+    return bridges;
+  }
+
   @Override
   public String encryptionUnsupported() {
     return encryption.unsupported();
@@ -245,7 +252,10 @@ public final class SystemDataPlane implements DataPlane, Cables, HostPorts, Auto
     locals.clear();
     encryption.keys(List.of());
     engineMode = EngineSwarmMode.INACTIVE;
-    return follow().thenCompose(_ -> outbound.allow()).thenRun(file::delete);
+    return follow()
+        .thenCompose(_ -> outbound.allow())
+        .thenRun(() -> bridges.protect(Set.of()))
+        .thenRun(file::delete);
   }
 
   @Override

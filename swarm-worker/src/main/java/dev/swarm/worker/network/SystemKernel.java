@@ -67,6 +67,10 @@ public final class SystemKernel implements NetworkKeeper.Kernel {
     return features;
   }
 
+  BridgeFirewall newBridgeFirewall() {
+    return new BridgeFirewall(programs);
+  }
+
   OutboundFirewall newOutboundFirewall() {
     return new OutboundFirewall(programs);
   }

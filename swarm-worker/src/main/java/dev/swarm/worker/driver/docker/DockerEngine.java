@@ -1,8 +1,10 @@
 package dev.swarm.worker.driver.docker;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.core.api.Clock;
 import dev.swarm.core.api.Privilege;
 import dev.swarm.core.base.io.Disk;
+import dev.swarm.core.model.spec.AnonymousVolumePolicy;
 import dev.swarm.core.network.view.Ipv4;
 import dev.swarm.host.NodeThreads;
 import dev.swarm.v1.ExecStart;
@@ -22,6 +24,7 @@ import dev.swarm.worker.engine.VolumeStore;
 import dev.swarm.worker.engine.support.ExtendedEngine;
 import dev.swarm.worker.engine.support.LogCondition;
 import dev.swarm.worker.engine.support.MountWaits;
+import dev.swarm.worker.network.BridgeFirewall;
 import dev.swarm.worker.network.EngineSwarmMode;
 import dev.swarm.worker.network.Latecomers;
 import dev.swarm.worker.network.plugin.NetworkPlugin;
@@ -73,6 +76,7 @@ public final class DockerEngine implements ExtendedEngine {
   private final ContainerExec execs;
   private final ContainerUsageReader usageReader;
   private final AtomicReference<@Nullable EngineEventReader> volumeEvents = new AtomicReference<>();
+  private volatile Optional<BridgedTaskWatcher> bridgedTasks = Optional.empty();
   private volatile Runnable offerChanged = () -> {};
 
   /** Creates an engine without privileges or credentials, which stores nothing on disk. */
@@ -200,6 +204,13 @@ public final class DockerEngine implements ExtendedEngine {
     directNetworks.use(plugin);
   }
 
+  /** Starts closing the tasks' unpublished ports, if the engine does not. Call at most once. */
+  public void protectBridgesWith(BridgeFirewall firewall) {
+    BridgedTaskWatcher watcher = new BridgedTaskWatcher(api, containers, firewall::protect);
+    bridgedTasks = Optional.of(watcher);
+    watcher.start(executor);
+  }
+
   @Override
   public boolean runs(TaskSpec spec) {
     return spec.hasContainer();
@@ -324,9 +335,22 @@ public final class DockerEngine implements ExtendedEngine {
             DockerVolumeStore.EVENTS,
             changed,
             () -> {},
-            event -> (event.path("Type").asText().equals("plugin") ? offerChanged : changed).run());
+            event -> onVolumeEvent(event, changed));
     Optional.ofNullable(volumeEvents.getAndSet(events)).ifPresent(EngineEventReader::close);
     events.start(executor);
+  }
+
+  /** The node's description lists its plugins, and its named volumes that have a device. */
+  private void onVolumeEvent(JsonNode event, Runnable volumesChanged) {
+    if (event.path("Type").asText().equals("plugin")) {
+      offerChanged.run();
+      return;
+    }
+    volumesChanged.run();
+    if (Set.of("create", "destroy").contains(event.path("Action").asText())
+        && !AnonymousVolumePolicy.isGeneratedName(event.at("/Actor/ID").asText())) {
+      offerChanged.run();
+    }
   }
 
   @Override
@@ -350,6 +374,7 @@ public final class DockerEngine implements ExtendedEngine {
   @Override
   public void close() {
     lifecycle.watcher().close();
+    bridgedTasks.ifPresent(BridgedTaskWatcher::close);
     debugContainers.close();
     nameHolder.close();
     volumeHolder.close();

@@ -142,6 +142,7 @@ public final class NodeRuntime implements AutoCloseable {
       if (docker.socket().isPresent()) {
         DockerEngine engine = openDocker(docker.socket().get(), nodeId, directory, clock);
         networks.ifPresent(own -> engine.onSwarmMode(own.plane()::engineSwarmMode));
+        networks.ifPresent(own -> engine.protectBridgesWith(own.plane().bridgeFirewall()));
         networks.map(OverlayNetworking::plugin).ifPresent(engine::attachDirectlyWith);
         engines.add(docker.decorator().apply(engine));
         attachments = Optional.of(engine.attachments(networks.map(OverlayNetworking::latecomers)));
