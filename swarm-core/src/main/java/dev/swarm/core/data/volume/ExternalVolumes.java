@@ -20,7 +20,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Keeps a service's tasks from the nodes on which the engine would create an external volume. */
+/**
+ * Keeps a service's tasks from the nodes on which the engine would create an external volume. A
+ * {@linkplain PreparedVolumes prepared volume} counts as external.
+ */
 public final class ExternalVolumes {
   private final Snapshot snapshot;
   private final Service service;
@@ -46,10 +49,20 @@ public final class ExternalVolumes {
 
   /** Returns the names of the replica's external volumes that the node lacks. */
   public Stream<String> missing(TaskTemplate template, Slot slot, Node node) {
-    List<Mount> mounts = ExternalMounts.of(template.service(), template.spec());
-    return mounts.stream()
+    List<Mount> declared = ExternalMounts.of(template.service(), template.spec());
+    return template.spec().getContainer().getMountsList().stream()
+        .filter(mount -> declared.contains(mount) || isPrepared(mount, template, slot, node))
         .map(mount -> VolumeNames.of(mount, template, slot, node))
         .filter(name -> !has(node, name) && (reportsAll(node) || hasAlternative(slot, name)));
+  }
+
+  private boolean isPrepared(Mount mount, TaskTemplate template, Slot slot, Node node) {
+    return PreparedVolumes.isPlain(mount)
+        && new PreparedVolumes(snapshot, service)
+            .needsExisting(
+                slot,
+                VolumeNames.of(mount, template, slot, null),
+                VolumeNames.of(mount, template, slot, node));
   }
 
   private Optional<UnmarkedVolumes> unmarked(Node node) {

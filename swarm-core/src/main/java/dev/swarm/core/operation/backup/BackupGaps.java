@@ -12,6 +12,7 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.model.spec.BackupPathsLabel;
 import dev.swarm.core.model.spec.HostData;
 import dev.swarm.core.model.spec.HostPathMount;
+import dev.swarm.core.model.spec.Storage;
 import dev.swarm.core.model.spec.VolumeBackupLabel;
 import dev.swarm.core.model.wire.Excerpt;
 import dev.swarm.core.store.Snapshot;
@@ -145,6 +146,7 @@ public final class BackupGaps {
         && !Volumes.tasksUsing(state, copy.name(), copy.node()).isEmpty()
         && state.nodes().find(copy.node()).stream()
             .flatMap(node -> node.description().getEngine().getVolumesList().stream())
+            .filter(volume -> Storage.of(volume) != Storage.LOCAL)
             .noneMatch(volume -> volume.getName().equals(copy.name()));
   }
 

@@ -16,7 +16,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
-/** Describes the engine's volumes that may be shared, so that the managers can classify them. */
+/**
+ * Describes the engine's volumes that have a driver or a file system type, so that the managers can
+ * classify them.
+ */
 final class VolumeDescriptions {
   /** With these limits the list takes less than half of a node description's size limit. */
   private static final int COUNT_MAX = 200;
@@ -82,11 +85,18 @@ final class VolumeDescriptions {
         .valueStream()
         .map(VolumeDescriptions::describe)
         .filter(volume -> !ANONYMOUS.matcher(volume.getName()).matches())
-        .filter(volume -> Storage.of(volume) != Storage.LOCAL)
+        .filter(volume -> !isLocal(volume) || !volume.getType().isEmpty())
         .filter(volume -> volume.getSerializedSize() <= BYTES_MAX)
-        .sorted(Comparator.comparing(VolumeDescription::getName))
+        // Shared volumes come first, so that the limit drops local ones.
+        .sorted(
+            Comparator.comparing(VolumeDescriptions::isLocal)
+                .thenComparing(VolumeDescription::getName))
         .limit(COUNT_MAX)
         .toList();
+  }
+
+  private static boolean isLocal(VolumeDescription volume) {
+    return Storage.of(volume) == Storage.LOCAL;
   }
 
   private static VolumeDescription describe(JsonNode volume) {

@@ -32,6 +32,16 @@ class VolumeDescriptionsTest {
   }
 
   @Test
+  void localVolumeWithADeviceIsDescribedAfterTheSharedOnes() throws IOException {
+    String reply = REPLY.replace("null", "{\"type\": \"ext4\", \"device\": \"/dev/sdb\"}");
+    assertEquals(
+        List.of("block", "share", "plain"),
+        VolumeDescriptions.of(EngineApi.JSON.readTree(reply)).stream()
+            .map(VolumeDescription::getName)
+            .toList());
+  }
+
+  @Test
   void failedOrUnansweredListingGivesTheLastKnownVolumes() throws IOException {
     Queue<CompletableFuture<JsonNode>> replies = new ArrayDeque<>();
     replies.add(CompletableFuture.completedFuture(EngineApi.JSON.readTree(REPLY)));
