@@ -64,7 +64,7 @@ final class AdoptionPreconditions {
               .formatted(
                   source.directory().path(),
                   isManager ? "when it is the only manager, " : "",
-                  LocalEngine.STOP));
+                  "run 'swarm adopt --restart-docker', which stops it only if no data is lost"));
     } else if (engine.info().filter(LocalEngine.Info::isSwarmMember).isPresent()) {
       obstacles.add(
           ("this node's Docker Engine is a member of a Docker swarm, with its state in %s: adopt"

@@ -9,6 +9,7 @@ import dev.swarm.core.loop.adopt.AdoptionReport.Imported;
 import dev.swarm.core.loop.adopt.AdoptionReport.Procedure;
 import dev.swarm.core.loop.adopt.AdoptionReport.Restart;
 import dev.swarm.core.loop.adopt.AdoptionReport.Step;
+import dev.swarm.core.loop.adopt.AnonymousDataCheck;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,9 +42,15 @@ public final class AdoptionCheckFormatter {
    * Returns the whole report.
    *
    * @param repeatFrom whether the user named the directory, so that the next steps must too
+   * @param leavesVolumes whether the user accepts the loss of a worker's anonymous volumes
    */
-  public static String render(Preview preview, boolean repeatFrom) {
-    return new AdoptionCheckFormatter(preview).report(repeatFrom);
+  public static String render(Preview preview, boolean repeatFrom, boolean leavesVolumes) {
+    return new AdoptionCheckFormatter(preview).report(repeatFrom, leavesVolumes);
+  }
+
+  /** Returns the obstacles that say which data a stop of a worker's Docker Engine would delete. */
+  public static List<String> dataLosses(Preview preview) {
+    return preview.obstacles().stream().filter(AnonymousDataCheck::isDataLoss).toList();
   }
 
   /** Returns a summary and the one command. Empty if that command does not apply. */
@@ -103,7 +110,7 @@ public final class AdoptionCheckFormatter {
         .toString();
   }
 
-  private String report(boolean repeatFrom) {
+  private String report(boolean repeatFrom, boolean leavesVolumes) {
     heading();
     out.section(
         "Affected by demoting the other managers:", preview.report().affected(), this::affected);
@@ -113,9 +120,12 @@ public final class AdoptionCheckFormatter {
       return out.paragraph(RESOLVE).toString();
     }
     out.section("Before 'swarm adopt' can run:", preview.obstacles());
+    if (!leavesVolumes && !dataLosses(preview).isEmpty()) {
+      // Already the first step, a drain, would start the tasks without their data.
+      return out.paragraph(RESOLVE).toString();
+    }
     if (preview.source().isWorker()) {
-      String directory = preview.source().from().replace("'", "'\\''");
-      workerSteps(repeatFrom ? " --from '" + directory + "'" : "");
+      workerSteps(conversion(repeatFrom, leavesVolumes));
     } else {
       procedures(preview.report().procedures());
     }
@@ -222,7 +232,16 @@ public final class AdoptionCheckFormatter {
     }
   }
 
-  private void workerSteps(String from) {
+  private List<String> conversion(boolean repeatFrom, boolean leavesVolumes) {
+    if (preview.dockerRunning()) {
+      return List.of("swarm adopt --restart-docker" + (leavesVolumes ? " --leave-volumes" : ""));
+    }
+    String directory = preview.source().from().replace("'", "'\\''");
+    String from = repeatFrom ? " --from '" + directory + "'" : "";
+    return List.of("swarm adopt --yes" + from, AdoptionStatusFormatter.START_DOCKER);
+  }
+
+  private void workerSteps(List<String> conversion) {
     String node = preview.source().nodeId();
     out.paragraph("Next steps:")
         .step(
@@ -231,14 +250,7 @@ public final class AdoptionCheckFormatter {
             "If the managers run the Swarm daemon, drain this node on a manager, so that no"
                 + " requests fail.",
             List.of("swarm node drain --stop-pinned --wait " + node))
-        .step(
-            2,
-            2,
-            "Convert this node.",
-            List.of(
-                "systemctl stop docker.socket docker.service",
-                "swarm adopt --yes" + from,
-                AdoptionStatusFormatter.START_DOCKER))
+        .step(2, 2, "Convert this node.", conversion)
         .step(
             2,
             3,

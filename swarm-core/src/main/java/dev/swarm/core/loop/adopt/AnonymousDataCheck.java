@@ -17,6 +17,7 @@ import java.util.List;
  */
 public record AnonymousDataCheck(String nodeId, String nodeName, String program) {
   private static final String CODE = "anonymous-volume";
+  private static final String STOPPING = "stopping Docker Engine on ";
   private static final int SHORT_ID_CHARS = 12;
 
   /** Returns what prevents the node's conversion. */
@@ -27,18 +28,39 @@ public record AnonymousDataCheck(String nodeId, String nodeName, String program)
       if (specs.stream().anyMatch(spec -> mountsByName(spec, data))) {
         found.add(formerContainer(data));
       } else if (specs.stream().anyMatch(spec -> isSingleReplicasData(spec, data))) {
-        found.add(unnamedVolume(data));
+        String optOut =
+            "run '%s service update --label-add %s=false %s'"
+                .formatted(program, AnonymousVolumePolicy.LABEL, ShellWords.quote(data.service()));
+        found.add(unnamedVolume(data, optOut));
       }
     }
     return found;
   }
 
-  /** Like {@link #blockers}, on a worker, which does not know the services' specs. */
+  /** Returns the {@link #blockers} as messages. */
+  public List<String> obstacles(List<AnonymousData> written, List<Service> services) {
+    return blockers(written, services).stream().map(AnonymousDataCheck::describe).toList();
+  }
+
+  /**
+   * Like {@link #blockers}, on a worker, which does not know the services' specs. A stopped
+   * container counts too: a later task may mount its volume by name, or a drain may have left the
+   * only copy there.
+   */
   public List<String> obstacles(List<AnonymousData> written) {
     return written.stream()
-        .filter(AnonymousDataCheck::isInUse)
-        .map(data -> describe(unnamedVolume(data)))
+        .filter(data -> !AnonymousVolumePolicy.isTemporary(data.target()))
+        .map(data ->
+            data.running()
+                ? unnamedVolume(data, "repeat this command with --leave-volumes")
+                : formerContainer(data))
+        .map(AnonymousDataCheck::describe)
         .toList();
+  }
+
+  /** Whether {@link #obstacles(List)} has written this obstacle of a worker's conversion. */
+  public static boolean isDataLoss(String obstacle) {
+    return obstacle.contains(STOPPING);
   }
 
   static String describe(Finding finding) {
@@ -63,17 +85,18 @@ public record AnonymousDataCheck(String nodeId, String nodeName, String program)
   }
 
   /** The first command keeps the volume even if the update removes the old container. */
-  private Finding unnamedVolume(AnonymousData data) {
+  private Finding unnamedVolume(AnonymousData data, String optOut) {
     String mount = "type=volume,source=%s,target=%s".formatted(data.volume(), data.target());
     return new Finding(
         CODE,
         "service " + data.service(),
-        "stopping Docker Engine on %s would delete the data in its anonymous volume at %s"
-            .formatted(nodeName, data.target()),
+        STOPPING
+            + "%s would delete the data in its anonymous volume at %s"
+                .formatted(nodeName, data.target()),
         ("To keep the data, run 'docker create --name keep-%1$s --volumes-from %1$s %2$s true' on"
                 + " that node, then '%3$s service update --mount-add %4$s --constraint-add"
                 + " node.id==%5$s %6$s' on a manager, and then 'docker rm %1$s keep-%1$s' on the"
-                + " node. To lose the data, run '%3$s service update --label-add %7$s=false %6$s'.")
+                + " node. To lose the data, %7$s.")
             .formatted(
                 shortId(data.container()),
                 shortId(data.image()),
@@ -81,7 +104,7 @@ public record AnonymousDataCheck(String nodeId, String nodeName, String program)
                 ShellWords.quote(mount),
                 ShellWords.quote(nodeId),
                 ShellWords.quote(data.service()),
-                AnonymousVolumePolicy.LABEL));
+                optOut));
   }
 
   /** The engine deletes the volume with the container that created it, whatever else mounts it. */
@@ -89,8 +112,9 @@ public record AnonymousDataCheck(String nodeId, String nodeName, String program)
     return new Finding(
         CODE,
         "service " + data.service(),
-        "stopping Docker Engine on %s would delete volume %s with the container that created it"
-            .formatted(nodeName, data.volume()),
+        STOPPING
+            + "%s would delete volume %s with the container that created it"
+                .formatted(nodeName, data.volume()),
         "When that container has stopped, run 'docker rm %s' on the node, which keeps the volume."
             .formatted(shortId(data.container())));
   }

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 record ProcedurePlanner(AdoptionScope scope, String address, List<AffectedService> affected) {
   private static final int ADDED_MANAGERS = 2;
   private static final String SPARE = "the spare machine";
-  private static final String STOP_DOCKER = "systemctl stop docker.socket docker.service";
+  private static final String SWITCH = "swarm adopt --restart-docker";
   private static final String FINISH = "swarm adopt --finish";
   private static final String START_DOCKER = "systemctl start docker";
 
@@ -39,9 +39,11 @@ record ProcedurePlanner(AdoptionScope scope, String address, List<AffectedServic
       demote(here, scope.otherManagers(), from, steps);
     }
     if (demotes || facts.dockerRunning()) {
-      stopDocker(here, steps);
+      adoptRunning(here, steps);
+    } else {
+      adoptStopped(here, from, facts.hasEngine(), steps);
     }
-    adopt(here, from, facts.hasEngine(), steps);
+    verify(here, steps);
     complete(here, !scope.keepsLocalTasks(), scope.otherManagers(), steps);
 
     int tasks = scope.localTasks().size();
@@ -85,8 +87,8 @@ record ProcedurePlanner(AdoptionScope scope, String address, List<AffectedServic
             "every other node",
             "Check that the node lists the spare machine as its manager.",
             List.of("docker info --format '{{json .Swarm.RemoteManagers}}'")));
-    stopDocker(SPARE, steps);
-    adopt(SPARE, "", true, steps);
+    adoptRunning(SPARE, steps);
+    verify(SPARE, steps);
     complete(SPARE, true, scope.managers(), steps);
     return new Procedure(
         "spare-machine",
@@ -135,7 +137,7 @@ record ProcedurePlanner(AdoptionScope scope, String address, List<AffectedServic
             List.of("swarm adopt --check" + from)));
   }
 
-  private void stopDocker(String host, List<Step> steps) {
+  private void adoptRunning(String host, List<Step> steps) {
     if (isLocked()) {
       steps.add(
           new Step(
@@ -146,12 +148,13 @@ record ProcedurePlanner(AdoptionScope scope, String address, List<AffectedServic
     steps.add(
         new Step(
             host,
-            "Stop Docker Engine, and its socket so that no client starts it again. This stops all"
-                + " containers on this machine. Do not run 'docker swarm leave'.",
-            List.of(STOP_DOCKER)));
+            "With the Swarm daemon running, adopt the swarm. This restarts Docker Engine, which"
+                + " stops all containers on this machine. Do not stop the engine yourself, and do"
+                + " not run 'docker swarm leave'.",
+            List.of(SWITCH)));
   }
 
-  private void adopt(String host, String from, boolean hasEngine, List<Step> steps) {
+  private void adoptStopped(String host, String from, boolean hasEngine, List<Step> steps) {
     if (hasEngine) {
       steps.add(
           new Step(
@@ -167,6 +170,9 @@ record ProcedurePlanner(AdoptionScope scope, String address, List<AffectedServic
               "With the Swarm daemon running, adopt the swarm.",
               List.of("swarm adopt" + from)));
     }
+  }
+
+  private static void verify(String host, List<Step> steps) {
     steps.add(
         new Step(
             host,
@@ -195,7 +201,7 @@ record ProcedurePlanner(AdoptionScope scope, String address, List<AffectedServic
                   + ", make this or another node a manager: install Swarm, start its daemon and"
                   + " convert the node. It keeps its ID and labels, and its tasks restart or move;"
                   + " 'swarm adopt --check' there shows how to drain it first.",
-              List.of(STOP_DOCKER, "swarm adopt --yes", START_DOCKER)));
+              List.of(SWITCH)));
       steps.add(
           new Step(
               manager,

@@ -80,7 +80,9 @@ public final class RevertRules {
       warnings.add(
           "the gossip and IPsec keys have been rotated at least twice since the adoption, and"
               + " Docker Engine cannot switch back that far. Overlay networks may fail until you"
-              + " restart Docker Engine on every Docker worker, which restarts the worker's tasks");
+              + " restart Docker Engine on every Docker worker, which restarts the worker's tasks"
+              + " and deletes their anonymous volumes; on each worker, first keep the volumes that"
+              + " 'swarm adopt --check' lists");
     }
     List<String> daemons =
         current.nodes().stream()

@@ -346,10 +346,9 @@ class AdoptionCheckTest {
             "m1$ docker node demote m2",
             "m1$ docker node demote m3",
             "m1$ swarm adopt --check",
-            "m1$ systemctl stop docker.socket docker.service",
-            "m1$ swarm adopt --detach",
-            "m1$ systemctl start docker"),
-        commands(report.procedures().getFirst().steps()).subList(0, 6));
+            "m1$ swarm adopt --restart-docker"),
+        commands(report.procedures().getFirst().steps()).subList(0, 4));
+    assertFalse(report.procedures().toString().contains("systemctl stop"));
     List<String> spare = commands(report.procedures().getLast().steps());
     assertEquals(
         List.of(

@@ -13,6 +13,7 @@ import dev.swarm.cli.client.render.AdoptionCheckFormatter;
 import dev.swarm.cli.client.render.AdoptionStatusFormatter;
 import dev.swarm.cli.client.render.InspectOutputFormatter;
 import dev.swarm.cli.client.render.RevertPreviewFormatter;
+import dev.swarm.cli.connection.Endpoint;
 import dev.swarm.cli.connection.Json;
 import dev.swarm.cli.json.AdoptionBodies.Phase;
 import dev.swarm.cli.json.AdoptionBodies.Preview;
@@ -72,6 +73,13 @@ public final class AdoptCommand {
                   "file",
                   "File with the unlock key; if omitted, the key is prompted for when needed")
               .notEmpty(),
+          Flag.toggle(
+              "leave-volumes",
+              "With --check or --restart-docker: accept that a worker's anonymous volumes are"
+                  + " deleted"),
+          Flag.toggle(
+              "restart-docker",
+              "Stop Docker Engine unless that deletes data, adopt, and start it again"),
           Flag.toggle("revert", "Return to Docker's swarm mode, and lose the changes made since"),
           Flag.value(
                   "spare",
@@ -137,11 +145,15 @@ public final class AdoptCommand {
     } else if (flags.on("revert")) {
       allowOnly(flags, "--revert", "key-file", "yes");
     } else if (flags.on("check")) {
-      allowOnly(flags, "--check", "format", "from", "key-file", "steps");
+      allowOnly(flags, "--check", "format", "from", "key-file", "leave-volumes", "steps");
     } else if (flags.has("format")) {
       throw UsageError.conflict("--format requires --check or --status");
     } else if (flags.on("steps")) {
       throw UsageError.conflict("--steps requires --check");
+    } else if (flags.on("restart-docker")) {
+      allowOnly(flags, "--restart-docker", "detach", "grace", "key-file", "leave-volumes", "yes");
+    } else if (flags.on("leave-volumes")) {
+      throw UsageError.conflict("--leave-volumes requires --check or --restart-docker");
     } else {
       allowOnly(
           flags, "'swarm adopt' without --cluster", "detach", "from", "grace", "key-file", "yes");
@@ -181,7 +193,7 @@ public final class AdoptCommand {
       boolean possible =
           flags.on("revert")
               ? print(Revert.class, client.checkRevert(), RevertPreviewFormatter::render).allowed()
-              : print(Preview.class, client.check(from()), this::checkReport).supported();
+              : isPossible(print(Preview.class, client.check(from()), this::checkReport));
       return possible ? 0 : BLOCKED;
     }
     if (flags.on("status")) {
@@ -196,10 +208,19 @@ public final class AdoptCommand {
     return 0;
   }
 
+  private boolean isPossible(Preview preview) {
+    return preview.supported() && unacceptedLosses(preview).isEmpty();
+  }
+
+  private List<String> unacceptedLosses(Preview preview) {
+    return flags.on("leave-volumes") ? List.of() : AdoptionCheckFormatter.dataLosses(preview);
+  }
+
   private String checkReport(Preview preview) {
     return AdoptionCheckFormatter.overview(preview)
         .filter(_ -> !flags.on("steps") && !flags.has("from"))
-        .orElseGet(() -> AdoptionCheckFormatter.render(preview, flags.has("from")));
+        .orElseGet(() ->
+            AdoptionCheckFormatter.render(preview, flags.has("from"), flags.on("leave-volumes")));
   }
 
   /** With {@code --format}, prints {@code json} itself, to keep the fields of a newer daemon. */
@@ -236,6 +257,10 @@ public final class AdoptCommand {
   private void adopt() throws IOException {
     Optional<Duration> grace = flags.value("grace", AdoptCommand::grace);
     Optional<Path> from = from();
+    if (flags.on("restart-docker") && !(context.api().endpoint() instanceof Endpoint.Unix)) {
+      throw UsageError.conflict(
+          "--restart-docker must run on the node itself, through the daemon's Unix socket");
+    }
     Status status = client.status();
     if (status.isIn(Phase.FINISHED) && !status.nodeIs(State.INACTIVE)) {
       context.print(AdoptionStatusFormatter.render(status));
@@ -257,12 +282,31 @@ public final class AdoptCommand {
 
   private Status begin(Optional<Path> from, Optional<Duration> grace) throws IOException {
     Preview preview = RecordJson.readResponse(Preview.class, client.check(from));
+    EngineSwitch.requireNoLoss(unacceptedLosses(preview));
+    if (flags.on("restart-docker")) {
+      return beginWithRestart(preview, grace);
+    }
     if (!preview.ready()) {
       throw new IOException(AdoptionCheckFormatter.rejection(preview));
     }
     context.print(AdoptionCheckFormatter.summary(preview));
     confirm(preview.source().isWorker() ? "Convert this worker?" : "Adopt the swarm?");
     return client.adopt(from, grace);
+  }
+
+  private Status beginWithRestart(Preview preview, Optional<Duration> grace) throws IOException {
+    // A running engine is itself an obstacle, which the switch removes.
+    int expectedObstacles =
+        AdoptionCheckFormatter.dataLosses(preview).size() + (preview.dockerRunning() ? 1 : 0);
+    if (!preview.supported()
+        || preview.report().refusal().isPresent()
+        || preview.obstacles().size() > expectedObstacles) {
+      throw new IOException(AdoptionCheckFormatter.rejection(preview));
+    }
+    context.print(AdoptionCheckFormatter.summary(preview));
+    confirm("Restart Docker Engine, which stops all its containers, and adopt this node?");
+    new EngineSwitch(context, preview, flags.on("leave-volumes")).run(client.unlockKey());
+    return grace.isPresent() ? client.adopt(Optional.empty(), grace) : client.status();
   }
 
   /** Continues an adoption that has already made this node a member. */

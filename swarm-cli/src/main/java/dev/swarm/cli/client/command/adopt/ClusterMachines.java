@@ -40,7 +40,7 @@ import java.util.stream.Stream;
  * machine's facts are kept until {@link #refresh}, because gathering them starts several programs.
  */
 final class ClusterMachines implements Closeable {
-  private static final String DOCKER_SOCKET = "/var/run/docker.sock";
+  static final String DOCKER_SOCKET = "/var/run/docker.sock";
   private static final String SWARM_SOCKET = "/var/run/swarm.sock";
 
   private final CommandContext context;

@@ -1,14 +1,15 @@
-# Serves the requests of 'swarm adopt --cluster' on one machine. Follows install.sh, and the
-# variable $switch, which holds switch.sh.
+# Serves the requests of 'swarm adopt --cluster' or '--restart-docker' on one machine. Follows
+# install.sh, and the variable $switch, which holds switch.sh.
 IFS= read -r SWARM_HOST && IFS= read -r bin || exit 1
 unset SWARM_CONTEXT DOCKER_CONTEXT DOCKER_API_VERSION DOCKER_TLS DOCKER_TLS_VERIFY
 export SWARM_HOST DOCKER_HOST=unix:///var/run/docker.sock PATH="$bin:$PATH"
 describe
+manually="adopt by hand: only if 'swarm adopt --check' succeeds, stop Docker Engine and run 'swarm adopt'"
 for tool in docker flock setsid systemctl timeout; do
-  command -v $tool || fail "the command $tool is missing: install it, or follow 'swarm adopt --check --steps'"
+  command -v $tool || fail "the command $tool is missing: install it, or $manually"
 done
 systemctl cat docker.service </dev/null ||
-  fail "systemd has no docker.service: follow 'swarm adopt --check --steps'"
+  fail "systemd has no docker.service: $manually"
 say "free $(df -Pk /opt /var/lib | awk 'NR > 1 { print $4 }' | sort -n | head -n 1)"
 
 # A running switch.sh inherits the lock, so no later run sees a machine in the middle of a switch.

@@ -196,6 +196,37 @@ class AdoptCommandTest {
   }
 
   @Test
+  void workerWithAnonymousDataGetsNoStepsUntilTheLossIsAccepted() throws IOException {
+    String loss = "service db: stopping Docker Engine on this node would delete the data";
+    on(STATUS, ok("{'Phase':'none'}"));
+    on(
+        CHECK,
+        ok(
+            "{'Role':'worker','Supported':true,'DockerRunning':true,'Obstacles':['%s','running']}"
+                .formatted(loss)));
+
+    Outcome refused = run("adopt --check");
+    assertEquals(2, refused.code());
+    assertInOrder(refused.out(), loss, "resolve the problems above");
+    assertFalse(refused.out().contains("drain"), refused.out());
+    assertInOrder(run("adopt --restart-docker --yes").err(), loss, "Nothing was changed");
+
+    Outcome accepted = run("adopt --check --leave-volumes");
+    assertEquals(0, accepted.code());
+    assertInOrder(accepted.out(), "node drain", "swarm adopt --restart-docker --leave-volumes");
+    assertFalse(accepted.out().contains("systemctl"), accepted.out());
+  }
+
+  @Test
+  void restartIsRefusedIfAnObstacleWouldRemainAfterTheStop() throws IOException {
+    on(STATUS, ok("{'Phase':'none'}"));
+    on(
+        CHECK,
+        preview("'Supported':true,'DockerRunning':true,'Obstacles':['running','no address']"));
+    assertInOrder(run("adopt --restart-docker --yes").err(), "no address", "Nothing was changed");
+  }
+
+  @Test
   void unlockKeyIsReadOnceWhenTheDaemonRequiresItAndIsNotPrinted() throws IOException {
     on(STATUS, ok("{'Phase':'none'}"));
     on(CHECK, error(401, "locked"), preview(READY));
