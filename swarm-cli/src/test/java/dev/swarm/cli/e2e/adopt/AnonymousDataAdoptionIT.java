@@ -117,7 +117,6 @@ final class AnonymousDataAdoptionIT {
       SwarmInspector.ofDockerManager(manager).awaitServices("db 1/1");
       String first = containers(worker, "db").getFirst();
       worker.docker("exec", first, "sh", "-c", "echo row >/data/table").ok();
-      String volume = worker.docker("volume", "ls", "--quiet").line();
 
       assertEquals(2, new AdoptCommandDriver(worker).run("--check").code());
       assertRefused(restartDocker(worker), "anonymous volume at /data", "--leave-volumes");
@@ -125,7 +124,7 @@ final class AnonymousDataAdoptionIT {
 
       restartDocker(worker, "--leave-volumes").ok();
       Poller.await("the task runs again", LIMIT, () -> !containers(worker, "db").isEmpty());
-      assertFalse(worker.docker("volume", "ls", "--quiet").ok().contains(volume));
+      assertEquals("adopted", new AdoptCommandDriver(worker).phase());
     }
   }
 
