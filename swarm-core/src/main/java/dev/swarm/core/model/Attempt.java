@@ -14,6 +14,8 @@ import java.time.Duration;
  * @param cause why the task was created or, once it is marked for shutdown, why it was stopped
  * @param volumeLeftOn the node that last held the slot's node-local volume, if the task was
  *     assigned to another; otherwise {@link NodeId#NONE}
+ * @param ownerTask the task that a sidecar's task joins, from its assignment; otherwise {@link
+ *     TaskId#NONE}
  */
 public record Attempt(
     boolean restart,
@@ -21,14 +23,15 @@ public record Attempt(
     long runningAtMillis,
     long endedAtMillis,
     Cause cause,
-    NodeId volumeLeftOn) {
+    NodeId volumeLeftOn,
+    TaskId ownerTask) {
   /** The empty restart history of a task that does not restart an earlier task. */
   public static final Attempt FIRST = first(Cause.Plain.NONE);
 
   /** Creates a restart history for a task that left no local volume on another node. */
   public Attempt(
       boolean restart, int failures, long runningAtMillis, long endedAtMillis, Cause cause) {
-    this(restart, failures, runningAtMillis, endedAtMillis, cause, NodeId.NONE);
+    this(restart, failures, runningAtMillis, endedAtMillis, cause, NodeId.NONE, TaskId.NONE);
   }
 
   public static Attempt first(Cause cause) {
@@ -52,18 +55,26 @@ public record Attempt(
   }
 
   public Attempt runningAt(long epochMillis) {
-    return new Attempt(restart, failures, epochMillis, endedAtMillis, cause, volumeLeftOn);
+    return new Attempt(
+        restart, failures, epochMillis, endedAtMillis, cause, volumeLeftOn, ownerTask);
   }
 
   public Attempt endedAt(long epochMillis) {
-    return new Attempt(restart, failures, runningAtMillis, epochMillis, cause, volumeLeftOn);
+    return new Attempt(
+        restart, failures, runningAtMillis, epochMillis, cause, volumeLeftOn, ownerTask);
   }
 
   public Attempt because(Cause why) {
-    return new Attempt(restart, failures, runningAtMillis, endedAtMillis, why, volumeLeftOn);
+    return new Attempt(
+        restart, failures, runningAtMillis, endedAtMillis, why, volumeLeftOn, ownerTask);
+  }
+
+  public Attempt withOwnerTask(TaskId owner) {
+    return new Attempt(
+        restart, failures, runningAtMillis, endedAtMillis, cause, volumeLeftOn, owner);
   }
 
   public Attempt withVolumeLeftOn(NodeId node) {
-    return new Attempt(restart, failures, runningAtMillis, endedAtMillis, cause, node);
+    return new Attempt(restart, failures, runningAtMillis, endedAtMillis, cause, node, ownerTask);
   }
 }

@@ -60,6 +60,7 @@ public sealed interface Cause {
     MOVE_CANCELLED("the move or restart was cancelled"),
     VOLUME_CHANGED("its volume is being moved or replaced"),
     NODE_RETURNED("not needed: the original task's node returned"),
+    FOLLOWS_OWNER("follows its owner's task"),
     NO_ROOM_FOR_BOTH("stopped first: no node has room for the old and the new task");
 
     private final String words;

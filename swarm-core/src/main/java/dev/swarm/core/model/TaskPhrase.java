@@ -23,6 +23,7 @@ public enum TaskPhrase {
   DRIVER_ERROR(TaskReason.DRIVER_ERROR_PREFIX + "{word}: {hidden}"),
   AWAITS_PROXY(TaskReason.AWAITS_PROXY_ERROR),
   AWAITS_TASK(TaskReason.AwaitsTask.BEFORE + "{text}"),
+  AWAITS_OWNER(TaskReason.AWAITS_OWNER_PREFIX + "{text}"),
   AWAITS_SECRET("waiting for secret {word} from driver {word} on the leader: {hidden}"),
   PREVIOUS_NOT_STOPPED(
       "node {word} could not stop the previous task {word}: remove its container, then restart the"
@@ -79,7 +80,7 @@ public enum TaskPhrase {
           + OnDisconnect.LABEL
           + " requires"),
   /** Why a sidecar's task failed. The leader replaces such a task whatever its restart policy. */
-  OWNER_ENDED("the task of the sidecar's owner ended"),
+  OWNER_ENDED(TaskReason.OWNER_ENDED_ERROR),
   AWAITS_PORT(TaskReason.AWAITS_PORT_PREFIX + "{number}"),
   EXITED_UNREADY("the task exited with code 0 before it was ready for requests"),
   AWAITS_NETWORK("waiting for network {word} on this node"),

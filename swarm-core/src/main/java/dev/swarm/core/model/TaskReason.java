@@ -41,6 +41,12 @@ public sealed interface TaskReason {
   /** The start of the error for {@link Plain#OUTCOME_UNKNOWN}. */
   String OUTCOME_UNKNOWN_PREFIX = "the task may have finished, so it does not run again: ";
 
+  /** The start of the error for {@link Plain#OWNER_ENDED}. */
+  String OWNER_ENDED_ERROR = "the task of the sidecar's owner ended";
+
+  /** The start of the error for {@link Plain#AWAITS_OWNER}. */
+  String AWAITS_OWNER_PREFIX = "waiting for the sidecar's owner ";
+
   /** The reasons without details. */
   enum Plain implements TaskReason {
     /** The task has no error. */
@@ -68,6 +74,10 @@ public sealed interface TaskReason {
     OUTCOME_UNKNOWN,
     /** The in-process task ended with its node or engine. */
     HANDED_OVER,
+    /** A sidecar's task has no task of its owner to join. */
+    AWAITS_OWNER,
+    /** The node stopped a sidecar's task, because the container that it joined has ended. */
+    OWNER_ENDED,
     /** The task waits until it can have its cluster volume. */
     AWAITS_CLUSTER_VOLUME,
     /** The node could not mount a cluster volume that is recorded as attached. */
@@ -176,6 +186,12 @@ public sealed interface TaskReason {
       return end < 0
           ? Plain.OTHER
           : new AwaitsTask(new TaskId(error.substring(AwaitsTask.BEFORE.length(), end)));
+    }
+    if (error.startsWith(AWAITS_OWNER_PREFIX)) {
+      return Plain.AWAITS_OWNER;
+    }
+    if (error.startsWith(OWNER_ENDED_ERROR)) {
+      return Plain.OWNER_ENDED;
     }
     if (error.equals(HANDED_OVER_ERROR)) {
       return Plain.HANDED_OVER;

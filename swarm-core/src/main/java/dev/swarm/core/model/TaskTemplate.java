@@ -5,11 +5,13 @@ import dev.swarm.core.model.spec.ContainerOption;
 import dev.swarm.core.model.spec.ExecLabels;
 import dev.swarm.core.model.spec.KeptMounts;
 import dev.swarm.core.model.spec.ReadOnlySocket;
+import dev.swarm.core.model.spec.Sidecar;
 import dev.swarm.core.model.spec.TaskPolicy;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.Endpoint;
 import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.TaskSpec;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -152,7 +154,9 @@ public record TaskTemplate(
 
   /** Adds the service labels that configure the container, so that a change replaces the tasks. */
   private static TaskSpec withContainerOptions(TaskSpec spec, Annotations service) {
-    Map<String, String> options = ContainerOption.replacingTasks(service.getLabelsMap());
+    Map<String, String> options =
+        new HashMap<>(ContainerOption.replacingTasks(service.getLabelsMap()));
+    Sidecar.of(service).ifPresent(sidecar -> options.put(Sidecar.OWNER_LABEL, sidecar.canonical()));
     if (options.isEmpty() || !spec.hasContainer()) {
       return spec;
     }

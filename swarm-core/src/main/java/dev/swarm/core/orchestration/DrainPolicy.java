@@ -19,6 +19,7 @@ import dev.swarm.core.placement.filter.Neighbors;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Delta.Changed;
 import dev.swarm.core.store.ReplacementPolicy;
+import dev.swarm.core.store.Sidecars;
 import dev.swarm.core.store.Snapshot;
 import java.time.Instant;
 import java.util.Collections;
@@ -79,12 +80,22 @@ public final class DrainPolicy {
     }
     VolumeRule rule = new VolumeRule(snapshot);
     return rule.awaitsMove(task, node)
+        || sidecarData(snapshot, task, node).anyMatch(home -> rule.drainMoves(node, home.volume()))
         || (task.state() == TaskState.RUNNING
             && Neighbors.targets(snapshot, task.serviceId())
                 .flatMap(target -> rule.homes(target).stream())
                 .flatMap(List::stream)
                 .anyMatch(
                     home -> home.node().equals(node.id()) && rule.drainMoves(node, home.volume())));
+  }
+
+  /** Returns the data that the task's sidecars have on the node's own disk. */
+  private static Stream<VolumeRule.Home> sidecarData(Snapshot snapshot, Task task, Node node) {
+    VolumeRule rule = new VolumeRule(snapshot);
+    return snapshot.services().find(task.serviceId()).stream()
+        .flatMap(owner -> Sidecars.allBeside(snapshot, owner, task.slot()).stream())
+        .flatMap(sidecar -> rule.homes(sidecar.service(), sidecar.slot()).stream())
+        .filter(home -> home.node().equals(node.id()));
   }
 
   /** Decides whether a live task on a drained node must stop now. */
@@ -118,9 +129,22 @@ public final class DrainPolicy {
     Service service = snapshot.services().get(task.serviceId());
     if (service == null
         || !snapshot.has(ClusterFeature.DATA_SAFETY)
-        || task.template().spec().getContainer().getMountsCount() == 0
         || !(task.slot() instanceof Slot.Replica)
         || leavesWithVolumes(snapshot, task, node)) {
+      return false;
+    }
+    return hasDataOn(snapshot, task, service, node)
+        || Sidecars.boundTo(snapshot, task).stream()
+            .anyMatch(sidecar ->
+                snapshot
+                    .services()
+                    .find(sidecar.serviceId())
+                    .filter(its -> hasDataOn(snapshot, sidecar, its, node))
+                    .isPresent());
+  }
+
+  private static boolean hasDataOn(Snapshot snapshot, Task task, Service service, Node node) {
+    if (task.template().spec().getContainer().getMountsCount() == 0) {
       return false;
     }
     VolumeRule rule = new VolumeRule(snapshot);
@@ -136,6 +160,7 @@ public final class DrainPolicy {
         .filter(task -> task.occupiesNode() && task.slot() instanceof Slot.Replica)
         .filter(task ->
             snapshot.services().find(task.serviceId()).filter(DrainPolicy::exempts).isEmpty())
+        .filter(task -> !Sidecars.isSidecar(task))
         .anyMatch(task -> !staysWithData(snapshot, task, node));
   }
 
@@ -212,6 +237,9 @@ public final class DrainPolicy {
     Set<ServiceId> blocked = new HashSet<>();
     Set<ServiceId> queued = new HashSet<>();
     for (Task task : snapshot.tasksOnInOrder(node).toList()) {
+      if (Sidecars.isSidecar(task)) {
+        continue; // it leaves with its owner
+      }
       if (isRunningJob(task)) {
         return false;
       }

@@ -9,6 +9,8 @@ import dev.swarm.core.orchestration.ServiceController.ServiceKey;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Delta.Changed;
 import dev.swarm.core.store.ServiceTasks;
+import dev.swarm.core.store.SidecarChanges;
+import dev.swarm.core.store.Sidecars;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.plan.Controller;
 import dev.swarm.core.store.plan.Key;
@@ -64,6 +66,7 @@ public final class ServiceController implements Controller<ServiceKey> {
     if (OversizedServices.areConcernedBy(now, delta)) {
       all(now).forEach(wake);
     }
+    SidecarChanges.services(now, delta).forEach(service -> wake.accept(new ServiceKey(service)));
     delta.moves().forEach(service -> wake.accept(new ServiceKey(service)));
     if (delta.nodes().stream().anyMatch(ServiceController::changesDrain)) {
       wakeUpdating(now, now.tasksOf().keys(), wake);
@@ -155,6 +158,7 @@ public final class ServiceController implements Controller<ServiceKey> {
     // remaining slots are filled, so deleting the surplus tasks needs no pass over the service.
     boolean filled =
         service.mode() instanceof ServiceMode.Replicated(int replicas)
+            && !Sidecars.isSidecar(service)
             && left.runnable().size() >= replicas + service.canaries().size();
     return deleted && !filled && !left.slots().contains(task.slot());
   }

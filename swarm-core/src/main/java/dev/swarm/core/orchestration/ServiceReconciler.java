@@ -16,6 +16,7 @@ import dev.swarm.core.model.spec.ServiceMode;
 import dev.swarm.core.placement.job.JobRuns;
 import dev.swarm.core.store.ReplacementPolicy;
 import dev.swarm.core.store.ServiceTasks;
+import dev.swarm.core.store.Sidecars;
 import dev.swarm.core.store.SlotAttempts;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.TaskLimit;
@@ -66,7 +67,10 @@ public final class ServiceReconciler {
     }
     switch (service.mode()) {
       case ServiceMode.Replicated(int replicas) -> {
-        if (!EmbeddedService.isReplicated(service.spec())
+        if (Sidecars.isSidecar(service)) {
+          SidecarSlots.fill(snapshot, service, plan);
+          update(snapshot, service, now, plan);
+        } else if (!EmbeddedService.isReplicated(service.spec())
             || EmbeddedSlots.areReady(snapshot, service, replicas, now, plan)) {
           fillSlots(snapshot, service, replicas, plan);
           update(snapshot, service, now, plan);
@@ -249,10 +253,12 @@ public final class ServiceReconciler {
             .filter(slot -> !service.isCanary(slot))
             .sorted()
             .toList();
-    // A later scale-up fills the lowest numbers, which must find their anonymous volumes.
+    // A later scale-up fills the lowest numbers, which must find their anonymous volumes and
+    // their sidecars' data.
     boolean ownData =
         service.spec().getTask().getContainer().getMountsList().stream()
-            .anyMatch(ProjectLabels::isAnonymous);
+                .anyMatch(ProjectLabels::isAnonymous)
+            || Sidecars.hasExclusive(snapshot, service);
     Map<NodeId, Integer> seen = new HashMap<>();
     List<Ranked> ranked = new ArrayList<>();
     for (Slot slot : ordered) {

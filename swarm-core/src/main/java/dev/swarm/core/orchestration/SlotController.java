@@ -22,6 +22,7 @@ import dev.swarm.core.orchestration.SlotController.SlotKey;
 import dev.swarm.core.placement.filter.PlacementRuleChanges;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Delta.Changed;
+import dev.swarm.core.store.SidecarChanges;
 import dev.swarm.core.store.SlotAttempts;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.SoleWriters;
@@ -106,6 +107,8 @@ public final class SlotController implements Controller<SlotKey> {
       }
     }
     PlacementRuleChanges.forEachSlot(
+        now, delta, (service, slot) -> wake.accept(new SlotKey(service, slot)));
+    SidecarChanges.forEachSlot(
         now, delta, (service, slot) -> wake.accept(new SlotKey(service, slot)));
     long historyLimit = SlotReconciler.historyLimit(now.cluster());
     for (Changed<Task> changed : delta.tasks()) {

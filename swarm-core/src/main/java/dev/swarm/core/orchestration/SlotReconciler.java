@@ -19,6 +19,7 @@ import dev.swarm.core.placement.filter.Neighbors;
 import dev.swarm.core.placement.job.JobRuns;
 import dev.swarm.core.store.NodeTaskLimit;
 import dev.swarm.core.store.ReplacementPolicy;
+import dev.swarm.core.store.Sidecars;
 import dev.swarm.core.store.SlotAttempts;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoppingTasks;
@@ -103,6 +104,7 @@ public final class SlotReconciler {
   private boolean isSettled(Service service, Task task) {
     return task.isRunnable()
         && task.desired() != TaskState.READY
+        && !Sidecars.isSidecar(task)
         && !JobReconciler.isOfEarlierRun(service, task)
         && TaskReplacementVerdict.of(snapshot, task, service, now)
             instanceof TaskReplacementVerdict.Stays;
@@ -174,6 +176,11 @@ public final class SlotReconciler {
         }
       }
     }
+    if (plan.isEmpty()) {
+      SidecarSlots.secondTask(snapshot, service, slot, staying)
+          .ifPresent(create ->
+              new TaskReplacer(snapshot, serviceId, now, plan).replace(slot, List.of(create)));
+    }
     if (!staying.isEmpty() || JobRuns.isIdle(snapshot, service)) {
       return;
     }
@@ -224,7 +231,8 @@ public final class SlotReconciler {
         && !node.isDown()
         && (node.isActive() || service.isSystem())
         && Filters.select(node, service.template().policy())
-        && Neighbors.of(snapshot, service).allow(nodeId);
+        && Neighbors.of(snapshot, service).allow(nodeId)
+        && SidecarSlots.hasOwnerOn(snapshot, service, nodeId);
   }
 
   private void restart(Service service, Task ended, NodeId node) {
@@ -278,6 +286,9 @@ public final class SlotReconciler {
   static boolean shouldRestart(Snapshot snapshot, Service service, Task ended) {
     if (TaskReason.of(ended) == TaskReason.Plain.OUTCOME_UNKNOWN) {
       return false;
+    }
+    if (TaskReason.of(ended) == TaskReason.Plain.OWNER_ENDED) {
+      return true;
     }
     List<Instant> restarts =
         snapshot.slot(service.id(), ended.slot()).restartsOf(service.template().specVersion());

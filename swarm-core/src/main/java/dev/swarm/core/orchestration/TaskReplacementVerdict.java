@@ -5,6 +5,7 @@ import dev.swarm.core.data.csi.TaskVolumes;
 import dev.swarm.core.data.volume.VolumeRule;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
@@ -18,6 +19,7 @@ import dev.swarm.core.placement.filter.Filters;
 import dev.swarm.core.placement.filter.PlacementRuleEnforcer;
 import dev.swarm.core.store.EngineOutage;
 import dev.swarm.core.store.ReplacementPolicy;
+import dev.swarm.core.store.Sidecars;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.SoleWriters;
 import java.time.Instant;
@@ -66,6 +68,14 @@ sealed interface TaskReplacementVerdict {
     if (task.state() == TaskState.SHUTDOWN && TaskReason.of(task) == TaskReason.Plain.HANDED_OVER) {
       return new Evicted(end(task)); // handed over, so the restart policy does not apply
     }
+    boolean sidecar = Sidecars.isSidecar(task);
+    // A task that could not join a live owner gets the restart backoff instead.
+    if (sidecar
+        && task.state() == TaskState.FAILED
+        && TaskReason.of(task) == TaskReason.Plain.OWNER_ENDED
+        && (task.attempt().hasRun() || Sidecars.joinedTask(snapshot, task).isEmpty())) {
+      return new Evicted(Cause.Plain.FOLLOWS_OWNER);
+    }
     if (task.state().isTerminal()) {
       return new Ended(end(task));
     }
@@ -76,6 +86,9 @@ sealed interface TaskReplacementVerdict {
     if (node == null) {
       return new Evicted(new Cause.NodeRemoved(task.node()));
     }
+    if (sidecar && hasLostOwner(snapshot, task, service)) {
+      return new Evicted(Cause.Plain.FOLLOWS_OWNER);
+    }
     if (TaskVolumes.isRevoked(snapshot, task)) {
       return new Evicted(
           node.isDown() && !TaskVolumes.hasDrainedVolume(snapshot, task)
@@ -85,13 +98,18 @@ sealed interface TaskReplacementVerdict {
     if (VolumeRule.mustLeave(snapshot, task, node)) {
       return new Evicted(Cause.Plain.VOLUME_CHANGED);
     }
+    // A sidecar's replica leaves a Down or drained node only when its owner does.
+    boolean followsOwner = sidecar && task.occupiesNode() && task.slot() instanceof Slot.Replica;
+    if (followsOwner && (node.isDown() || EngineOutage.releases(node, task))) {
+      return new Held(Instant.MAX);
+    }
     if (node.isDown()
         && !node.isDrainedWhileDown()
         && SoleWriters.writesSharedData(snapshot, service, task)
         && down(snapshot, task, service, node, now) instanceof Held held) {
       return held; // its replacement could not start, and the node may still return
     }
-    if (node.isDrained() && !DrainPolicy.exempts(service)) {
+    if (node.isDrained() && !DrainPolicy.exempts(service) && !followsOwner) {
       if (DrainPolicy.leavesWithVolumes(snapshot, task, node)) {
         return node.isDown() ? down(snapshot, task, service, node, now) : new Held(Instant.MAX);
       }
@@ -130,10 +148,33 @@ sealed interface TaskReplacementVerdict {
     return node.isDown() ? down(snapshot, task, service, node, now) : FIT;
   }
 
+  private static boolean hasLostOwner(Snapshot snapshot, Task task, Service service) {
+    if (task.occupiesNode()) {
+      return !SidecarSlots.keepsOwner(snapshot, task);
+    }
+    return task.slot() instanceof Slot.OnNode(NodeId node)
+        && !SidecarSlots.hasOwnerOn(snapshot, service, node);
+  }
+
+  /**
+   * Returns when the task, and the sidecars that would leave with it, stop waiting for their node.
+   */
+  private static Instant endOfDelay(Snapshot snapshot, Task task, Service service, Instant since) {
+    Instant until = VolumeRule.delay(snapshot, service, task).endsAt(since);
+    for (Task sidecar : Sidecars.boundTo(snapshot, task)) {
+      Service its = snapshot.services().get(sidecar.serviceId());
+      if (its != null && Sidecars.isLive(sidecar)) {
+        until =
+            Collections.max(List.of(until, VolumeRule.delay(snapshot, its, sidecar).endsAt(since)));
+      }
+    }
+    return until;
+  }
+
   private static TaskReplacementVerdict withoutEngine(
       Snapshot snapshot, Task task, Service service, Node node, Instant now) {
     Instant since = node.status().since();
-    Instant until = VolumeRule.delay(snapshot, service, task).endsAt(since);
+    Instant until = endOfDelay(snapshot, task, service, since);
     return until.isAfter(since) && now.isBefore(until)
         ? new Held(until)
         : new StrandedOnDownNode(new Cause.EngineDown(node.id(), since));
@@ -150,7 +191,7 @@ sealed interface TaskReplacementVerdict {
     }
     // Nothing waits for a global service's task, which is never rescheduled elsewhere.
     if (task.slot() instanceof Slot.Replica || service.mode().isJob()) {
-      Instant delayed = VolumeRule.delay(snapshot, service, task).endsAt(since);
+      Instant delayed = endOfDelay(snapshot, task, service, since);
       until = delayed.isAfter(until) ? delayed : until;
     }
     // Without a delay the task is due even if this manager's clock is behind its predecessor's.
@@ -161,7 +202,10 @@ sealed interface TaskReplacementVerdict {
         MassFailure.includes(snapshot, node)
             ? new Cause.MassFailure(node.id(), since)
             : new Cause.NodeDown(node.id(), since);
-    return fence.isPresent() || !task.occupiesNode()
+    // An exclusive sidecar cannot also run beside a stand-in.
+    boolean exclusive =
+        task.slot() instanceof Slot.Replica && Sidecars.hasExclusive(snapshot, service);
+    return fence.isPresent() || exclusive || !task.occupiesNode()
         ? new Evicted(why)
         : new StrandedOnDownNode(why);
   }

@@ -15,6 +15,7 @@ import dev.swarm.core.model.spec.ContainerOption;
 import dev.swarm.core.model.spec.Durations;
 import dev.swarm.core.model.spec.RestartPolicy;
 import dev.swarm.core.model.spec.ServiceMode;
+import dev.swarm.core.model.spec.Sidecar;
 import dev.swarm.core.model.spec.UpdatePolicy;
 import dev.swarm.core.network.route.RouteChanges;
 import dev.swarm.core.placement.job.JobRuns;
@@ -276,6 +277,10 @@ public final class ServiceConvergence {
     }
     out.setTotal(
         switch (service.mode()) {
+          // A sidecar can have more replicas than its spec, because it follows its owner.
+          case ServiceMode.Replicated(int count)
+              when count > 0 && Sidecar.isSet(service.spec().getAnnotations()) ->
+              Math.max(count, nodes);
           case ServiceMode.Replicated(int count) ->
               update.hasCanary() ? service.canaries().size() : count;
           case ServiceMode.ReplicatedJob job -> job.completions();

@@ -132,10 +132,25 @@ public sealed interface Change {
    * @param networks the task's network attachments
    * @param claims the generic resources that the task gets
    * @param volumeLeftOn see {@link Attempt#volumeLeftOn}
+   * @param ownerTask see {@link Attempt#ownerTask}
    */
   record AssignTask(
-      TaskId id, NodeId node, List<Attachment> networks, List<Claim> claims, NodeId volumeLeftOn)
+      TaskId id,
+      NodeId node,
+      List<Attachment> networks,
+      List<Claim> claims,
+      NodeId volumeLeftOn,
+      TaskId ownerTask)
       implements Change {
+    public AssignTask(
+        TaskId id,
+        NodeId node,
+        List<Attachment> networks,
+        List<Claim> claims,
+        NodeId volumeLeftOn) {
+      this(id, node, networks, claims, volumeLeftOn, TaskId.NONE);
+    }
+
     public AssignTask(TaskId id, NodeId node, List<Attachment> networks, List<Claim> claims) {
       this(id, node, networks, claims, NodeId.NONE);
     }

@@ -12,6 +12,7 @@ import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.UpdateConfig.UpdateOrder;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -65,7 +66,7 @@ public final class Handovers {
         && !SlotAttempts.isStandIn(next);
   }
 
-  private static boolean serves(Snapshot snapshot, Task task) {
+  static boolean serves(Snapshot snapshot, Task task) {
     return task.isRunnable()
         && task.state() == TaskState.RUNNING
         && snapshot.nodes().find(task.node()).filter(node -> !node.isDown()).isPresent();
@@ -76,6 +77,11 @@ public final class Handovers {
    * requests until its predecessor is marked for shutdown.
    */
   public static boolean isUnproven(Snapshot snapshot, Task task) {
+    return task.state() == TaskState.RUNNING
+        && (isUngated(snapshot, task) || SidecarHandovers.isWaiting(snapshot, task));
+  }
+
+  private static boolean isUngated(Snapshot snapshot, Task task) {
     if (task.state() != TaskState.RUNNING || !isCandidate(task)) {
       return false;
     }
@@ -90,13 +96,15 @@ public final class Handovers {
     if (!serves(snapshot, old)) {
       return Instant.MIN;
     }
-    return snapshot.tasksIn(old.serviceId(), old.slot()).stream()
-        .dropWhile(task -> !task.id().equals(old.id()))
-        .skip(1)
-        .filter(task -> isUnproven(snapshot, task))
-        .map(task -> task.runningSince().plus(monitor))
-        .findFirst()
-        .orElse(Instant.MIN);
+    Instant monitored =
+        snapshot.tasksIn(old.serviceId(), old.slot()).stream()
+            .dropWhile(task -> !task.id().equals(old.id()))
+            .skip(1)
+            .filter(task -> isUngated(snapshot, task))
+            .map(task -> task.runningSince().plus(monitor))
+            .findFirst()
+            .orElse(Instant.MIN);
+    return Collections.max(List.of(monitored, SidecarHandovers.dueAt(snapshot, old)));
   }
 
   /** Whether the service starts first only by default, and so stops first if it lacks the room. */

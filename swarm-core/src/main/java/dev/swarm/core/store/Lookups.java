@@ -19,6 +19,7 @@ public final class Lookups {
   static void buildIndexes(Snapshot state) {
     var _ = state.services().groups(Indexes.SERVICES_BY_STACK);
     var _ = state.services().groups(Indexes.SERVICES_BY_REFERENCE);
+    var _ = state.services().groups(Sidecars.BY_OWNER);
     var _ = state.networks().groups(Indexes.NETWORKS_BY_NAME);
     var _ = state.networks().groups(Indexes.NETWORKS_BY_STACK);
     for (Table<String, ? extends Payload<?>> table : List.of(state.secrets(), state.configs())) {

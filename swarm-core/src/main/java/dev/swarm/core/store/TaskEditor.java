@@ -194,6 +194,13 @@ final class TaskEditor {
     if (!old.node().isNone() && !old.node().equals(assign.node())) {
       return; // a task never changes its node
     }
+    Attempt attempt = old.attempt();
+    if (!assign.volumeLeftOn().isNone()) {
+      attempt = attempt.withVolumeLeftOn(assign.volumeLeftOn());
+    }
+    if (!assign.ownerTask().isNone()) {
+      attempt = attempt.withOwnerTask(assign.ownerTask());
+    }
     index.store(
         old,
         new Task(
@@ -206,9 +213,7 @@ final class TaskEditor {
             assigned,
             assign.networks(),
             assign.claims(),
-            assign.volumeLeftOn().isNone()
-                ? old.attempt()
-                : old.attempt().withVolumeLeftOn(assign.volumeLeftOn())));
+            attempt));
   }
 
   void attach(Change.AttachTask attach) {

@@ -131,7 +131,8 @@ public final class UpdateRules {
   public static boolean failed(Service service, Task task) {
     boolean failed =
         switch (task.state()) {
-          case FAILED, REJECTED -> !endedWithItsCopy(task);
+          case FAILED, REJECTED ->
+              !endedWithItsCopy(task) && TaskReason.of(task) != TaskReason.Plain.OWNER_ENDED;
           case COMPLETE ->
               service.template().policy().restart().condition() == RestartPolicy.Condition.ANY;
           case NEW, PENDING, ASSIGNED, ACCEPTED, PREPARING, READY, STARTING, RUNNING -> false;

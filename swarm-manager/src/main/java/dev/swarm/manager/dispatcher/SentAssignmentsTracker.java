@@ -221,6 +221,7 @@ final class SentAssignmentsTracker {
               snapshot,
               ToWire.taskBuilder(task, snapshot.networks()::find, ToWire::network)
                   .setSpec(task.template().spec())
+                  .setOwnerTaskId(task.attempt().ownerTask().value())
                   .setKeepsAnonymousVolumes(keeps.watched())
                   .setBlocksOutbound(Drill.blocksOutbound(snapshot))
                   .build());

@@ -3,6 +3,7 @@ package dev.swarm.core.auth.permission;
 import com.google.protobuf.Message;
 import dev.swarm.core.auth.Principal;
 import dev.swarm.core.auth.Role;
+import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.store.Change;
@@ -108,22 +109,25 @@ public record Permissions(Optional<Principal> user) {
    * records the user in the stack revisions that it creates.
    */
   public <R> Decision<R> guard(Decision<R> decision) {
-    if (user.isEmpty()) {
-      return decision;
-    }
     return (draft, context) -> {
       Verdict<R> verdict = decision.decide(draft, context);
       if (!(verdict instanceof Verdict.Accepted<R> accepted)) {
         return verdict;
       }
       try {
-        if (isRestricted()) {
-          for (Change change : accepted.changes()) {
+        for (Change change : accepted.changes()) {
+          if (isRestricted()) {
             new ChangeRules(scope(draft)).require(change);
+          }
+          if (change instanceof Change.PutService(Service service)) {
+            SidecarRules.requireNoGain(draft, service.spec());
           }
         }
       } catch (RejectedException e) {
         return Verdict.reject(e.rejection());
+      }
+      if (user.isEmpty()) {
+        return verdict;
       }
       return Verdict.accept(
           accepted.changes().stream().map(change -> signed(change, draft)).toList(),

@@ -208,5 +208,6 @@ record RequestRules(Scope scope) {
         "exec or read logs, because of",
         new ServiceRules(scope).restricted(spec),
         "service " + spec.getAnnotations().getName());
+    new SidecarRules(scope).requireShared("exec or read logs, because of", spec.getAnnotations());
   }
 }

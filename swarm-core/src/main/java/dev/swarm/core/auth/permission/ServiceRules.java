@@ -52,6 +52,7 @@ record ServiceRules(Scope scope) {
             placementRules(before, after),
             before.stream().flatMap(old -> RegistryCredentials.misuse(old, after))),
         "service " + after.getAnnotations().getName());
+    new SidecarRules(scope).requireShared("share namespaces, because of", after.getAnnotations());
     if (before.isPresent()) {
       requireRemovable(before.get());
     }

@@ -17,6 +17,7 @@ import dev.swarm.core.model.spec.PlacementRules;
 import dev.swarm.core.model.spec.RescheduleDelay;
 import dev.swarm.core.model.spec.RouteOption;
 import dev.swarm.core.model.spec.Schedule;
+import dev.swarm.core.model.spec.Sidecar;
 import dev.swarm.core.model.spec.StackLabel;
 import dev.swarm.core.model.spec.VolumeBackupLabel;
 import dev.swarm.core.model.spec.VolumeKind;
@@ -100,6 +101,8 @@ final class SpecRules {
                   DomainRoute.LABEL,
                   PlacementRules.WITH_LABEL,
                   PlacementRules.CONFLICTS_LABEL,
+                  Sidecar.OWNER_LABEL,
+                  Sidecar.SHARES_LABEL,
                   OnDisconnect.LABEL,
                   AnonymousVolumePolicy.LABEL,
                   AutoRebalance.LABEL,

@@ -17,6 +17,7 @@ import dev.swarm.core.model.TaskStatus;
 import dev.swarm.core.model.spec.Storage;
 import dev.swarm.core.store.Addresses;
 import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Sidecars;
 import dev.swarm.core.store.Snapshot;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -118,6 +119,9 @@ public record Returned(NodeId node, List<Told> tasks) {
     }
     if (!service.template().policy().generic().isEmpty()) {
       return Optional.of("the task holds generic resources that the backup does not record");
+    }
+    if (Sidecars.isSidecar(service)) {
+      return Optional.of("the backup does not record which task the sidecar has joined");
     }
     if (ClusterVolume.isMountedBy(service.template().spec())) {
       return Optional.of("the backup does not record the task's use of its cluster volume");

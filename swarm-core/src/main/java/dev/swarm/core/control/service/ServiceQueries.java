@@ -13,6 +13,7 @@ import dev.swarm.core.model.wire.ToWire;
 import dev.swarm.core.placement.job.JobRuns;
 import dev.swarm.core.store.EngineOutage;
 import dev.swarm.core.store.Indexes;
+import dev.swarm.core.store.Sidecars;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.Table;
 import dev.swarm.core.store.plan.Verdict;
@@ -106,6 +107,12 @@ public final class ServiceQueries {
     return Verdict.accept(List.of(), same -> built);
   }
 
+  private static int wantedReplicas(Snapshot snapshot, Service service) {
+    return Sidecars.isSidecar(service)
+        ? Sidecars.wantedSlots(snapshot, service).size()
+        : service.mode().slots() + service.canaries().size();
+  }
+
   /** Counts one service's tasks, as {@link #statuses} does. */
   public static ServiceStatus status(Snapshot snapshot, ServiceId id) {
     Optional<Service> service = snapshot.services().find(id);
@@ -113,8 +120,8 @@ public final class ServiceQueries {
       return status(id, 0, running(snapshot, wanted(snapshot, id)));
     }
     return switch (service.get().mode()) {
-      case ServiceMode.Replicated(int replicas) ->
-          status(id, replicas + service.get().canaries().size(), runningReplicas(snapshot, id));
+      case ServiceMode.Replicated _ ->
+          status(id, wantedReplicas(snapshot, service.get()), runningReplicas(snapshot, id));
       case ServiceMode.Global() -> {
         List<Task> wanted = wanted(snapshot, id);
         yield status(id, wanted.size(), running(snapshot, wanted));

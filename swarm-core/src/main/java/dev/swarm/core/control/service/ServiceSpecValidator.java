@@ -52,6 +52,7 @@ public final class ServiceSpecValidator {
             spec.check(
                 ScheduleValidator::labels, labels -> ScheduleValidator.check(labels, requested)))
         .or(() -> SchedulingLabelValidator.check(spec))
+        .or(() -> SidecarAdmission.validate(spec))
         .or(() -> ProcessServiceValidator.check(spec));
   }
 

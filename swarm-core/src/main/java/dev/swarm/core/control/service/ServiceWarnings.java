@@ -11,6 +11,7 @@ import dev.swarm.core.model.spec.ImagePlatforms;
 import dev.swarm.core.model.spec.LabelScope;
 import dev.swarm.core.model.wire.ToWire;
 import dev.swarm.core.network.route.ProtectedRoutes;
+import dev.swarm.core.store.Sidecars;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.VolumeUsers;
 import docker.swarmkit.v1.ServiceSpec;
@@ -66,6 +67,11 @@ public final class ServiceWarnings {
             "service %s leaves its data in the anonymous volume %2$s: mount that volume by its name, or delete it with 'swarm volume rm %2$s'"
                 .formatted(service.name(), name))
         .forEach(warnings::add);
+    for (Service sidecar : Sidecars.of(state, service)) {
+      warnings.add(
+          "sidecar %s runs no tasks until its owner %s exists again"
+              .formatted(sidecar.name(), service.name()));
+    }
     return warnings;
   }
 

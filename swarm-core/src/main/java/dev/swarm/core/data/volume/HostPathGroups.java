@@ -7,6 +7,7 @@ import dev.swarm.core.model.Task;
 import dev.swarm.core.model.spec.HostPathMount;
 import dev.swarm.core.model.spec.ProjectLabels;
 import dev.swarm.core.store.HostPaths;
+import dev.swarm.core.store.Sidecars;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.VolumeNames;
 import dev.swarm.core.store.VolumeUsers;
@@ -25,8 +26,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the services of a project that host paths and single volumes tie to one node. A deploy
- * stores the groups, because it may place a group's first task before the other services exist.
+ * Finds the services of a project that host paths, single volumes and sidecars tie to one node. A
+ * deploy stores the groups, because it may place a group's first task before the other services
+ * exist.
  */
 public final class HostPathGroups {
   private HostPathGroups() {}
@@ -72,6 +74,9 @@ public final class HostPathGroups {
   }
 
   private static boolean areTied(Snapshot planned, Service one, Service other) {
+    if (isSidecarOf(planned, one, other) || isSidecarOf(planned, other, one)) {
+      return true;
+    }
     List<HostPathMount> theirs = new HostPathRule(planned, other).mounts();
     for (HostPathMount mine : new HostPathRule(planned, one).mounts()) {
       if (theirs.stream()
@@ -84,6 +89,12 @@ public final class HostPathGroups {
         .filter(name -> Volumes.isSingle(planned, name))
         .flatMap(name -> Volumes.users(planned, name).stream())
         .anyMatch(user -> user.service().id().equals(other.id()));
+  }
+
+  private static boolean isSidecarOf(Snapshot planned, Service sidecar, Service owner) {
+    return Sidecars.owner(planned, sidecar)
+        .filter(found -> found.id().equals(owner.id()))
+        .isPresent();
   }
 
   /** Returns the stored group of a service, which is empty if there is none. */

@@ -2,9 +2,11 @@ package dev.swarm.core.model.spec;
 
 import docker.swarmkit.v1.Annotations;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -18,6 +20,8 @@ public record Sidecar(String owner, Set<Namespace> shares) {
 
   /** Lists namespaces, separated by commas. Without this label, a sidecar joins the network's. */
   public static final String SHARES_LABEL = "dev.swarm.sidecar-shares";
+
+  private static final Pattern NAME = Pattern.compile("[\\w.-]{1,63}");
 
   /** A kernel namespace that two containers can share. */
   public enum Namespace {
@@ -42,6 +46,43 @@ public record Sidecar(String owner, Set<Namespace> shares) {
     shares.removeIf(namespace ->
         Stream.of(listed.split(",", -1)).map(String::strip).noneMatch(namespace.text()::equals));
     return Optional.of(new Sidecar(owner, Set.copyOf(shares)));
+  }
+
+  /** Returns the error message if the labels are malformed. */
+  public static Optional<String> problem(Annotations service) {
+    if (!isSet(service)) {
+      return service.containsLabels(SHARES_LABEL)
+          ? Optional.of(
+              "--sidecar-shares (the label %s) needs --sidecar-of (the label %s)"
+                  .formatted(SHARES_LABEL, OWNER_LABEL))
+          : Optional.empty();
+    }
+    if (!NAME.matcher(service.getLabelsOrThrow(OWNER_LABEL)).matches()) {
+      return Optional.of(
+          "--sidecar-of (the label %s) must be the full name of one service"
+              .formatted(OWNER_LABEL));
+    }
+    String listed = service.getLabelsOrDefault(SHARES_LABEL, Namespace.NETWORK.text());
+    List<String> known = Stream.of(Namespace.values()).map(Namespace::text).toList();
+    return Stream.of(listed.split(",", -1)).map(String::strip).allMatch(known::contains)
+        ? Optional.empty()
+        : Optional.of(
+            "--sidecar-shares (the label %s) must list network, pid or ipc, separated by commas"
+                .formatted(SHARES_LABEL));
+  }
+
+  public static boolean isSet(Annotations service) {
+    return !service.getLabelsOrDefault(OWNER_LABEL, "").isEmpty();
+  }
+
+  /** Whether both services are in the same stack, or both are in none. */
+  public static boolean mayJoin(Annotations sidecar, Annotations owner) {
+    return StackLabel.of(sidecar).equals(StackLabel.of(owner));
+  }
+
+  /** Returns the same text for equal settings, whatever the labels' spelling. */
+  public String canonical() {
+    return owner + " " + shares.stream().sorted().map(Namespace::text).toList();
   }
 
   public boolean joins(Namespace namespace) {

@@ -29,6 +29,7 @@ import dev.swarm.core.placement.filter.Room;
 import dev.swarm.core.placement.scheduler.Scheduler;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.OrchestrationPause;
+import dev.swarm.core.store.Sidecars;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.VolumeUsers;
 import dev.swarm.core.store.plan.Command;
@@ -47,8 +48,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Volumes on one node that must move together, because a replica or a {@code --with} rule ties
- * them.
+ * Volumes on one node that must move together, because a replica, a sidecar or a {@code --with}
+ * rule ties them.
  */
 public final class VolumeGroup {
   static final Slot FIRST = new Slot.Replica(1);
@@ -68,11 +69,12 @@ public final class VolumeGroup {
     snapshot = ties.snapshot;
     source = ties.source;
     volumes.addAll(first);
-    for (int known = -1; known < volumes.size(); ) {
-      known = volumes.size();
+    for (int known = -1; known < volumes.size() + replicas.size(); ) {
+      known = volumes.size() + replicas.size();
       volumes.stream().flatMap(ties::writers).forEach(replicas::add);
       volumes.stream().flatMap(ties::users).forEach(replicas::add);
       List.copyOf(replicas).stream().flatMap(ties::tiedByRules).forEach(replicas::add);
+      List.copyOf(replicas).stream().flatMap(ties::tiedAsSidecars).forEach(replicas::add);
       replicas.stream().flatMap(ties::neededBy).forEach(volumes::add);
     }
   }
@@ -127,7 +129,22 @@ public final class VolumeGroup {
   }
 
   private List<Replica> wanted() {
-    return mounting().filter(replica -> willRun(service(replica), replica.slot())).toList();
+    return mounting()
+        .filter(replica -> willRun(service(replica), replica.slot()))
+        .flatMap(replica -> Stream.of(firstOwner(replica), replica))
+        .distinct()
+        .toList();
+  }
+
+  /** Returns the replica whose placement decides this one's: itself, unless it is a sidecar. */
+  private Replica firstOwner(Replica replica) {
+    Replica first = replica;
+    for (Service owner : Sidecars.owners(snapshot, service(replica).spec().getAnnotations())) {
+      if (!owner.mode().isGlobal()) {
+        first = new Replica(owner.name(), Sidecars.ownerSlot(snapshot, owner, first.slot()));
+      }
+    }
+    return first;
   }
 
   /** Returns the replicas of existing services that mount a volume, even if they are stopped. */

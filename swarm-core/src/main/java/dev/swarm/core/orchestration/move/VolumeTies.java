@@ -12,6 +12,7 @@ import dev.swarm.core.model.Task;
 import dev.swarm.core.model.VolumeWriter;
 import dev.swarm.core.model.spec.TaskData;
 import dev.swarm.core.placement.filter.Neighbors;
+import dev.swarm.core.store.Sidecars;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.VolumeNames;
 import java.util.ArrayList;
@@ -117,6 +118,23 @@ final class VolumeTies {
                     runsWith(found, service)
                         || (runsWith(service, found) && found.mode().slots() == 1))
                 .isPresent());
+  }
+
+  /** Returns the replica's owner and its sidecars, which must run on the same node. */
+  Stream<Replica> tiedAsSidecars(Replica replica) {
+    Service service = snapshot.serviceNamed(replica.service()).orElse(null);
+    if (service == null) {
+      return Stream.empty();
+    }
+    return Stream.concat(
+            Sidecars.owner(snapshot, service)
+                .map(owner ->
+                    new Sidecars.Replica(
+                        owner, Sidecars.ownerSlot(snapshot, owner, replica.slot())))
+                .stream(),
+            Sidecars.beside(snapshot, service, replica.slot()).stream())
+        .filter(other -> !other.service().mode().isGlobal())
+        .map(other -> new Replica(other.service().name(), other.slot()));
   }
 
   private boolean runsWith(Service follower, Service target) {

@@ -1,5 +1,6 @@
 package dev.swarm.core.orchestration.rebalance;
 
+import dev.swarm.core.data.volume.VolumeRule;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
@@ -13,6 +14,7 @@ import dev.swarm.core.orchestration.TaskMoves;
 import dev.swarm.core.orchestration.bootstrap.Copies;
 import dev.swarm.core.orchestration.rebalance.AutoRebalanceController.RebalanceKey;
 import dev.swarm.core.store.Delta;
+import dev.swarm.core.store.Sidecars;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.plan.Command;
 import dev.swarm.core.store.plan.Controller;
@@ -129,7 +131,11 @@ public final class AutoRebalanceController implements Controller<RebalanceKey> {
   private static List<PlannedMove> moves(
       Snapshot snapshot, Service service, Duration delay, Instant now) {
     ReplicaLayout layout = ReplicaLayout.of(snapshot, service);
-    if (layout.unsettled().isPresent() || MoveRequests.refusal(snapshot, "rebalance").isPresent()) {
+    boolean sidecarHasData =
+        Sidecars.allOf(snapshot, service).stream().anyMatch(new VolumeRule(snapshot)::hasData);
+    if (layout.unsettled().isPresent()
+        || sidecarHasData
+        || MoveRequests.refusal(snapshot, "rebalance").isPresent()) {
       return List.of();
     }
     Map<NodeId, Instant> failures = recentFailures(snapshot, service, now);

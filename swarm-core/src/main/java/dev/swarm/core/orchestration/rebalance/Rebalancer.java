@@ -16,6 +16,7 @@ import dev.swarm.core.model.spec.Storage;
 import dev.swarm.core.orchestration.TaskMoves;
 import dev.swarm.core.placement.filter.Room;
 import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Sidecars;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.plan.Decision;
 import dev.swarm.core.store.plan.Rejection;
@@ -94,7 +95,9 @@ public final class Rebalancer {
 
   private static List<Service> selected(Snapshot snapshot, RebalanceRequest request) {
     return (request.getServiceIdsCount() == 0
-            ? snapshot.services().stream().filter(Rebalancer::isReplicated)
+            ? snapshot.services().stream()
+                .filter(Rebalancer::isReplicated)
+                .filter(service -> !Sidecars.isSidecar(service))
             : request.getServiceIdsList().stream()
                 .distinct()
                 .flatMap(id -> snapshot.services().find(new ServiceId(id)).stream()))
@@ -134,6 +137,16 @@ public final class Rebalancer {
   }
 
   private Optional<String> storageObstacle(Service service) {
+    for (Service sidecar : Sidecars.allOf(reserved, service)) {
+      Optional<String> obstacle = ownStorageObstacle(sidecar);
+      if (obstacle.isPresent()) {
+        return Optional.of("it stays with its sidecar " + sidecar.name() + ": " + obstacle.get());
+      }
+    }
+    return ownStorageObstacle(service);
+  }
+
+  private Optional<String> ownStorageObstacle(Service service) {
     TaskSpec spec = service.template().spec();
     if (Storage.of(spec) == Storage.LOCAL || new VolumeRule(reserved).hasData(service)) {
       return Optional.of("its tasks use the local " + Storage.describeLocal(spec));

@@ -7,6 +7,7 @@ import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.store.ServiceTasks;
+import dev.swarm.core.store.Sidecars;
 import dev.swarm.core.store.Snapshot;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -19,11 +20,14 @@ import java.util.Optional;
  * Where the replicas of a service run.
  *
  * @param byNode the running tasks, highest replica number first
- * @param unsettled why the layout is about to change, so that moves cannot be planned now
+ * @param unsettled why moves cannot be planned now
  */
 record ReplicaLayout(Map<NodeId, List<Task>> byNode, Optional<String> unsettled) {
   static ReplicaLayout of(Snapshot snapshot, Service service) {
     ServiceTasks tasks = snapshot.tasksOf(service.id());
+    if (Sidecars.isSidecar(service)) {
+      return unsettled("it is a sidecar, which moves only with its owner");
+    }
     if (service.isUpdating() || !tasks.outdated().isEmpty()) {
       return unsettled("an update is in progress or paused");
     }

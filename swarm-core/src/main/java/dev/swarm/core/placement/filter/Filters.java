@@ -37,7 +37,8 @@ public final class Filters {
           new NetworkConflictFilter(),
           new OverlayFailureFilter(),
           new CoLocationFilter(),
-          new ConflictFilter());
+          new ConflictFilter(),
+          new SidecarNodeFilter());
 
   private static final List<Filter.Selecting> SELECTING =
       OF_NODE.stream()
@@ -51,7 +52,8 @@ public final class Filters {
           new HostPortFilter(),
           new MaxReplicasFilter(),
           new ReplicaConflictFilter(),
-          new TaskCountFilter());
+          new TaskCountFilter(),
+          new SidecarRoomFilter());
 
   private final Needs needs;
   private final Filter.OfNode[] ofNode;

@@ -34,6 +34,11 @@ public record Needs(
     this(service, policy, networks, Neighbors.NONE, false);
   }
 
+  /** Returns requirements that also accept a paused or drained node. */
+  public Needs onAnyAvailability() {
+    return new Needs(service, policy, networks, neighbors, true, hostPaths, outboundBlock);
+  }
+
   public static Needs of(
       Snapshot snapshot, Service service, TaskPolicy policy, TaskNetworks networks) {
     return of(snapshot, service, service.spec().getTask(), policy, networks);

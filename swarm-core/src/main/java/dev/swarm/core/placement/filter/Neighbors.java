@@ -9,6 +9,7 @@ import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.spec.PlacementRules;
+import dev.swarm.core.store.Sidecars;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.VolumeIndex;
@@ -33,6 +34,7 @@ public final class Neighbors {
           Annotations.getDefaultInstance(),
           false,
           Optional.empty(),
+          List.of(),
           List.of());
 
   private final Snapshot snapshot;
@@ -48,13 +50,17 @@ public final class Neighbors {
   /** The services whose {@code --with} names this service. */
   private final List<ServiceId> followers;
 
+  /** The sidecars that are placed with this service, and their own sidecars. */
+  private final List<Service> sidecars;
+
   private Neighbors(
       Snapshot snapshot,
       ServiceId id,
       Annotations service,
       boolean avoided,
       Optional<String> ownPattern,
-      List<ServiceId> followers) {
+      List<ServiceId> followers,
+      List<Service> sidecars) {
     this.snapshot = snapshot;
     this.id = id;
     this.service = service;
@@ -62,11 +68,12 @@ public final class Neighbors {
     this.avoided = avoided;
     this.ownPattern = ownPattern;
     this.followers = followers;
+    this.sidecars = sidecars;
   }
 
   /** Finds the rules that concern {@code service}. Visits only the services that have rules. */
   public static Neighbors of(Snapshot snapshot, Service service) {
-    if (snapshot.placementRules().isEmpty()) {
+    if (snapshot.placementRules().isEmpty() && !Sidecars.anyIn(snapshot)) {
       return NONE;
     }
     Annotations annotations = service.spec().getAnnotations();
@@ -85,7 +92,23 @@ public final class Neighbors {
         service.mode().isGlobal()
             ? Optional.empty()
             : rulesOf(snapshot, service.id()).patternMatching(annotations);
-    return new Neighbors(snapshot, service.id(), annotations, avoided, ownPattern, followers);
+    // A global service runs on its nodes even if a sidecar cannot.
+    List<Service> sidecars =
+        service.mode().isGlobal() ? List.of() : Sidecars.allOf(snapshot, service);
+    return new Neighbors(
+        snapshot, service.id(), annotations, avoided, ownPattern, followers, sidecars);
+  }
+
+  Snapshot snapshot() {
+    return snapshot;
+  }
+
+  Service service() {
+    return snapshot.services().find(id).orElseThrow();
+  }
+
+  List<Service> sidecars() {
+    return sidecars;
   }
 
   static PlacementRules rulesOf(Snapshot snapshot, ServiceId service) {

@@ -45,9 +45,23 @@ public final class Room {
     return ofAllServices;
   }
 
+  /** Returns the capacity that would remain after one more task. This room does not change. */
+  Room after(TaskPolicy policy, ServiceId service) {
+    Room rest = new Room(node, load, service);
+    while (rest.ofService <= ofService) {
+      rest.take(policy);
+    }
+    return rest;
+  }
+
   /** Whether a task was assigned to the node in this pass. */
   boolean hasTaken() {
     return taken;
+  }
+
+  /** Whether the resources and host ports for one more task are free. */
+  public boolean fits(TaskPolicy policy) {
+    return hasResources(policy) && hasPorts(policy);
   }
 
   boolean hasResources(TaskPolicy policy) {

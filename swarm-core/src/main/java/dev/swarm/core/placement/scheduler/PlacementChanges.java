@@ -15,6 +15,8 @@ import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Delta.Changed;
 import dev.swarm.core.store.NodeLoad;
 import dev.swarm.core.store.NodeTasks;
+import dev.swarm.core.store.SidecarChanges;
+import dev.swarm.core.store.Sidecars;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.Table;
 import java.util.ArrayList;
@@ -70,6 +72,7 @@ public final class PlacementChanges {
     }
     delta.services().forEach(changed -> ifListed(changed.latest().id()));
     delta.tasks().forEach(this::onTask);
+    SidecarChanges.services(now, delta).forEach(this::ifListed);
     PlacementRuleChanges.changedNodes(now, delta).forEach(this::addNode);
     if (AddressReleaseDetector.anyIn(delta)) {
       // An address helps on every node, but not a task that fits nowhere for another reason.
@@ -137,6 +140,8 @@ public final class PlacementChanges {
     return service != null
         && (hasOutdatedTasks(id)
             || service.stable().isPresent()
+            || Sidecars.isSidecar(service)
+            || !Sidecars.of(now, service).isEmpty()
             || (volumesChanged && service.template().spec().getContainer().getMountsCount() > 0)
             || (nodeChanged && VolumeEvents.mayBeTiedToNode(now, service))
             || (addressReleased && !VolumeEvents.lacksOnlyASuitableNode(now, service))

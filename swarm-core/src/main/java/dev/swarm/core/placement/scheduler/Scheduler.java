@@ -27,6 +27,7 @@ import dev.swarm.core.placement.filter.Room;
 import dev.swarm.core.placement.job.JobRuns;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.ReplacementPolicy;
+import dev.swarm.core.store.Sidecars;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoppingTasks;
 import dev.swarm.core.store.Table;
@@ -74,6 +75,7 @@ public final class Scheduler {
     }
     List<Task> anywhere = new ArrayList<>();
     List<Task> preset = new ArrayList<>();
+    List<Task> sidecars = new ArrayList<>();
     boolean truncated = false;
     int checked = 0;
     for (TaskId id : waiting.keys()) {
@@ -91,13 +93,24 @@ public final class Scheduler {
         explain(task, TaskReason.AWAITS_PROXY_ERROR, now, plan);
         continue;
       }
-      (task.node().isNone() ? anywhere : preset).add(task);
+      if (Sidecars.isSidecar(task)) {
+        sidecars.add(task);
+      } else {
+        (task.node().isNone() ? anywhere : preset).add(task);
+      }
       if (task.isHeld()) {
         clearOutdatedError(snapshot, task, now, plan);
       }
     }
     if (!plan.isEmpty()) {
       return plan.more().build();
+    }
+    if (!sidecars.isEmpty()) {
+      sidecars.sort(Scheduler::inOrder);
+      new SidecarScheduler(snapshot, service.get(), now, plan).place(sidecars);
+      if (!plan.isEmpty()) {
+        return plan.more().build();
+      }
     }
     placePreset(snapshot, service.get(), preset, now, plan);
     if (!plan.isEmpty() && !anywhere.isEmpty()) {
@@ -137,7 +150,11 @@ public final class Scheduler {
    */
   public static Plan dryRun(Snapshot snapshot, Service service, List<Task> proposed, Instant now) {
     Plan.Builder plan = Plan.builder();
-    BatchScheduler.place(snapshot, service, proposed, now, plan);
+    if (Sidecars.isSidecar(proposed.getFirst())) {
+      new SidecarScheduler(snapshot, service, now, plan).place(proposed);
+    } else {
+      BatchScheduler.place(snapshot, service, proposed, now, plan);
+    }
     return plan.build();
   }
 
@@ -289,6 +306,22 @@ public final class Scheduler {
       List<Claim> claims,
       VolumeAffinity volumes,
       Plan.Builder plan) {
+    assign(task, node, attachments, claims, TaskId.NONE, volumes, plan);
+  }
+
+  /** Also binds a sidecar's task to {@code ownerTask}. */
+  static void assign(
+      Task task,
+      Node node,
+      TaskNetworks.Places attachments,
+      List<Claim> claims,
+      TaskId ownerTask,
+      VolumeAffinity volumes,
+      Plan.Builder plan) {
+    if (Sidecars.isSidecar(task) == ownerTask.isNone()) {
+      throw new IllegalStateException(
+          "task %s has the wrong owner task '%s'".formatted(task.id(), ownerTask));
+    }
     if (volumes.access(task, node) == VolumeAffinity.Access.FORBIDDEN) {
       throw new IllegalStateException(
           "the volumes of task %s forbid node %s".formatted(task.id(), node.id()));
@@ -301,7 +334,8 @@ public final class Scheduler {
     volumes.claim(task, node).forEach(plan::add);
     plan.add(
         new Command.Make(
-            new Change.AssignTask(task.id(), node.id(), attachments.ofTask(), claims, volumeLeftOn),
+            new Change.AssignTask(
+                task.id(), node.id(), attachments.ofTask(), claims, volumeLeftOn, ownerTask),
             Cause.Plain.FITS));
   }
 

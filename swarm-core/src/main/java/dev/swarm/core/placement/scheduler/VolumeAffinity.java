@@ -25,6 +25,7 @@ import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskReason;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.VolumeOperation;
+import dev.swarm.core.model.spec.FixedAddress;
 import dev.swarm.core.model.spec.ProjectLabels;
 import dev.swarm.core.model.spec.Storage;
 import dev.swarm.core.model.spec.TaskPolicy;
@@ -94,11 +95,13 @@ final class VolumeAffinity {
   private final VolumeRule rule;
   private final ClusterVolumePlacement clusterVolumes;
   private final ExternalVolumes externalVolumes;
+  private final SidecarAffinity sidecars;
   private final Map<NodeId, Room> rooms = new HashMap<>();
   private final Map<TaskId, List<Home>> homes = new HashMap<>();
   private final Map<TaskId, List<NodeId>> sharersNodes = new HashMap<>();
   private final Map<TaskId, Optional<Choice.Wait>> earlierWriters = new HashMap<>();
   private final Map<TaskId, Choice> choices = new HashMap<>();
+  private final Map<TaskId, Choice> choicesWithSidecars = new HashMap<>();
   private final Map<TaskId, VolumePreferences> preferences = new HashMap<>();
 
   VolumeAffinity(Snapshot snapshot, Service service, Needs needs, Instant now) {
@@ -108,11 +111,13 @@ final class VolumeAffinity {
     rule = new VolumeRule(snapshot);
     clusterVolumes = new ClusterVolumePlacement(snapshot);
     externalVolumes = new ExternalVolumes(snapshot, service);
+    sidecars = new SidecarAffinity(snapshot, service, now);
     timeouts = new VolumeTimeouts(snapshot, service, rule, now);
   }
 
   static boolean concerns(Task task) {
-    return task.template().spec().getContainer().getMountsCount() > 0;
+    return task.template().spec().getContainer().getMountsCount() > 0
+        || FixedAddress.isUsedBy(task.template().spec());
   }
 
   /**
@@ -120,14 +125,16 @@ final class VolumeAffinity {
    * write one single volume or host path whose node is open.
    */
   boolean choosesForSiblings(Task task) {
-    if (needs.hostPaths().choosesNode() || mountsClusterVolumes(task)) {
+    if (needs.hostPaths().choosesNode()
+        || mountsClusterVolumes(task)
+        || sidecars.choosesForSiblings(task)) {
       return true;
     }
     return VolumeNames.written(task.template()).stream()
         .map(mount -> name(task, mount))
         .filter(name ->
             Volumes.isSingle(snapshot, name)
-                && !(hasHome(task, name) && choose(task) instanceof Choice.Return))
+                && !(hasHome(task, name) && chooseAlone(task) instanceof Choice.Return))
         .flatMap(name -> Volumes.users(snapshot, name).stream())
         .anyMatch(user -> user.service().id().equals(service.id()) && user.replicas() > 1);
   }
@@ -138,7 +145,7 @@ final class VolumeAffinity {
 
   /** A service without mounts can also be tied to its project's directory. */
   boolean restricts(Task task) {
-    return concerns(task) || !needs.hostPaths().limits().isEmpty();
+    return concerns(task) || !needs.hostPaths().limits().isEmpty() || sidecars.restricts(task);
   }
 
   static boolean mountsClusterVolumes(Task task) {
@@ -165,6 +172,12 @@ final class VolumeAffinity {
   }
 
   Access access(Task task, Node node) {
+    Access own = accessAlone(task, node);
+    Access ofSidecars = sidecars.access(task, node);
+    return ofSidecars.compareTo(own) > 0 ? ofSidecars : own;
+  }
+
+  private Access accessAlone(Task task, Node node) {
     if (clusterObstacle(task, node).isPresent() || externalObstacle(task, node).isPresent()) {
       return Access.FORBIDDEN;
     }
@@ -204,7 +217,7 @@ final class VolumeAffinity {
     if (missed.isEmpty() && !homes(task).isEmpty()) {
       return Access.ALLOWED;
     }
-    return switch (choose(task)) {
+    return switch (chooseAlone(task)) {
       case Choice.Return(Room room) ->
           room.node().id().equals(node.id()) ? Access.ALLOWED : Access.FORBIDDEN;
       case Choice.Wait wait -> Access.FORBIDDEN;
@@ -243,7 +256,7 @@ final class VolumeAffinity {
   }
 
   private Optional<String> waitingForLocalData(Task task) {
-    return switch (concerns(task) ? choose(task) : ANYWHERE) {
+    return switch (concerns(task) || sidecars.restricts(task) ? choose(task) : ANYWHERE) {
       case Choice.Wait wait -> Optional.of(wait.reason());
       case Choice.TimedOut(Optional<String> reason) -> reason;
       case Choice.Return _ -> Optional.empty();
@@ -275,6 +288,28 @@ final class VolumeAffinity {
 
   /** Decides once for each task, with the capacity that earlier tasks have left. */
   Choice choose(Task task) {
+    if (!sidecars.restricts(task)) {
+      return chooseAlone(task);
+    }
+    return choicesWithSidecars.computeIfAbsent(
+        task.id(),
+        _ ->
+            sidecars.decide(
+                task,
+                chooseAlone(task),
+                (node, otherwise) -> placeWithSidecar(task, node, otherwise)));
+  }
+
+  /** A sidecar chooses a drained node only until its data has moved. */
+  private Choice placeWithSidecar(Task task, Node node, Function<String, Choice> otherwise) {
+    Choice choice =
+        place(task, node, node.isDrained() ? needs.onAnyAvailability() : needs, otherwise);
+    return choice instanceof Choice.Return && accessAlone(task, node) == Access.FORBIDDEN
+        ? otherwise.apply("has an older copy of the task's own data")
+        : choice;
+  }
+
+  private Choice chooseAlone(Task task) {
     return choices.computeIfAbsent(task.id(), key -> decide(task));
   }
 

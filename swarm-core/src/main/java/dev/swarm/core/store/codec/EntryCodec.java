@@ -3,6 +3,7 @@ package dev.swarm.core.store.codec;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.swarm.core.base.level.ClusterFeature;
 import dev.swarm.core.base.level.FeatureLevel;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
@@ -157,14 +158,16 @@ public final class EntryCodec {
     return switch (change) {
       case Change.Put<?> put -> put.kind().featureLevel();
       case Change.Remove remove -> remove.kind().featureLevel();
-      case Change.PutCluster _,
+      case Change.AssignTask assign when !assign.ownerTask().isNone() ->
+          ClusterFeature.SIDECARS.level();
+      case Change.AssignTask _,
+          Change.PutCluster _,
           Change.PutNode _,
           Change.RemoveNode _,
           Change.PutService _,
           Change.RemoveService _,
           Change.CreateTask _,
           Change.AdvanceTask _,
-          Change.AssignTask _,
           Change.AttachTask _,
           Change.RemoveTask _,
           Change.PutMove _,

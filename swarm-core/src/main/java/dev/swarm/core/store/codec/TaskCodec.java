@@ -77,7 +77,8 @@ final class TaskCodec {
             .setFailures(attempt.failures())
             .setRunningEpochMillis(attempt.runningAtMillis())
             .setEndedEpochMillis(attempt.endedAtMillis())
-            .setVolumeLeftOn(attempt.volumeLeftOn().value());
+            .setVolumeLeftOn(attempt.volumeLeftOn().value())
+            .setOwnerTaskId(attempt.ownerTask().value());
     TaskCauseCodec.encode(attempt.cause()).ifPresent(wire::setCause);
     return wire.build();
   }
@@ -109,7 +110,8 @@ final class TaskCodec {
           wire.getRunningEpochMillis(),
           wire.getEndedEpochMillis(),
           TaskCauseCodec.decode(wire.getCause()),
-          new NodeId(wire.getVolumeLeftOn()));
+          new NodeId(wire.getVolumeLeftOn()),
+          new TaskId(wire.getOwnerTaskId()));
     }
   }
 
@@ -139,7 +141,8 @@ final class TaskCodec {
         AssignTask.newBuilder()
             .setId(assign.id().value())
             .setNodeId(assign.node().value())
-            .setVolumeLeftOn(assign.volumeLeftOn().value());
+            .setVolumeLeftOn(assign.volumeLeftOn().value())
+            .setOwnerTaskId(assign.ownerTask().value());
     if (!assign.networks().isEmpty()) {
       wire.addAllNetworks(NetworkAttachmentCodec.encode(assign.networks()));
     }
@@ -155,7 +158,8 @@ final class TaskCodec {
         new NodeId(wire.getNodeId()),
         NetworkAttachmentCodec.decode(wire.getNetworksList()),
         ResourceClaimCodec.decode(wire.getClaimsList()),
-        new NodeId(wire.getVolumeLeftOn()));
+        new NodeId(wire.getVolumeLeftOn()),
+        new TaskId(wire.getOwnerTaskId()));
   }
 
   static AttachTask encode(Change.AttachTask attach) {

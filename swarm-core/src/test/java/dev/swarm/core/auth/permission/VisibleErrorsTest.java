@@ -72,6 +72,8 @@ class VisibleErrorsTest {
           case UNHEALTHY -> HealthCheckError.of(-1, "");
           case STOP_FAILED -> "cannot stop container";
           case NODE_STOPPED -> Interruption.ENGINE_SHUTDOWN.error();
+          case AWAITS_OWNER -> TaskPhrase.AWAITS_OWNER.text("vpn, which does not exist");
+          case OWNER_ENDED -> TaskPhrase.OWNER_ENDED.text();
           case OUTCOME_UNKNOWN -> TaskPhrase.JOB_EXITED_UNOBSERVED.text();
           case HANDED_OVER -> TaskReason.HANDED_OVER_ERROR;
           case OTHER -> Interruption.SIGNAL.error();
