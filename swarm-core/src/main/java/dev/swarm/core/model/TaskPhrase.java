@@ -95,6 +95,9 @@ public enum TaskPhrase {
   AWAITS_LEFTOVER_VOLUMES(
       "waiting for the removal of leftover containers that may use this task's volumes"),
   MOUNT_FAILED(TaskReason.MOUNT_FAILED_PREFIX + "{word}: {hidden}"),
+  HOOK_EXITED("hook {word} exited with code {number}: {hidden}"),
+  HOOK_EXITED_WITHOUT_OUTPUT("hook {word} exited with code {number} and no output"),
+  HOOK_UNFINISHED("hook {word} did not finish"),
   PULL_FAILED("pull failed: {hidden}"),
   TEMPLATE_FAILED("failed to expand templated {hidden}"),
   INVALID_VARIABLE("invalid environment variable {hidden}"),

@@ -96,7 +96,8 @@ class SidecarTest {
 
   private void drain(NodeId node) {
     cluster.accept(
-        DrainControl.start(DrainNodeRequest.newBuilder().setNodeId(node.value()).build()));
+        DrainControl.start(
+            DrainNodeRequest.newBuilder().setNodeId(node.value()).setMoveVolumes(true).build()));
     cluster.run();
   }
 
@@ -162,11 +163,11 @@ class SidecarTest {
         2, cluster.liveTasks(app).stream().filter(task -> task.node().equals(second)).count());
     assertBeside(vpn, app);
 
-    List<Task> before = cluster.liveTasks(app);
+    List<TaskId> before = cluster.liveTasks(app).stream().map(Task::id).toList();
     cluster.update(vpn, replicated("vpn", 2));
     cluster.run();
     assertBeside(vpn, app);
-    assertTrue(before.containsAll(cluster.liveTasks(app)));
+    assertTrue(cluster.liveTasks(app).stream().map(Task::id).allMatch(before::contains));
   }
 
   @Test
@@ -421,7 +422,7 @@ class SidecarTest {
     Task only = task(app);
 
     assertTrue(cluster.submit(replicated("vpn", 3)).contains("swarm service scale app=3"));
-    assertEquals(only, task(app));
+    assertEquals(only.id(), task(app).id());
   }
 
   @Test

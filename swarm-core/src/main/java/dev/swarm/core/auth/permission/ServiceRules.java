@@ -10,10 +10,12 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.model.VersionNames;
 import dev.swarm.core.model.spec.DomainRoute;
 import dev.swarm.core.model.spec.DomainWildcards;
+import dev.swarm.core.model.spec.FixedAddress;
 import dev.swarm.core.model.spec.LifecycleHook;
 import dev.swarm.core.model.spec.LifecycleHooks;
 import dev.swarm.core.model.spec.PlacementRules;
 import dev.swarm.core.model.spec.Schedule;
+import dev.swarm.core.model.spec.ServiceNames;
 import dev.swarm.core.model.spec.StackLabel;
 import dev.swarm.core.store.Table;
 import dev.swarm.core.store.plan.Rejection.RejectedException;
@@ -142,6 +144,13 @@ record ServiceRules(Scope scope) {
     String problem = "it could be another service's name on the shared network " + name;
     return SpecRules.all(
         Stream.of(Setting.ofObject(Grant.NETWORK, "task.networks", name, FOREIGN)),
+        FixedAddress.of(attachment).stream()
+            .map(fixed ->
+                Setting.neverGranted(
+                    "networks.ipv4_address",
+                    "task.networks.driver_attachment_opts",
+                    fixed.address(),
+                    "it could be another service's address on the shared network " + name)),
         attachment.getAliasesList().stream()
             .filter(alias -> !isOwnDnsName(alias, spec))
             .map(alias ->
@@ -154,12 +163,14 @@ record ServiceRules(Scope scope) {
 
   /**
    * A deploy gives each service its name without the stack's prefix as an alias. For other stacks,
-   * DNS prefers any other holder of that name.
+   * DNS prefers any other holder of that name. A name with a dot stays forbidden, because it could
+   * be a host on the Internet.
    */
   private boolean isOwnDnsName(String name, ServiceSpec spec) {
-    String prefix = StackLabel.of(spec.getAnnotations()) + "_";
+    String stack = StackLabel.of(spec.getAnnotations());
     return name.matches("[\\w-]+")
-        && (spec.getAnnotations().getName().equals(prefix + name) || name.startsWith(prefix))
+        && (ServiceNames.matches(spec.getAnnotations().getName(), stack, name)
+            || name.startsWith(ServiceNames.prefixed(stack, "")))
         && scope.ownership().reservation(name, Optional.empty()).isEmpty();
   }
 

@@ -32,6 +32,7 @@ final class AdmissionRules {
           change -> CanaryLabelValidator.check(change.oldId(), change.spec(), change.state()),
           change -> SchedulingLabelValidator.check(change.spec(), change.state()),
           SidecarAdmission::check,
+          LifecycleHookAdmission::check,
           DomainAdmission::check,
           AccessAdmission::check,
           HostPathAdmission::check,

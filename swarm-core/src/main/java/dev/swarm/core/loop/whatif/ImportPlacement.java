@@ -11,6 +11,7 @@ import dev.swarm.core.model.Task;
 import dev.swarm.core.network.allocator.TaskNetworks;
 import dev.swarm.core.placement.filter.Filters;
 import dev.swarm.core.placement.filter.Needs;
+import dev.swarm.core.store.Sidecars;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.VolumeNames;
 import dev.swarm.core.store.VolumeUsers;
@@ -26,8 +27,8 @@ import java.util.stream.Stream;
 
 /**
  * Chooses the node for the data that a client imports before a deploy. A task needs all its volumes
- * on one node, so the choice covers every service that shared volumes connect, including a job
- * between runs, for which the simulation places no task.
+ * on one node, so the choice covers every service that shared volumes or sidecars connect,
+ * including a job between runs, for which the simulation places no task.
  */
 final class ImportPlacement {
   private final Snapshot before;
@@ -89,6 +90,8 @@ final class ImportPlacement {
           .filter(name -> Volumes.isSingle(after, name))
           .flatMap(this::users)
           .forEach(other -> connect(other, group));
+      Sidecars.owner(after, service).ifPresent(owner -> connect(owner, group));
+      Sidecars.of(after, service).forEach(sidecar -> connect(sidecar, group));
     }
   }
 

@@ -64,7 +64,8 @@ public record Sidecar(String owner, Set<Namespace> shares) {
     }
     String listed = service.getLabelsOrDefault(SHARES_LABEL, Namespace.NETWORK.text());
     List<String> known = Stream.of(Namespace.values()).map(Namespace::text).toList();
-    return Stream.of(listed.split(",", -1)).map(String::strip).allMatch(known::contains)
+    return listed.isEmpty()
+            || Stream.of(listed.split(",", -1)).map(String::strip).allMatch(known::contains)
         ? Optional.empty()
         : Optional.of(
             "--sidecar-shares (the label %s) must list network, pid or ipc, separated by commas"

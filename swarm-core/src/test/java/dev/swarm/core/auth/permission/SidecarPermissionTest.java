@@ -101,7 +101,7 @@ class SidecarPermissionTest {
     refused("one service", createApp(sidecarOf("a,b")));
     refused("needs --sidecar-of", createApp(shares("pid")));
     refused("network, pid or ipc", createApp(ofVpn.andThen(shares("uts"))));
-    refused("network, pid or ipc", createApp(ofVpn.andThen(shares(""))));
+    refused("network, pid or ipc", createApp(ofVpn.andThen(shares("pid,"))));
     refused("cycle", createApp(sidecarOf("shop_app")));
     refused("cycle", create(service("shop", "shop_other", ofVpn)));
     refused("the owner is global", createApp(sidecarOf("shop_all")));
