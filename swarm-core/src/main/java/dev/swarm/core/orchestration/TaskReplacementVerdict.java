@@ -105,7 +105,7 @@ sealed interface TaskReplacementVerdict {
     }
     if (node.isDown()
         && !node.isDrainedWhileDown()
-        && SoleWriters.writesSharedData(snapshot, service, task)
+        && SoleWriters.isExclusive(snapshot, service, task)
         && down(snapshot, task, service, node, now) instanceof Held held) {
       return held; // its replacement could not start, and the node may still return
     }

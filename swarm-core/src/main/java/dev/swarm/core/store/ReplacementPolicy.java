@@ -48,6 +48,7 @@ public final class ReplacementPolicy {
   public static boolean startsFirst(
       Snapshot snapshot, Service service, Slot slot, UpdatePolicy policy) {
     return policy.startFirst()
+        && !SidecarHandovers.requireStopFirst(snapshot, service)
         && OnDisconnect.of(service.at(slot).spec().getAnnotations()).isEmpty()
         && !FixedAddress.isUsedBy(service.spec().getTask())
         && !hasFencedTask(snapshot, service, slot)

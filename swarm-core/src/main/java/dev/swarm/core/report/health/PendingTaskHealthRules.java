@@ -47,6 +47,15 @@ final class PendingTaskHealthRules {
       problems.add(ProblemKind.TASKS_PENDING, tasks.service(), parts.problem(), parts.remedy());
       return;
     }
+    if (TaskReason.of(tasks.reason()) == TaskReason.Plain.AWAITS_OWNER) {
+      problems.add(
+          ProblemKind.TASKS_PENDING,
+          tasks.service(),
+          pending,
+          "start the owner, or remove the sidecar with 'swarm service rm %s'"
+              .formatted(tasks.service()));
+      return;
+    }
     if (TaskReason.of(tasks.reason()) == TaskReason.Plain.AWAITS_CLUSTER_VOLUME) {
       problems.add(
           ProblemKind.TASKS_PENDING,
