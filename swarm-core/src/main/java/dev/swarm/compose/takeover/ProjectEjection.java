@@ -258,11 +258,18 @@ public final class ProjectEjection {
         .toList();
   }
 
+  /** Whether Docker Compose would look for a network under another name than the swarm's. */
+  private boolean isDerived(String network) {
+    Mapping networks = project.whole().child("networks");
+    return networks.names().stream()
+        .noneMatch(key -> ComposeValues.name(stack, key, networks.child(key)).equals(network));
+  }
+
   /** Docker Compose cannot create its own network while an overlay network has that name. */
   private void checkNetworks() throws IOException {
     Map<String, TakeoverCluster.Overlay> overlays = cluster.overlayNetworks();
     for (String name : networks(true)) {
-      if (overlays.containsKey(name) && overlays.get(name).attachable()) {
+      if (overlays.containsKey(name) && overlays.get(name).attachable() && !isDerived(name)) {
         warnings.add(
             "To join network %s, Docker Compose needs DOCKER_HOST=unix:///var/run/swarm.sock."
                 .formatted(name));
