@@ -10,6 +10,7 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.spec.HostPathMount;
 import dev.swarm.core.model.spec.ProjectLabels;
+import dev.swarm.core.model.spec.ServiceNames;
 import dev.swarm.core.placement.filter.Filters;
 import dev.swarm.core.store.HostPaths;
 import dev.swarm.core.store.Snapshot;
@@ -85,7 +86,7 @@ final class HostPathCheck {
             .allMatch(HostPathContent.PATH_MISSING::equals)) {
       return Optional.of(
           "no node has read-only host path %s, so the node of service %s creates it as an empty directory, and the service stays on that node."
-              .formatted(path, service.name()));
+              .formatted(path, ServiceNames.shortName(service.spec().getAnnotations())));
     }
     if (used.size() > 1) {
       return Optional.of(

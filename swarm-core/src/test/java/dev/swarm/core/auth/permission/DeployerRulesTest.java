@@ -20,6 +20,7 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.model.spec.ServiceNames;
 import dev.swarm.core.model.spec.StackLabel;
 import dev.swarm.core.model.spec.VolumeBackupLabel;
 import dev.swarm.core.store.Change;
@@ -360,6 +361,14 @@ class DeployerRulesTest {
       shop.denied("task.networks", create(web(network(target))));
     }
     shop.denied("aliases", create(web(network("proxy", "db"))));
+    String tooLong = "x".repeat(60);
+    shop.allowed(
+        create(service("shop", ServiceNames.fullName("shop", tooLong), network("proxy", tooLong))));
+    shop.denied(
+        "aliases",
+        create(
+            service(
+                "shop", ServiceNames.fullName("shop", "bank.com"), network("proxy", "bank.com"))));
     shop.denied("aliases", create(service("shop", "shop_bank_db", network("proxy", "bank_db"))));
     shop.denied(
         "hostname",
