@@ -22,6 +22,7 @@ import dev.swarm.core.model.spec.PlacementRules;
 import dev.swarm.core.model.spec.RescheduleDelay;
 import dev.swarm.core.model.spec.RouteOption;
 import dev.swarm.core.model.spec.SecretVariables;
+import dev.swarm.core.model.spec.Sidecar;
 import dev.swarm.core.model.spec.SystemService;
 import dev.swarm.core.model.spec.TaskFiles;
 import dev.swarm.v1.ProcessSpec;
@@ -274,6 +275,29 @@ public final class ServiceBuilder {
   public ServiceBuilder with(String service) {
     Arguments.notNull("service", service);
     return addToLabel(PlacementRules.WITH_LABEL, service);
+  }
+
+  /**
+   * Runs one task beside each task of {@code owner}, in that task's network namespace. An empty
+   * name makes the service an ordinary one again.
+   */
+  public ServiceBuilder sidecarOf(String owner) {
+    Arguments.notNull("owner", owner);
+    spec.getAnnotationsBuilder()
+        .removeLabels(Sidecar.OWNER_LABEL)
+        .removeLabels(Sidecar.SHARES_LABEL);
+    return owner.isEmpty() ? this : label(Sidecar.OWNER_LABEL, owner);
+  }
+
+  /**
+   * Runs one task beside each task of {@code owner}.
+   *
+   * @param namespaces those of {@code network}, {@code pid} and {@code ipc} that the tasks share
+   */
+  public ServiceBuilder sidecarOf(String owner, List<String> namespaces) {
+    Arguments.notNull("owner", owner, "namespaces", namespaces);
+    sidecarOf(owner);
+    return owner.isEmpty() ? this : label(Sidecar.SHARES_LABEL, String.join(",", namespaces));
   }
 
   /** Sets the size of the containers' {@code /dev/shm}. Zero means the engine's default. */

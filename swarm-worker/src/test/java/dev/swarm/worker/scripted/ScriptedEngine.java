@@ -315,6 +315,15 @@ public final class ScriptedEngine implements ExtendedEngine {
     }
   }
 
+  /** Ends the wait for a container's exit with an error, as the end of a sidecar's owner does. */
+  public void endWith(String taskId, String error) {
+    FakeContainer fakeContainer = boxes.get(taskId);
+    if (fakeContainer != null) {
+      fakeContainer.running = false;
+      fakeContainer.ended.completeExceptionally(new EngineException(error));
+    }
+  }
+
   private int stopsOf(String taskId) {
     return stops.getOrDefault(taskId, 0);
   }

@@ -2,6 +2,7 @@ package dev.swarm.core.model.spec;
 
 import dev.swarm.core.api.Privilege;
 import docker.swarmkit.v1.Annotations;
+import docker.swarmkit.v1.PluginDescription;
 import docker.swarmkit.v1.TaskSpec;
 import java.util.EnumSet;
 import java.util.List;
@@ -23,7 +24,21 @@ public enum ContainerOption {
   DEVICES("devices", ","),
   GPUS("gpus", ";"),
   SECURITY_OPT("security-opt", ";"),
-  PRIVILEGED("privileged", ";");
+  PRIVILEGED("privileged", ";"),
+  /** {@link #SHAREABLE} or {@link #HOST}. */
+  IPC("ipc", ";"),
+  /** Only {@link #HOST}. */
+  PID("pid", ";");
+
+  /** Lets sidecars join the container's IPC namespace. */
+  public static final String SHAREABLE = "shareable";
+
+  /** Runs the container in its node's namespace. */
+  public static final String HOST = "host";
+
+  /** The plugin that an engine advertises if it applies {@link #HOST}. */
+  public static final PluginDescription HOST_PLUGIN =
+      PluginDescription.newBuilder().setType("Container").setName("host-namespaces").build();
 
   private static final int ENTRIES_MAX = 64;
   private static final Pattern SIZE = Pattern.compile("(\\d{1,15})([kmg]?)b?");
@@ -73,7 +88,7 @@ public enum ContainerOption {
   public Optional<String> problem(String value) {
     try {
       List<String> entries = split(value);
-      int max = this == SHM_SIZE || this == PRIVILEGED ? 1 : ENTRIES_MAX;
+      int max = this == DEVICES || this == GPUS || this == SECURITY_OPT ? ENTRIES_MAX : 1;
       if (entries.size() > max) {
         throw new IllegalArgumentException("too many entries, the limit is " + max);
       }
@@ -113,6 +128,18 @@ public enum ContainerOption {
             case "false" -> Set.of();
             default -> throw new IllegalArgumentException("the value must be true or false");
           };
+      case IPC ->
+          switch (entry) {
+            case HOST -> Set.of(Privilege.PRIVILEGED);
+            case SHAREABLE -> Set.of();
+            default -> throw new IllegalArgumentException("the value must be shareable or host");
+          };
+      case PID -> {
+        if (!entry.equals(HOST)) {
+          throw new IllegalArgumentException("the value must be host");
+        }
+        yield Set.of(Privilege.PRIVILEGED);
+      }
     };
   }
 
@@ -138,6 +165,13 @@ public enum ContainerOption {
       needed.add(Privilege.PRIVILEGED);
     }
     return needed;
+  }
+
+  /** Returns the plugins that a node needs, besides the privileges, to apply these labels. */
+  public static List<PluginDescription> pluginsIn(Map<String, String> labels) {
+    return IPC.in(labels).contains(HOST) || PID.in(labels).contains(HOST)
+        ? List.of(HOST_PLUGIN)
+        : List.of();
   }
 
   /** Returns the option labels that must be equal for a task to count as up to date. */

@@ -12,9 +12,26 @@ import java.util.Optional;
 public final class StopGrace {
   private static final Duration MAX = Duration.ofDays(1);
 
+  /** How long a node delays a task's stop while its sidecars stop. */
+  public static final Duration FOR_SIDECARS = Duration.ofSeconds(10);
+
   private StopGrace() {}
 
+  /** Returns the whole time that a stop may take: that of the hooks, and then the signal's. */
   public static Duration of(TaskSpec spec) {
+    return forHooks(spec).plus(forSignal(spec));
+  }
+
+  /** Returns how long the {@code pre_stop} hooks may run together; zero if there are none. */
+  public static Duration forHooks(TaskSpec spec) {
+    if (LifecycleHooks.PRE_STOP.in(spec.getContainer()).isEmpty()) {
+      return Duration.ZERO;
+    }
+    Duration grace = forSignal(spec);
+    return grace.compareTo(Defaults.STOP_GRACE_PERIOD) > 0 ? grace : Defaults.STOP_GRACE_PERIOD;
+  }
+
+  private static Duration forSignal(TaskSpec spec) {
     Duration grace =
         wire(spec)
             .map(wire -> Duration.ofSeconds(wire.getSeconds(), wire.getNanos()))

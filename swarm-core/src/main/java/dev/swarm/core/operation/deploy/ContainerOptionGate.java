@@ -200,6 +200,8 @@ final class ContainerOptionGate {
       case GPUS -> "the GPU reservation";
       case SECURITY_OPT -> "security_opt";
       case PRIVILEGED -> "privileged";
+      case IPC -> "ipc";
+      case PID -> "pid";
     };
   }
 }

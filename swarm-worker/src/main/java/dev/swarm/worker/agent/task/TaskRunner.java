@@ -51,6 +51,9 @@ final class TaskRunner {
 
     /** Returns why the task must not start yet, or empty if it may start. */
     Optional<String> obstacleToStart(TaskRunner runner);
+
+    /** Returns why the task must not be prepared yet, or empty if it may be. */
+    Optional<String> obstacleToPrepare(TaskRunner runner);
   }
 
   private static final Duration RETRY_MAX = Duration.ofSeconds(15);
@@ -103,6 +106,9 @@ final class TaskRunner {
 
   /** Whether the container of a local restart has yet to pass its health check. */
   private boolean restarting;
+
+  /** Whether a local restart has yet to create the task's new container. */
+  private volatile boolean recreating;
 
   private boolean stoppedForRemoval;
   private boolean replacesContainer;
@@ -314,6 +320,15 @@ final class TaskRunner {
         && (state == TaskState.STARTING || state == TaskState.RUNNING || stopUnconfirmed);
   }
 
+  /** Whether the task has reached {@code state}, and has a container that is not about to go. */
+  boolean canBeJoined(TaskState state) {
+    return status.getStateValue() >= state.getNumber()
+        && !Step.ended(status.getState())
+        && !isStopping()
+        && withheldReport.isEmpty()
+        && !recreating;
+  }
+
   /** Whether the task is a replaced proxy that may finish its connections. */
   private boolean drains() {
     return !removed && status.getState() == TaskState.RUNNING && ProxyDrain.isAllowed(task);
@@ -360,7 +375,22 @@ final class TaskRunner {
     return step == Step.ACCEPT || step == Step.PREPARE || step == Step.START;
   }
 
+  /** Shows the obstacle, if there is one. The listener advances the task once it may be gone. */
+  private boolean waitsFor(Optional<String> obstacle) {
+    if (obstacle.isEmpty()) {
+      return false;
+    }
+    busy = Step.HOLD;
+    if (!obstacle.get().equals(status.getErr())) {
+      report(status.toBuilder().setErr(obstacle.get()));
+    }
+    return true;
+  }
+
   private void prepare() {
+    if (waitsFor(runnerListener.obstacleToPrepare(this))) {
+      return;
+    }
     report(TaskState.PREPARING, "preparing");
     if (replacesContainer) {
       run(
@@ -378,12 +408,7 @@ final class TaskRunner {
   }
 
   private void start() {
-    Optional<String> obstacle = runnerListener.obstacleToStart(this);
-    if (obstacle.isPresent()) {
-      busy = Step.HOLD;
-      if (!obstacle.get().equals(status.getErr())) {
-        report(status.toBuilder().setErr(obstacle.get()));
-      }
+    if (waitsFor(runnerListener.obstacleToStart(this))) {
       return;
     }
     report(TaskState.STARTING, "starting");
@@ -491,17 +516,29 @@ final class TaskRunner {
   }
 
   private void exited(Exit exit) {
-    handleExit(exit.failure().isEmpty(), () -> report(TaskStatusMapper.exited(status, exit)));
+    handleExit(task, exit.failure().isEmpty(), () -> report(TaskStatusMapper.exited(status, exit)));
+  }
+
+  /** A sidecar follows its owner's restart whatever its own restart policy, and without backoff. */
+  private void handleFailure(Throwable error) {
+    if (!TaskStatusMapper.isOwnerEnd(error)) {
+      handleExit(task, false, () -> fail(error));
+      return;
+    }
+    Task.Builder following = task.toBuilder();
+    following.getSpecBuilder().clearRestart();
+    handleExit(following.build(), true, () -> fail(error));
   }
 
   /**
    * Handles a task's exit by running {@code report} to report it. If no manager is reachable and
-   * the restart policy allows, withholds the report and schedules a local restart instead.
+   * the restart policy of {@code ended} allows, withholds the report and schedules a local restart
+   * instead.
    */
-  private void handleExit(boolean completed, Runnable report) {
+  private void handleExit(Task ended, boolean completed, Runnable report) {
     Optional<Duration> wait =
         desired == TaskState.RUNNING && managerContactTracker.isUnresponsive()
-            ? LocalRestartPolicy.wait(task, completed, restarts, clock.now(), dependencies.get())
+            ? LocalRestartPolicy.wait(ended, completed, restarts, clock.now(), dependencies.get())
             : Optional.empty();
     if (wait.isEmpty()) {
       report.run();
@@ -550,6 +587,7 @@ final class TaskRunner {
     LOG.info(
         "task {} exited; restarting the task on this node because no manager is reachable", id());
     withheldReport = Optional.empty();
+    recreating = true;
     restarts.add(clock.now());
     Task next =
         LocalRestartPolicy.withToken(task, restarts.size()).toBuilder()
@@ -562,6 +600,7 @@ final class TaskRunner {
             engine
                 .remove(id())
                 .thenCompose(gone -> engine.prepare(next, dependencies.get()))
+                .whenComplete((_, _) -> recreating = false)
                 .thenCompose(made -> engine.start(next)),
         this::restarted,
         error -> {
@@ -570,7 +609,7 @@ final class TaskRunner {
             return; // it runs, and is awaited next
           }
           interrupted |= TaskStatusMapper.isAway(error);
-          handleExit(false, () -> fail(error));
+          handleFailure(error);
         });
   }
 
@@ -597,7 +636,7 @@ final class TaskRunner {
     }
     if (!TaskStatusMapper.isAway(error)) {
       if (step == Step.AWAIT) {
-        handleExit(false, () -> fail(error));
+        handleFailure(error);
       } else {
         fail(error);
       }

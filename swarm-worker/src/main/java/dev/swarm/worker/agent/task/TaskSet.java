@@ -8,6 +8,7 @@ import dev.swarm.core.base.template.TaskContext;
 import dev.swarm.core.model.TaskPhrase;
 import dev.swarm.core.model.spec.OnDisconnect;
 import dev.swarm.core.model.spec.ProxyDrain;
+import dev.swarm.core.model.spec.Sidecar;
 import dev.swarm.core.model.spec.StopGrace;
 import dev.swarm.v1.StopTimeout;
 import dev.swarm.v1.StopTimeoutResponse;
@@ -24,9 +25,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -69,6 +73,9 @@ public final class TaskSet {
   private final TreeSet<String> stale = new TreeSet<>();
 
   private final TreeSet<String> waitingForVolumes = new TreeSet<>();
+
+  /** The IDs of the sidecars that wait, by the ID of their owner's task. */
+  private final Map<String, Set<String>> waitingForOwners = new HashMap<>();
 
   private final List<Runnable> whenEmpty = new ArrayList<>();
   private boolean restored;
@@ -234,6 +241,29 @@ public final class TaskSet {
     return orphanContainerCleaner.mayRun()
         ? Optional.of(TaskPhrase.AWAITS_LEFTOVER_VOLUMES.text())
         : Optional.empty();
+  }
+
+  /**
+   * Returns a reason to delay a sidecar until its owner's task has reached {@code state}. If that
+   * task has ended, the sidecar waits until the leader replaces it.
+   */
+  private Optional<String> awaitedOwner(Task task, TaskState state) {
+    Optional<Sidecar> sidecar = Sidecar.of(task.getServiceAnnotations());
+    TaskRunner owner = runners.get(task.getOwnerTaskId());
+    if (sidecar.isEmpty() || (owner != null && owner.canBeJoined(state))) {
+      return Optional.empty();
+    }
+    waitingForOwners.computeIfAbsent(task.getOwnerTaskId(), _ -> new TreeSet<>()).add(task.getId());
+    return Optional.of(TaskPhrase.AWAITS_OWNER.text(sidecar.get().owner()));
+  }
+
+  /** Runs later, so that the owner's runner first completes the step that has changed it. */
+  private void retrySidecars(String ownerId) {
+    Set<String> waiting = waitingForOwners.remove(ownerId);
+    if (waiting != null) {
+      loop.execute(() ->
+          waiting.stream().map(runners::get).filter(Objects::nonNull).forEach(TaskRunner::advance));
+    }
   }
 
   /** Returns why the managers have not let the task have its cluster volumes yet. */
@@ -521,9 +551,15 @@ public final class TaskSet {
           }
 
           @Override
+          public Optional<String> obstacleToPrepare(TaskRunner runner) {
+            return awaitedOwner(runner.task(), TaskState.READY);
+          }
+
+          @Override
           public Optional<String> obstacleToStart(TaskRunner runner) {
             Optional<String> obstacle =
-                awaitedClusterVolume(runner.task())
+                awaitedOwner(runner.task(), TaskState.STARTING)
+                    .or(() -> awaitedClusterVolume(runner.task()))
                     .or(() -> clusterVolumeInUse(runner.task()))
                     .or(() -> volumeInUse(runner));
             obstacle.ifPresent(_ -> waitingForVolumes.add(runner.task().getId()));
@@ -539,6 +575,7 @@ public final class TaskSet {
     if (Step.ended(runner.status().getState())) {
       ended(runner.task().getId());
     }
+    retrySidecars(runner.task().getId());
     if (runner.task().getServiceAnnotations().containsLabels(OnDisconnect.LABEL)) {
       watchdog.update(runners.values());
     }
@@ -552,6 +589,7 @@ public final class TaskSet {
       return;
     }
     taskRecordStore.save(id, Optional::empty, () -> {});
+    waitingForOwners.values().removeIf(waiting -> waiting.remove(id) && waiting.isEmpty());
     listener.gone(id);
     ended(id);
     if (runners.isEmpty()) {

@@ -2,6 +2,7 @@ package dev.swarm.worker.agent.task;
 
 import dev.swarm.core.base.io.Reason;
 import dev.swarm.core.base.text.StatusWarnings;
+import dev.swarm.core.model.TaskPhrase;
 import dev.swarm.core.model.TaskReason;
 import dev.swarm.worker.engine.EngineException;
 import dev.swarm.worker.engine.Exit;
@@ -51,7 +52,7 @@ final class TaskStatusMapper {
    * Returns the status after a failure: REJECTED before the task was starting, otherwise FAILED.
    */
   static TaskStatus.Builder failed(TaskStatus status, Throwable error) {
-    boolean started = status.getState().getNumber() >= TaskState.STARTING_VALUE;
+    boolean started = status.getStateValue() >= TaskState.STARTING_VALUE || isOwnerEnd(error);
     TaskStatus.Builder next =
         status.toBuilder()
             .setState(started ? stateAfter(text(error)) : TaskState.REJECTED)
@@ -68,6 +69,11 @@ final class TaskStatusMapper {
     return TaskReason.of(error) == TaskReason.Plain.HANDED_OVER
         ? TaskState.SHUTDOWN
         : TaskState.FAILED;
+  }
+
+  /** Whether a sidecar has ended with its owner, which is no fault of its spec or its node. */
+  static boolean isOwnerEnd(Throwable error) {
+    return text(error).equals(TaskPhrase.OWNER_ENDED.text());
   }
 
   static boolean isAway(Throwable error) {

@@ -91,6 +91,7 @@ final class ContainerCreateRequest {
             .add(Integer.parseInt(size.group(2)));
       }
     }
+    SidecarNamespaces.applyTo(task, body, host);
     body.set("HostConfig", host);
     return body;
   }

@@ -50,7 +50,11 @@ final class ContainerExec {
         awaitStart(taskHandle);
       }
       if (start.hasForward()) {
-        return ContainerPorts.connect(requireRunning(id), start.getForward());
+        InspectedContainer container = requireRunning(id);
+        return ContainerPorts.connect(
+            container,
+            new SidecarNamespaces(handles, containers).networkHolder(container),
+            start.getForward());
       }
       if (start.hasDebug()) {
         privileges.check(task); // an earlier run of the daemon may have allowed more

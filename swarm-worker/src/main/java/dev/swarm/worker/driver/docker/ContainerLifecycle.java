@@ -1,7 +1,9 @@
 package dev.swarm.worker.driver.docker;
 
+import dev.swarm.core.base.io.Disk;
 import dev.swarm.core.model.TaskPhrase;
 import dev.swarm.core.model.spec.ExecLabels;
+import dev.swarm.core.model.spec.LifecycleHooks;
 import dev.swarm.core.model.spec.ProjectLabels;
 import dev.swarm.core.model.spec.ProxyDrain;
 import dev.swarm.core.model.spec.SlowStart;
@@ -11,6 +13,7 @@ import dev.swarm.worker.engine.EngineException;
 import dev.swarm.worker.engine.Exit;
 import dev.swarm.worker.engine.Unit;
 import docker.swarmkit.v1.Task;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -41,6 +44,9 @@ final class ContainerLifecycle {
   private final RemoteMounts remoteMounts;
   private final EngineCallRunner calls;
   private final ContainerStateWatcher watch;
+  private final SidecarSupervisor sidecars;
+  private final PreStartHooks preStartHooks;
+  private final ExecHooks hooks;
 
   ContainerLifecycle(
       EngineApi api,
@@ -66,6 +72,13 @@ final class ContainerLifecycle {
     this.remoteMounts = remoteMounts;
     calls = new EngineCallRunner(executor);
     watch = new ContainerStateWatcher(api, containers, availability, executor, this::stopOnceEnded);
+    sidecars = new SidecarSupervisor(handles, containers, watch, calls, this::endWithOwner);
+    preStartHooks = new PreStartHooks(api, containers);
+    hooks = new ExecHooks(api, executor, containers, privileges, new HookProgress());
+  }
+
+  void keepHookProgressIn(Disk disk) throws IOException {
+    hooks.progress().keepIn(disk);
   }
 
   /** Returns the watcher of the containers' states, which the caller starts and closes. */
@@ -78,9 +91,28 @@ final class ContainerLifecycle {
     CompletableFuture<InspectedContainer> settled =
         calls
             .run(() -> startNow(task, taskHandle))
-            .thenCompose(id -> watch.until(task, id, c -> !c.isRunning() || c.isSettled()));
+            .thenCompose(id -> sidecars.whileOwnerRuns(task, id, settled(task, id, taskHandle)));
     return calls.then(
         settled, inspectedContainer -> started(task, inspectedContainer, taskHandle.warnings));
+  }
+
+  /** Completes once the container has run its hooks and passed or failed its health check. */
+  private CompletableFuture<InspectedContainer> settled(
+      Task task, String id, TaskHandle taskHandle) {
+    if (!LifecycleHooks.anyIn(task.getSpec().getContainer())) {
+      return watch.until(task, id, ContainerLifecycle::isSettled);
+    }
+    return calls
+        .run(() -> {
+          preStartHooks.remove(task);
+          hooks.postStart(task, id, taskHandle);
+          return id;
+        })
+        .thenCompose(_ -> watch.until(task, id, ContainerLifecycle::isSettled));
+  }
+
+  private static boolean isSettled(InspectedContainer container) {
+    return !container.isRunning() || container.isSettled();
   }
 
   private String startNow(Task task, TaskHandle taskHandle) {
@@ -90,14 +122,24 @@ final class ContainerLifecycle {
         && !taskHandle.happens(taskHandle.attached, CLIENT_SECONDS_MAX)) {
       throw new EngineException("the container was not started, because no client attached to it");
     }
+    sidecars.awaitOwnerStart(task, taskHandle);
+    if (PreStartHooks.anyIn(task) && containers.inspect(handles.requireContainer(task)).isNew()) {
+      privileges.check(task);
+      setVolumeOwners(task, taskHandle);
+      preStartHooks.run(task, taskHandle);
+    }
     return remoteMounts.during(task, Duration.ZERO, () -> startContainer(task, taskHandle));
   }
 
-  private String startContainer(Task task, TaskHandle taskHandle) {
+  /** Must run outside the lock, because a volume's file server may hang. */
+  private void setVolumeOwners(Task task, TaskHandle taskHandle) {
     if (task.getClusterVolumesCount() > 0 && !taskHandle.cancelled.isDone()) {
-      // Outside the lock, because a volume's file server may hang.
       new ClusterVolumeOwner(api).apply(task, handles.requireContainer(task));
     }
+  }
+
+  private String startContainer(Task task, TaskHandle taskHandle) {
+    setVolumeOwners(task, taskHandle);
     taskHandle.starting.lock();
     try {
       if (taskHandle.cancelled.isDone()) {
@@ -116,7 +158,11 @@ final class ContainerLifecycle {
             throw e;
           }
           InspectedContainer failed = containers.inspect(id);
-          throw new EngineException(failed.redact(task, e.text()), failed.unit(task).container());
+          String error =
+              sidecars.lacksOwner(task, failed)
+                  ? TaskPhrase.OWNER_ENDED.text()
+                  : failed.redact(task, e.text());
+          throw new EngineException(error, failed.unit(task).container());
         }
       }
       taskHandle.started.complete(null);
@@ -134,8 +180,7 @@ final class ContainerLifecycle {
       throw EngineException.notYet(inspectedContainer.healthError(task));
     }
     if (inspectedContainer.isUnhealthy()) {
-      Exit exit =
-          Exit.of(containers.end(task, inspectedContainer), inspectedContainer.healthError(task));
+      Exit exit = endUnhealthy(task, inspectedContainer);
       throw new EngineException(exit.failure(), exit.unit().container());
     }
     Unit unit = inspectedContainer.unit(task);
@@ -154,11 +199,14 @@ final class ContainerLifecycle {
         calls
             .run(() -> needStarted(task))
             .thenCompose(id ->
-                watch.until(
+                sidecars.whileOwnerRuns(
                     task,
                     id,
-                    c -> !c.isRunning() || (c.isUnhealthy() && !keepsUnhealthy(task)),
-                    () -> directNetworks.restore(task)))
+                    watch.until(
+                        task,
+                        id,
+                        c -> !c.isRunning() || (c.isUnhealthy() && !keepsUnhealthy(task)),
+                        () -> directNetworks.restore(task))))
             .whenComplete((container, failure) -> networks.noteEnd(task.getId()));
     return calls.then(over, inspectedContainer -> ended(task, inspectedContainer));
   }
@@ -180,8 +228,7 @@ final class ContainerLifecycle {
   private Exit ended(Task task, InspectedContainer inspectedContainer) {
     Exit exit =
         inspectedContainer.isRunning()
-            ? Exit.of(
-                containers.end(task, inspectedContainer), inspectedContainer.healthError(task))
+            ? endUnhealthy(task, inspectedContainer)
             : inspectedContainer.exit(task);
     noteEnded(task);
     // Clean up in the background: clients are routed to the task until its exit is reported. If the
@@ -190,9 +237,23 @@ final class ContainerLifecycle {
     return exit;
   }
 
+  private Exit endUnhealthy(Task task, InspectedContainer container) {
+    hooks.preStop(task, container.id(), handles.of(task.getId()));
+    return Exit.of(containers.end(task, container), container.healthError(task));
+  }
+
+  private Unit endWithOwner(Task task, String containerId) {
+    handles.of(task.getId()).cancelled.complete(null); // stops this sidecar's own sidecars
+    sidecars.awaitSidecars(task);
+    Unit unit = end(task, containerId);
+    noteEnded(task);
+    return unit;
+  }
+
   CompletionStage<Unit> stop(Task task) {
     handles.of(task.getId()).cancelled.complete(null);
     return calls.run(() -> {
+      sidecars.awaitSidecars(task);
       Unit unit =
           remoteMounts.during(
               task,
@@ -222,6 +283,8 @@ final class ContainerLifecycle {
   }
 
   private Unit end(Task task, String containerId) {
+    preStartHooks.stop(task);
+    hooks.preStop(task, containerId, handles.of(task.getId()));
     return ProxyDrain.appliesTo(task)
         ? new DrainingContainer(containers, networks, containerId).end(task, executor)
         : containers.end(task, containerId);
@@ -258,6 +321,7 @@ final class ContainerLifecycle {
           containers.delete(taskId);
         }
         files.remove(taskId);
+        hooks.progress().remove(taskId);
         networks.noteEnd(taskId);
         networks.removeUnused();
       } finally {

@@ -22,6 +22,8 @@ final class ContainerOptionsConverter {
     }
     ContainerCreateRequest.flag(
         host, "Privileged", !ContainerOption.PRIVILEGED.in(labels).isEmpty());
+    ContainerOption.IPC.in(labels).forEach(mode -> host.put("IpcMode", mode));
+    ContainerOption.PID.in(labels).forEach(mode -> host.put("PidMode", mode));
     ContainerOption.DEVICES.in(labels).forEach(text -> add(host, DeviceMapping.parse(text)));
     ContainerOption.GPUS.in(labels).forEach(text -> add(host, GpuRequest.parse(text)));
     ContainerOption.SECURITY_OPT.in(labels).forEach(text -> add(host, SecurityOption.parse(text)));

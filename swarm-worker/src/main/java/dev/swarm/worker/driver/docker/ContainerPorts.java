@@ -27,7 +27,9 @@ final class ContainerPorts {
 
   private ContainerPorts() {}
 
-  static TaskCommand connect(InspectedContainer container, ForwardedPort forward) {
+  /** {@code networkHolder} is the container itself, or the owner whose network a sidecar joins. */
+  static TaskCommand connect(
+      InspectedContainer container, InspectedContainer networkHolder, ForwardedPort forward) {
     ContainerProcess process =
         container
             .process()
@@ -38,7 +40,7 @@ final class ContainerPorts {
       return new DetachedCommand();
     }
     List<String> failures = new ArrayList<>();
-    for (InetAddress address : addresses(container)) {
+    for (InetAddress address : addresses(networkHolder)) {
       SocketChannel socket = openSocket(process);
       try {
         socket.socket().connect(new InetSocketAddress(address, forward.getPort()), CONNECT_MILLIS);

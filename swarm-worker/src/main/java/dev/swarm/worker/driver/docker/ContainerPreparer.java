@@ -1,5 +1,7 @@
 package dev.swarm.worker.driver.docker;
 
+import dev.swarm.core.model.spec.LifecycleHook;
+import dev.swarm.core.model.spec.LifecycleHooks;
 import dev.swarm.core.network.route.DirectNetworks;
 import dev.swarm.worker.driver.secret.FileMount;
 import dev.swarm.worker.driver.secret.SecretEnvironment;
@@ -29,6 +31,7 @@ final class ContainerPreparer {
   private final VolumeOptionsMismatchDetector volumes;
   private final ProjectMountPreparer projectMounts;
   private final RemoteMounts remoteMounts;
+  private final SidecarNamespaces sidecars;
 
   ContainerPreparer(
       TaskHandles handles,
@@ -49,11 +52,18 @@ final class ContainerPreparer {
     this.volumes = volumes;
     this.projectMounts = projectMounts;
     this.remoteMounts = remoteMounts;
+    sidecars = new SidecarNamespaces(handles, containers);
   }
 
   Unit prepare(Task task, Dependencies dependencies, TaskHandle taskHandle) {
     // Reject an invalid spec before pulling any image.
     privileges.check(task);
+    for (LifecycleHooks phase : LifecycleHooks.values()) {
+      Optional<String> problem = phase.problem(task.getSpec().getContainer());
+      if (problem.isPresent()) {
+        throw new EngineException(problem.get());
+      }
+    }
     ContainerCreateRequest.of(task, List.of(), TaskNetworkMapper.of(task));
     CompletableFuture<ResolvedTaskImages> pulled = puller.pull(task);
     CompletableFuture.anyOf(pulled, taskHandle.cancelled).join();
@@ -91,8 +101,9 @@ final class ContainerPreparer {
             images,
             resolved -> {
               resolved.getSpecBuilder().getContainerBuilder().addAllEnv(secrets.entries());
-              createOrAdopt(
-                  DirectNetworks.forEngine(resolved.build()), writtenFiles.mounts(), taskHandle);
+              Task local = DirectNetworks.forEngine(sidecars.bind(resolved.build()));
+              createOrAdopt(local, writtenFiles.mounts(), taskHandle);
+              createPreStartHooks(local, images, writtenFiles.mounts());
             });
       } catch (ApiException e) {
         throw e.edited(secrets::redact);
@@ -100,6 +111,29 @@ final class ContainerPreparer {
       return writtenFiles;
     } finally {
       taskHandle.creating.unlock();
+    }
+  }
+
+  /** The hooks' containers need the task's secrets, which a restarted daemon does not have. */
+  private void createPreStartHooks(Task task, ResolvedTaskImages images, List<FileMount> mounts) {
+    List<LifecycleHook> hooks = LifecycleHooks.PRE_START.in(task.getSpec().getContainer());
+    if (hooks.isEmpty()) {
+      return;
+    }
+    InspectedContainer main = containers.inspect(handles.requireContainer(task));
+    for (int index = 0; index < hooks.size() && main.isNew(); index++) {
+      Task step = PreStartRequest.of(task, hooks.get(index), index, images, main);
+      Optional<InspectedContainer> earlier =
+          containers.inspectIfExists(EngineApi.escape(ContainerCreateRequest.name(step)));
+      networks.joining(
+          step,
+          attachments -> {
+            if (earlier.isEmpty()) {
+              return containers.create(step, mounts, attachments);
+            }
+            containers.connectMissing(step, earlier.get().id(), attachments);
+            return earlier.get().id();
+          });
     }
   }
 

@@ -179,6 +179,7 @@ final class ContainerStateWatcher implements AutoCloseable {
       Task task, String containerId, Predicate<InspectedContainer> reached, Runnable meanwhile) {
     Waiter waiter = new Waiter(containerId, reached, meanwhile, task.hasJobIteration());
     waiters.add(waiter);
+    var _ = waiter.future.whenComplete((_, _) -> waiters.remove(waiter)); // it can be cancelled
     // The wait for an exit follows the wait for the start, and needs no second inspection.
     InspectedContainer known = running.remove(containerId);
     if (known == null || reached.test(known)) {
@@ -203,7 +204,6 @@ final class ContainerStateWatcher implements AutoCloseable {
           sinceLastEvent.put(waiter.containerId, inspectedContainer);
         }
         waiter.future.complete(interruptions.explain(inspectedContainer));
-        waiters.remove(waiter);
       } else {
         waiter.meanwhile.run();
       }

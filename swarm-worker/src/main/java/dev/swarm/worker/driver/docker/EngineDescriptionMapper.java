@@ -2,6 +2,8 @@ package dev.swarm.worker.driver.docker;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.core.model.Node;
+import dev.swarm.core.model.spec.ContainerOption;
+import dev.swarm.core.model.spec.LifecycleHooks;
 import dev.swarm.core.model.spec.PluginName;
 import dev.swarm.core.model.spec.ProjectLabels;
 import dev.swarm.core.model.spec.SecretVariables;
@@ -107,6 +109,8 @@ final class EngineDescriptionMapper {
     plugins.add(plugin(EngineOffer.RUNTIME, "container"));
     plugins.add(SecretVariables.PLUGIN);
     plugins.add(ProjectLabels.PLUGIN);
+    plugins.add(LifecycleHooks.PLUGIN);
+    plugins.add(ContainerOption.HOST_PLUGIN);
     known.path("Volume").forEach(name -> plugins.add(plugin("Volume", name.asText())));
     known.path("Log").forEach(name -> plugins.add(plugin("Log", name.asText())));
     for (JsonNode name : known.path("Network")) {

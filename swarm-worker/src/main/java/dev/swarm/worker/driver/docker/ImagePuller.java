@@ -6,6 +6,8 @@ import dev.swarm.core.base.docker.PushedReference;
 import dev.swarm.core.base.io.AgentLink;
 import dev.swarm.core.base.io.Reason;
 import dev.swarm.core.model.TaskPhrase;
+import dev.swarm.core.model.spec.LifecycleHook;
+import dev.swarm.core.model.spec.LifecycleHooks;
 import dev.swarm.host.Timeouts;
 import dev.swarm.worker.api.ImagePulls;
 import dev.swarm.worker.driver.docker.ResolvedTaskImages.Image;
@@ -92,8 +94,9 @@ final class ImagePuller {
   }
 
   /**
-   * Pulls the container's image and the images that it mounts. Fails with {@link EngineException}
-   * for an unavailable image, or {@link ApiException} for an unavailable engine.
+   * Pulls the container's image, the images that it mounts, and those of its hooks. Fails with
+   * {@link EngineException} for an unavailable image, or {@link ApiException} for an unavailable
+   * engine.
    */
   CompletableFuture<ResolvedTaskImages> pull(Task task) {
 
@@ -103,6 +106,11 @@ final class ImagePuller {
     for (Mount mount : spec.getMountsList()) {
       if (mount.getType() == Mount.Type.IMAGE) {
         pending.computeIfAbsent(mount.getSource(), image -> provide(task, image));
+      }
+    }
+    for (LifecycleHook hook : LifecycleHooks.PRE_START.in(spec)) {
+      if (!hook.image().isEmpty()) {
+        pending.computeIfAbsent(hook.image(), image -> provide(task, image));
       }
     }
     return CompletableFuture.allOf(pending.values().toArray(CompletableFuture[]::new))

@@ -32,7 +32,7 @@ record ResolvedTaskImages(Map<String, Image> byName) {
     return local.build();
   }
 
-  private String reference(String name) {
+  String reference(String name) {
     Image image = byName.get(name);
     return image == null ? name : image.reference();
   }

@@ -113,8 +113,13 @@ final class TaskContainerClient {
   }
 
   Optional<String> find(String taskId) {
-    JsonNode first = list(OF_TASK + taskId).path(0).path("Id");
-    return first.isTextual() ? Optional.of(first.asText()) : Optional.empty();
+    return list(OF_TASK + taskId)
+        .valueStream()
+        .filter(container -> !PreStartRequest.isHook(container))
+        .map(container -> container.path("Id"))
+        .filter(JsonNode::isTextual)
+        .map(JsonNode::asText)
+        .findFirst();
   }
 
   List<String> tasksOf(String nodeId) {
@@ -151,16 +156,19 @@ final class TaskContainerClient {
   /** Stops a container with the task's grace period, and returns its final status. */
   Unit end(Task task, InspectedContainer inspectedContainer) {
     if (inspectedContainer.isRunning()) {
-      try {
-        api.postWithoutTimeout(
-            "/containers/" + inspectedContainer.id() + "/stop?t=" + graceSeconds(task));
-      } catch (ApiException e) {
-        if (e.status() != 304 && e.status() != 404) {
-          throw e;
-        }
-      }
+      stop(task, inspectedContainer.id());
     }
     return inspect(inspectedContainer.id()).unit(task);
+  }
+
+  void stop(Task task, String containerId) {
+    try {
+      api.postWithoutTimeout("/containers/" + containerId + "/stop?t=" + graceSeconds(task));
+    } catch (ApiException e) {
+      if (e.status() != 304 && e.status() != 404) {
+        throw e;
+      }
+    }
   }
 
   private static long graceSeconds(Task task) {

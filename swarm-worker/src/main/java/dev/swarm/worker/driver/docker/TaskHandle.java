@@ -2,9 +2,14 @@ package dev.swarm.worker.driver.docker;
 
 import dev.swarm.host.Timeouts;
 import docker.swarmkit.v1.Task;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -15,6 +20,8 @@ import java.util.concurrent.locks.ReentrantLock;
 final class TaskHandle {
   final ReentrantLock creating = new ReentrantLock();
   final ReentrantLock starting = new ReentrantLock();
+  // Held while hooks run in the container.
+  final ReentrantLock hooks = new ReentrantLock();
   final CompletableFuture<Void> cancelled = new CompletableFuture<>();
   // The engine ends a followed log immediately if the container has not been started yet.
   final CompletableFuture<Void> started = new CompletableFuture<>();
@@ -27,6 +34,35 @@ final class TaskHandle {
   volatile String containerId = "";
   volatile boolean fresh;
   volatile List<String> warnings = List.of();
+  // For a sidecar: its task once its container has started, and the start of the owner's container.
+  volatile Optional<Task> sidecar = Optional.empty();
+  volatile Optional<Instant> ownerStartedAt = Optional.empty();
+
+  /** Waits for {@code event}, and returns whether it has completed in any way. */
+  static boolean isDoneWithin(CompletableFuture<?> event, Duration limit) {
+    try {
+      var _ = event.get(limit.toMillis(), TimeUnit.MILLISECONDS);
+      return true;
+    } catch (ExecutionException e) {
+      return true;
+    } catch (TimeoutException e) {
+      return false;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw ApiException.unanswered(
+          "stopped waiting for a container", "the swarm daemon is stopping");
+    }
+  }
+
+  /**
+   * Waits until one of the events has completed in any way. Unlike a join, ends with the daemon.
+   */
+  static void awaitAny(CompletableFuture<?>... events) {
+    CompletableFuture<?> first = CompletableFuture.anyOf(events);
+    while (!isDoneWithin(first, Duration.ofDays(1))) {
+      // A container may run for years.
+    }
+  }
 
   /** Returns whether {@code event} happened in time, and before the task was stopped. */
   boolean happens(CompletableFuture<Void> event, long seconds) {

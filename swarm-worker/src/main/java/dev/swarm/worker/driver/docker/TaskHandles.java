@@ -2,6 +2,7 @@ package dev.swarm.worker.driver.docker;
 
 import dev.swarm.worker.engine.EngineException;
 import docker.swarmkit.v1.Task;
+import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -21,6 +22,10 @@ final class TaskHandles {
 
   Optional<TaskHandle> existing(String taskId) {
     return Optional.ofNullable(handles.get(taskId));
+  }
+
+  Collection<TaskHandle> all() {
+    return handles.values();
   }
 
   void remove(String taskId, TaskHandle handle) {

@@ -319,12 +319,16 @@ class DockerEngineTest {
   @Test
   void engineOutageMarksRuntimeUnavailableButKeepsResourcesAndPlugins() throws Exception {
     EngineOffer there = done(engine.describe());
-    assertEquals(List.of("env", "container", "bridge", "project", "image"), names(there));
+    assertEquals(
+        List.of("env", "container", "bridge", "project", "image", "hooks", "host-namespaces"),
+        names(there));
     docker.stop();
     assertTrue(failure(engine.describe()).isAway(), "it may be back in a moment");
     clock.pass(EngineAvailability.AWAY_AFTER);
     EngineOffer away = done(engine.describe());
-    assertEquals(List.of("env", Node.ENGINE_AWAY, "bridge", "project", "image"), names(away));
+    assertEquals(
+        List.of("env", Node.ENGINE_AWAY, "bridge", "project", "image", "hooks", "host-namespaces"),
+        names(away));
     assertEquals(there.resources(), away.resources());
     docker.begin();
     assertEquals(there, done(engine.describe()));

@@ -95,7 +95,13 @@ class EnginePluginVolumeAndSecurityTest {
     replies.put("/info", "{'Plugins':{'Volume':['local'],'Network':['weave:2']}}");
     assertEquals(
         List.of(
-            "Mount project", "Network weave:2", "Runtime container", "Secret env", "Volume local"),
+            "Container hooks",
+            "Container host-namespaces",
+            "Mount project",
+            "Network weave:2",
+            "Runtime container",
+            "Secret env",
+            "Volume local"),
         plugins(),
         "an engine without /plugins");
     String plugin = "{'Name':'%s','Enabled':%b,'Config':{'Interface':{'Types':['%s/1.0']}}}";
@@ -110,6 +116,8 @@ class EnginePluginVolumeAndSecurityTest {
             .toString());
     assertEquals(
         List.of(
+            "Container hooks",
+            "Container host-namespaces",
             "Log loki:latest",
             "Mount project",
             "Network weave:2",

@@ -7,12 +7,14 @@ import dev.swarm.core.model.spec.CanaryPolicy;
 import dev.swarm.core.model.spec.ContainerOption;
 import dev.swarm.core.model.spec.HostAddresses;
 import dev.swarm.core.model.spec.LeaveVolumes;
+import dev.swarm.core.model.spec.LifecycleHooks;
 import dev.swarm.core.model.spec.MoveVolumes;
 import dev.swarm.core.model.spec.PlacementRules;
 import dev.swarm.core.model.spec.ReadOnlySocket;
 import dev.swarm.core.model.spec.RouteOption;
 import dev.swarm.core.model.spec.Schedule;
 import dev.swarm.core.model.spec.SecretVariables;
+import dev.swarm.core.model.spec.Sidecar;
 import dev.swarm.core.model.spec.SystemService;
 import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;
@@ -73,6 +75,12 @@ public final class SpecSupportValidator {
     }
     if (LeaveVolumes.isRequested(spec.getAnnotations())) {
       commandContext.require(ClusterFeature.DATA_SAFETY, LeaveVolumes.OPERATION);
+    }
+    if (spec.getAnnotations().containsLabels(Sidecar.OWNER_LABEL)) {
+      commandContext.require(ClusterFeature.SIDECARS);
+    }
+    if (LifecycleHooks.anyIn(spec.getTask().getContainer())) {
+      commandContext.require(ClusterFeature.LIFECYCLE_HOOKS);
     }
     if (RouteOption.anyIn(spec) && !RouteOption.labels(spec).equals(RouteOption.labels(before))) {
       commandContext.requireNativeManagers("set route options");

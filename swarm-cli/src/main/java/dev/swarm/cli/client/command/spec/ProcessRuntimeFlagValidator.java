@@ -68,6 +68,8 @@ final class ProcessRuntimeFlagValidator {
           "security-opt",
           "security-opt-add",
           "shm-size",
+          "sidecar-of",
+          "sidecar-shares",
           "sysctl",
           "sysctl-add",
           "sysctl-rm",

@@ -5,6 +5,7 @@ import static dev.swarm.cli.terminal.Flag.toggle;
 import static dev.swarm.cli.terminal.Flag.value;
 
 import dev.swarm.cli.client.command.flag.ParsedFlags;
+import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.compose.file.SeccompProfileReader;
 import dev.swarm.core.base.text.NumberParser;
@@ -13,17 +14,19 @@ import dev.swarm.core.model.spec.DeviceMapping;
 import dev.swarm.core.model.spec.DomainRoute;
 import dev.swarm.core.model.spec.GpuRequest;
 import dev.swarm.core.model.spec.PlacementRules;
+import dev.swarm.core.model.spec.Sidecar;
 import docker.swarmkit.v1.Annotations;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Declares and applies the service flags for placement rules and container options, which are
- * stored as service labels.
+ * Declares and applies the service flags for placement rules, sidecars and container options, which
+ * are stored as service labels.
  */
 final class SchedulingLabelFlags {
   private static final String NO_GPUS = "none";
@@ -42,7 +45,13 @@ final class SchedulingLabelFlags {
         list("gpus", "gpu-request", "GPUs for each task (\"all\", \"2\", \"none\")" + OPT_IN)
             .notEmpty(),
         toggle("privileged", "Run privileged containers" + OPT_IN),
-        value("shm-size", "bytes", "Size of /dev/shm (\"256m\", 0 for the engine's default)"));
+        value("shm-size", "bytes", "Size of /dev/shm (\"256m\", 0 for the engine's default)"),
+        value("sidecar-of", "service", "Run beside each task of this service (\"\" for none)"),
+        value(
+            "sidecar-shares",
+            "list",
+            "Namespaces that a sidecar joins: \"network\" (default), \"pid\", \"ipc\", or \"\" for"
+                + " none"));
   }
 
   static List<Flag> create() {
@@ -84,6 +93,7 @@ final class SchedulingLabelFlags {
     SchedulingLabelFlags flags = new SchedulingLabelFlags(parsedFlags, spec);
     flags.rule("conflicts", PlacementRules.CONFLICTS_LABEL);
     flags.rule("with", PlacementRules.WITH_LABEL);
+    flags.sidecar();
     flags.rule("domain", DomainRoute.LABEL);
     flags.edit("device", ContainerOption.DEVICES, SchedulingLabelFlags::device);
     flags.edit(
@@ -103,6 +113,22 @@ final class SchedulingLabelFlags {
               : parsedFlags.values("gpus", SchedulingLabelFlags::gpus);
       flags.set(ContainerOption.GPUS, ContainerOption.GPUS.join(requests));
     }
+  }
+
+  private void sidecar() {
+    Optional<String> owner = parsedFlags.value("sidecar-of", String::strip);
+    owner.ifPresent(name -> setLabel(spec, Sidecar.OWNER_LABEL, name));
+    if (owner.filter(String::isEmpty).isPresent()) {
+      spec.removeLabels(Sidecar.SHARES_LABEL);
+    }
+    Optional<String> shares = parsedFlags.value("sidecar-shares", String::strip);
+    if (shares.isEmpty()) {
+      return;
+    }
+    if (!spec.containsLabels(Sidecar.OWNER_LABEL)) {
+      throw UsageError.conflict("--sidecar-shares needs --sidecar-of");
+    }
+    spec.putLabels(Sidecar.SHARES_LABEL, shares.get());
   }
 
   private static String device(String text) {
