@@ -1,13 +1,18 @@
 package dev.swarm.node;
 
 import com.google.protobuf.ByteString;
+import dev.swarm.core.control.service.ProjectControl;
 import dev.swarm.core.model.wire.ReplacedVolume;
+import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.plan.Decision;
+import dev.swarm.core.store.plan.Verdict;
 import dev.swarm.testing.FakeProjectCluster;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.FileSync;
 import dev.swarm.v1.FileSyncResult;
 import dev.swarm.v1.StackPlan;
 import dev.swarm.v1.SyncVolumeRequest;
+import dev.swarm.v1.UpdateProjectRequest;
 import dev.swarm.worker.os.files.TarArchive;
 import dev.swarm.worker.os.files.TreePatcher;
 import dev.swarm.worker.os.files.TreeSurvey;
@@ -18,6 +23,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -25,6 +31,7 @@ import java.util.stream.Stream;
 /** A swarm with one volume, which is a real directory that the worker's code reads and edits. */
 final class DirectoryProjectCluster extends FakeProjectCluster {
   private final Path volume;
+  private Snapshot state = Snapshot.EMPTY;
   ByteString record = ByteString.EMPTY;
 
   /** Whether the node runs version 0.2. */
@@ -33,8 +40,22 @@ final class DirectoryProjectCluster extends FakeProjectCluster {
   /** Unless negative, edits fail after this many bytes, and before their record is stored. */
   int failAfterBytes = -1;
 
+  /** Whether the swarm knows which checkout deployed last. */
+  boolean storesCheckouts;
+
   DirectoryProjectCluster(Path volume) {
     this.volume = volume;
+    listing.getProjectBuilder().setStack("app");
+  }
+
+  @Override
+  public void updateProject(UpdateProjectRequest request) {
+    if (storesCheckouts) {
+      var context = new Decision.Context(Instant.now(), state.index() + 1, () -> "id");
+      var accepted = (Verdict.Accepted<?>) ProjectControl.update(request).decide(state, context);
+      state = state.apply(context.index(), context.now(), accepted.changes()).snapshot();
+      listing.setProject(ProjectControl.find(state, request.getStack()));
+    }
   }
 
   @Override

@@ -123,6 +123,26 @@ class ProjectCheckoutsTest {
         ComposeFile.project(checkout).variables(Map.of()).read().contents(), "app", cluster);
   }
 
+  /** Returns a checkout without git history, whose files are newer than any deploy. */
+  private Path copy(String name, String files) throws IOException {
+    Path root = checkout(name, files);
+    run(root, "rm -rf .git && find . -exec touch -t 209901010000 {} +");
+    return root;
+  }
+
+  @Test
+  void copyWithAReplacedFileNeedsConsent() throws IOException {
+    cluster.storesCheckouts = true;
+    up(copy("one", "== main.py\n1"));
+    up(copy("two", "== main.py\n2"));
+    up(copy("three", "== main.py\n3"));
+
+    Path old = copy("old", "== new.py\nedit\n== main.py\n1");
+    assertRejected("main.py", old);
+    up(old, "--yes");
+    assertVolume("{main.py=1, new.py=edit}");
+  }
+
   private void downgradeRecord() throws IOException {
     SentFiles.Builder record = SentFiles.parseFrom(cluster.record).toBuilder();
     record

@@ -34,6 +34,9 @@ public final class LocalFiles implements LocalTree.Visitor {
   /** With more files, the record would exceed the size of a request. */
   public static final int FILES_MAX = 100_000;
 
+  /** How many earlier contents the record has for each file. */
+  private static final int REPLACED_MAX = 32;
+
   static final FileState ABSENT = FileState.getDefaultInstance();
 
   private final List<Path> others;
@@ -235,7 +238,28 @@ public final class LocalFiles implements LocalTree.Visitor {
         .setState(state(path))
         .setCheckout(checkout)
         .setGit(git(path))
+        .addAllReplaced(replacedAfterSend(path))
         .build();
+  }
+
+  /** Whether a file has content that was sent earlier, and that a later send has replaced. */
+  public boolean hasReplacedContent(String path) {
+    SentFiles.File recorded = sent.getOrDefault(path, SentFiles.File.getDefaultInstance());
+    return shortDigest(state(path)).filter(recorded.getReplacedList()::contains).isPresent();
+  }
+
+  private List<Long> replacedAfterSend(String path) {
+    SentFiles.File recorded = sent.getOrDefault(path, SentFiles.File.getDefaultInstance());
+    List<Long> replaced = new ArrayList<>(recorded.getReplacedList());
+    shortDigest(recorded.getState()).ifPresent(replaced::add);
+    shortDigest(state(path)).ifPresent(current -> replaced.removeIf(current::equals));
+    return replaced.subList(Math.max(0, replaced.size() - REPLACED_MAX), replaced.size());
+  }
+
+  private static Optional<Long> shortDigest(FileState state) {
+    return state.getKind() == Kind.FILE && state.getContent().size() >= Long.BYTES
+        ? Optional.of(state.getContent().asReadOnlyByteBuffer().getLong())
+        : Optional.empty();
   }
 
   /** Writes the new content of each changed file. The node verifies it. */

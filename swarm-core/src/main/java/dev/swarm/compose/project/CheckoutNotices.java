@@ -122,6 +122,7 @@ public final class CheckoutNotices {
               layer.service().equals(name) && behind && comparison.isIgnored(layer.source()))
           .forEach(layer -> replaced.add(comparison.shown(layer.source())));
       if (comparison.hasOlderCommit(name, CheckoutComparison.IMAGE)
+          || comparison.isReplacedVersion(name, CheckoutComparison.IMAGE, Fingerprints.of(image))
           || comparison
               .own(name, CheckoutComparison.IMAGE)
               .filter(
@@ -179,7 +180,7 @@ public final class CheckoutNotices {
             changed.stream(),
             after.values().stream().filter(file -> !before.containsKey(file.name())))
         .filter(file ->
-            comparison.isBehind(name, file.name())
+            (comparison.isBehind(name, file.name()) || comparison.hasReplacedVersion(file))
                 && !comparison.isEdited(file)
                 && !comparison.isForced(file.path()))
         .map(file -> comparison.shown(file.path()))

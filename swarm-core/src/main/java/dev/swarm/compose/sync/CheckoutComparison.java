@@ -12,6 +12,7 @@ import dev.swarm.compose.mount.ProjectOptions;
 import dev.swarm.compose.yaml.YamlValue.Mapping;
 import dev.swarm.compose.yaml.YamlWriter;
 import dev.swarm.core.base.text.Printable;
+import dev.swarm.core.control.service.ReplacedVersions;
 import dev.swarm.core.operation.deploy.StackNamespace;
 import dev.swarm.v1.CheckoutRecord;
 import dev.swarm.v1.CheckoutRecord.Part;
@@ -45,6 +46,9 @@ public final class CheckoutComparison {
   /** The part for a service's keys in the Compose file. */
   public static final String DEFINITION = "definition";
 
+  /** Like {@link #DEFINITION}, but equal in all directories that have the same files. */
+  static final String PORTABLE_DEFINITION = "portable definition";
+
   /** The part for a service's pushed image. */
   public static final String IMAGE = "image";
 
@@ -62,6 +66,7 @@ public final class CheckoutComparison {
   private final List<CheckoutRecord> others = new ArrayList<>();
   private final Map<String, List<ProjectFile>> running = new HashMap<>();
   private final Map<Path, Boolean> ignored = new HashMap<>();
+  private final Set<Long> replacedVersions;
 
   /**
    * The files whose last deploy came from the project's own directory, and whether git ignores them
@@ -83,6 +88,7 @@ public final class CheckoutComparison {
     local = new LocalBinds(project, stack, Set.of(), Set.of());
     id = Checkout.id(local.projectDirectory(), local.projectDirectory());
     git = GitCheckout.of(local.projectDirectory());
+    replacedVersions = Set.copyOf(state.getReplacedVersionsList());
     inOwnDirectory = project.inPlace().filter(InPlaceFiles::isHere).isPresent();
     for (CheckoutRecord checkout : state.getCheckoutsList()) {
       if (checkout.getId() == id) {
@@ -176,6 +182,35 @@ public final class CheckoutComparison {
     return git.get().isOlderThan(new GitCheckout.Commit(later.getCommit(), date));
   }
 
+  /**
+   * Whether another checkout has deployed a part since, and no commits tell which version is newer.
+   * With commits, a return to earlier content is a deliberate revert.
+   */
+  boolean isBehindWithoutCommits(String service, String name) {
+    // A later deploy may have removed a file, which then has no record.
+    boolean recorded = service.equals(SHARED) || laterCheckout(service, name).isPresent();
+    String part = recorded ? name : DEFINITION;
+    return isBehind(service, part)
+        && (git.isEmpty()
+            || laterCheckout(service, part).map(CheckoutRecord::getCommit).orElse("").isEmpty());
+  }
+
+  /** Whether only its content shows that a part is older here: a later deploy has replaced it. */
+  public boolean isReplacedVersion(String service, String name, long fingerprint) {
+    return replacedVersions.contains(ReplacedVersions.idOf(service, name, fingerprint))
+        && isBehindWithoutCommits(service, name);
+  }
+
+  private boolean hasReplacedContent(String service, String name, Path path) {
+    // The first check saves reading the file.
+    return isBehindWithoutCommits(service, name)
+        && isReplacedVersion(service, name, Fingerprints.ofContent(path));
+  }
+
+  public boolean hasReplacedVersion(ProjectFile file) {
+    return hasReplacedContent(file.service(), file.name(), file.path());
+  }
+
   /** A clone or a pull gives files new times and contents, even if its commit is not the latest. */
   private boolean isOfOlderCommit(String service, String name, Path path) {
     return hasOlderCommit(service, name) && git.orElseThrow().isAsCommitted(path);
@@ -203,10 +238,16 @@ public final class CheckoutComparison {
     return Fingerprints.of(YamlWriter.write(project.allServices().child(service)));
   }
 
+  long portableDefinition(String service) {
+    String keys = YamlWriter.write(project.allServices().child(service));
+    return Fingerprints.of(keys.replace(local.projectDirectory().toString(), "."));
+  }
+
   /** Whether the service's keys have changed here since this checkout deployed it. */
   public boolean isDefinitionEdited(String service) {
     Path file = Path.of(project.allServices().at(service).file()).toAbsolutePath();
-    if (isOfOlderCommit(service, DEFINITION, file.normalize())) {
+    if (isOfOlderCommit(service, DEFINITION, file.normalize())
+        || isReplacedVersion(service, PORTABLE_DEFINITION, portableDefinition(service))) {
       return false;
     }
     return own(service, DEFINITION)
@@ -224,6 +265,9 @@ public final class CheckoutComparison {
     Optional<Part> last = own(service, name);
     // A checkout that has deployed an ignored file knows whether it has changed the file.
     if (isOfOlderCommit(service, part, path) && (last.isEmpty() || !isIgnored(path))) {
+      return false;
+    }
+    if (hasReplacedContent(service, name, path)) {
       return false;
     }
     if (last.isPresent()) {

@@ -43,6 +43,7 @@ public final class CheckoutUpdate {
   /** Records a whole service, as a deploy sends it. */
   public void addService(String name, ServiceSpec spec, KeptFiles kept) {
     add(name, CheckoutComparison.DEFINITION, comparison.definition(name));
+    add(name, CheckoutComparison.PORTABLE_DEFINITION, comparison.portableDefinition(name));
     String image = spec.getTask().getContainer().getImage();
     if (PushedReference.isPushed(image)) {
       add(name, CheckoutComparison.IMAGE, Fingerprints.of(image));

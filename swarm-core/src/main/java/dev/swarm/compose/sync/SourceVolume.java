@@ -58,6 +58,7 @@ public final class SourceVolume {
   private OptionalInt replacement = OptionalInt.empty();
   private Optional<DirectoryPermissions> directories = Optional.empty();
   private Predicate<Path> outdated = path -> false;
+  private boolean replacedIsOutdated;
   private boolean sendsOutdated = true;
   private Set<String> outdatedPaths = Set.of();
   private long newestFile;
@@ -78,6 +79,7 @@ public final class SourceVolume {
   /** Recognizes the files that another checkout has sent since. Only a deploy replaces them. */
   public void compareWith(CheckoutComparison comparison, boolean isDeploy) {
     outdated = comparison.outdatedIn(source);
+    replacedIsOutdated = comparison.isBehindWithoutCommits(CheckoutComparison.SHARED, shown());
     sendsOutdated = isDeploy;
   }
 
@@ -414,7 +416,9 @@ public final class SourceVolume {
         .firstFailure()
         .ifPresent(failure -> warnOfDifference(messages.unreadable(failure, found.isUnreadable())));
     VolumeFiles files = new VolumeFiles(volume, found, last, send);
-    LocalEdits planned = new LocalEdits(found, files, send, skip, this::isOutdated, sendsOutdated);
+    Predicate<String> older =
+        path -> isOutdated(path) || (replacedIsOutdated && found.hasReplacedContent(path));
+    LocalEdits planned = new LocalEdits(found, files, send, skip, older, sendsOutdated);
     newestFile = found.newest();
     outdatedPaths = planned.outdated();
     requireOneState(planned, found);

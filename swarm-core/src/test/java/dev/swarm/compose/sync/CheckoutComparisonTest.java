@@ -280,6 +280,67 @@ class CheckoutComparisonTest {
     assertFiles("edited");
   }
 
+  /** Writes a copy without git history. Its files are newer than any deploy. */
+  private Path copy(String command, String files) throws IOException {
+    String project =
+        "== compose.yaml\nservices: {db: {image: db, command: %s, volumes: ['./conf:/conf:ro']}}\n";
+    Path folder = Files.createTempDirectory(root, "copy");
+    ComposeFixture.write(folder, project.formatted(command) + files);
+    shell(folder, "find . -exec touch -t 209901010000 {} +");
+    return folder;
+  }
+
+  @Test
+  void copyWithReplacedContentNeedsConsent() throws IOException {
+    Path laptop = copy("a", "== conf/main\none\n");
+    up(laptop);
+    up(ComposeFixture.write(laptop, "== conf/main\ntwo\n"));
+    up(copy("b", "== conf/main\nthree\n"));
+
+    Path old = copy("b", "== conf/main\none\n");
+    assertContains("older version of ./conf/main", assertThrows(ComposeError.class, () -> up(old)));
+    restart(old);
+    assertFiles("three");
+    Path oldKeys = copy("a", "== conf/main\nthree\n");
+    assertContains("db: returns to this", assertThrows(ComposeError.class, () -> up(oldKeys)));
+
+    cluster.answer = Optional.of(true);
+    up(old);
+    assertFiles("one");
+    cluster.answer = Optional.empty();
+    up(copy("c", "== conf/main\nfour\n"));
+    assertFiles("four");
+  }
+
+  @Test
+  void copyWithAFileThatALaterDeployRemovedNeedsConsent() throws IOException {
+    String both = "== conf/main\none\n== conf/open\nall\n";
+    Path laptop = copy("a", both);
+    up(laptop);
+    Files.delete(laptop.resolve("conf/open"));
+    up(laptop);
+
+    Path old = copy("a", both);
+    assertContains("older version of ./conf/open", assertThrows(ComposeError.class, () -> up(old)));
+  }
+
+  @Test
+  void revertInTheLatestCheckoutOrByACommitIsAnEdit() throws IOException {
+    Path origin = copy("a", "== conf/main\none\n");
+    up(origin);
+    up(ComposeFixture.write(origin, "== conf/main\ntwo\n"));
+    up(ComposeFixture.write(origin, "== conf/main\none\n"));
+    assertFiles("one");
+
+    shell(origin, "mv \"$PWD\" ../origin && cd ../origin && git init -q");
+    commit(root.resolve("origin"), 0, "== conf/main\nthree\n");
+    up(root.resolve("origin"));
+    commit(root.resolve("origin"), 1, "== conf/main\ntwo\n");
+    shell(root.resolve("origin"), "git branch reverted");
+    up(clone("reverted", ""));
+    assertFiles("two");
+  }
+
   @Test
   void pullOfACommitThatIsNotTheLatestNeedsConsent() throws IOException {
     String image = "== compose.yaml\nservices: {db: {image: db, command: '%s'}}\n";

@@ -31,6 +31,13 @@ final class CheckoutRecords {
             .filter(part -> part.getFingerprint() != 0 || !part.getSuperseded())
             .map(CheckoutRecords::key)
             .collect(Collectors.toSet());
+    List<Part> old =
+        project.getCheckoutsList().stream()
+            .flatMap(checkout -> checkout.getPartsList().stream())
+            // A shared part's fingerprint is no version of its content.
+            .filter(part -> changed.contains(key(part)) && !part.getService().isEmpty())
+            .toList();
+    ReplacedVersions.update(project, old, deployed);
     CheckoutRecord.Builder own = deployed.toBuilder().clearParts();
     List<CheckoutRecord> checkouts = new ArrayList<>();
     for (CheckoutRecord checkout : project.getCheckoutsList()) {
