@@ -3,6 +3,7 @@ package dev.swarm.core.placement.job;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
+import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.spec.ServiceMode;
@@ -10,7 +11,10 @@ import dev.swarm.core.store.Change;
 import dev.swarm.core.store.ServiceTasks;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.JobRun;
+import docker.swarmkit.v1.JobStatus;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -19,6 +23,9 @@ import java.util.Set;
  * Keeps a restore from repeating a job that was unfinished in the backup, and may have finished
  * since. A job without a schedule gets the record of a run, so that it is {@linkplain
  * JobRuns#isIdle idle} like a scheduled one. Its next update drops that record.
+ *
+ * <p>A global job that had finished may have run on more nodes since. Until its next update, it
+ * skips the nodes from before the restore, and runs only on new ones.
  */
 public final class RestoredJobs {
   /** Marks the recorded run, which no client has requested. */
@@ -35,6 +42,51 @@ public final class RestoredJobs {
         .<Change>map(
             job -> new Change.PutService(new RunEditor(backup, job, backup.at()).withRunningRun()))
         .toList();
+  }
+
+  /** Returns the changes by which a backup's finished global jobs skip its other nodes. */
+  public static List<Change> skipNodesWithoutTask(Snapshot backup) {
+    List<Change> changes = new ArrayList<>();
+    for (Service job : unscheduledGlobalJobs(backup)) {
+      ServiceTasks tasks = backup.tasksOf(job.id());
+      List<NodeId> nodes =
+          backup.nodes().keys().stream()
+              .filter(node -> !tasks.runnable().contains(new Slot.OnNode(node)))
+              .sorted()
+              .toList();
+      if (!nodes.isEmpty() && !isUnfinished(backup, job)) {
+        changes.add(skipping(job, nodes));
+      }
+    }
+    return changes;
+  }
+
+  /** Returns the changes by which the global jobs skip a node that joined after the backup. */
+  public static List<Change> skipNode(Snapshot restored, NodeId node) {
+    return unscheduledGlobalJobs(restored).stream()
+        .map(job -> skipping(job, List.of(node)))
+        .toList();
+  }
+
+  private static List<Service> unscheduledGlobalJobs(Snapshot snapshot) {
+    return snapshot.services().stream()
+        .filter(job -> job.mode() instanceof ServiceMode.GlobalJob && JobRuns.of(job).isEmpty())
+        .sorted(Comparator.comparing(Service::id))
+        .toList();
+  }
+
+  private static Change skipping(Service job, List<NodeId> nodes) {
+    JobStatus status = job.job().orElse(JobStatus.getDefaultInstance());
+    Set<String> skipped = new LinkedHashSet<>(status.getSkippedNodeIdsList());
+    nodes.forEach(node -> skipped.add(node.value()));
+    return new Change.PutService(
+        job.withJob(
+            status.toBuilder().clearSkippedNodeIds().addAllSkippedNodeIds(skipped).build()));
+  }
+
+  /** Whether a global job must not run on a node, because it may have run there after a backup. */
+  public static boolean skips(Service job, NodeId node) {
+    return job.job().filter(run -> run.getSkippedNodeIdsList().contains(node.value())).isPresent();
   }
 
   private static boolean isUnfinished(Snapshot backup, Service job) {

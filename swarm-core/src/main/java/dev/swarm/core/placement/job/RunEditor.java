@@ -191,7 +191,8 @@ public final class RunEditor {
     JobStatus.Builder job = job().toBuilder().setSchedule(status);
     Service changed = service;
     if (newIteration) {
-      job.setLastExecution(Durations.toWire(now))
+      job.clearSkippedNodeIds()
+          .setLastExecution(Durations.toWire(now))
           .getJobIterationBuilder()
           .setIndex(job.getJobIteration().getIndex() + 1);
       // Restart attempts are counted per spec version.
