@@ -1,6 +1,7 @@
 package dev.swarm.node;
 
 import dev.swarm.core.base.io.ReplicatedLog;
+import dev.swarm.core.control.node.ReadmissionGate;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.orchestration.bootstrap.Copies;
 import dev.swarm.core.orchestration.bootstrap.PeerReplacement;
@@ -204,6 +205,16 @@ record SwarmNodeBootstrapAdapter(
       boolean foreign = !node.clusterId().orElse(cluster).equals(cluster);
       node.manager()
           .ifPresent(own -> own.recordBootstrapQuestion(question.getMachine(), host, foreign));
+    }
+  }
+
+  @Override
+  public void readmitAfterRestore(String nodeId) {
+    NodeId id = new NodeId(nodeId);
+    Manager leader = node.manager().filter(Manager::leads).orElse(null);
+    if (leader != null && ReadmissionGate.refuses(leader.requests().snapshot(), id)) {
+      // A copy without a session repeats its question, which retries a failure.
+      var _ = leader.requests().submit(Copies.readmitAfterRestore(id));
     }
   }
 

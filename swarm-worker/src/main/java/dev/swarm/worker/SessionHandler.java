@@ -133,7 +133,7 @@ final class SessionHandler implements Agent.Handler {
             applyAssignments(
                 AssignmentsMessage.newBuilder().setType(AssignmentsMessage.Type.COMPLETE).build());
       }
-      case OUTDATED_MANAGER ->
+      case OUTDATED_MANAGER, NEEDS_READMISSION ->
           pendingSeek.completeExceptionally(new IllegalStateException(error.message()));
       case UNKNOWN_NODE ->
           registered.completeExceptionally(

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.daemon.InProcessNodes.TestNode;
+import dev.swarm.core.control.node.ReadmissionGate;
 import dev.swarm.node.Backup;
 import dev.swarm.node.RestoreRequest;
 import dev.swarm.v1.FinishRestoreRequest;
@@ -17,8 +18,11 @@ import dev.swarm.worker.api.SwarmException;
 import dev.swarm.worker.api.UnavailableException;
 import dev.swarm.worker.identity.NodeDirectory;
 import docker.swarmkit.v1.Cluster;
+import docker.swarmkit.v1.ControlGrpc;
 import docker.swarmkit.v1.NodeRole;
+import docker.swarmkit.v1.NodeSpec;
 import docker.swarmkit.v1.NodeStatus;
+import docker.swarmkit.v1.RemoveNodeRequest;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -26,6 +30,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 class RestoreTest {
@@ -65,6 +70,48 @@ class RestoreTest {
             .finishRestore(FinishRestoreRequest.getDefaultInstance());
   }
 
+  private static List<?> waiting(TestNode manager) {
+    return ReadmissionGate.waiting(manager.node().manager().orElseThrow().requests().snapshot());
+  }
+
+  private static void readmit(TestNode manager, TestNode worker) {
+    assertEquals("", manager.node().client().nodes().readmit(worker.id()));
+  }
+
+  private static void forceRemove(TestNode manager, TestNode worker) {
+    var request = RemoveNodeRequest.newBuilder().setNodeId(worker.id()).setForce(true).build();
+    var _ = ControlGrpc.newBlockingStub(manager.node().channel()).removeNode(request);
+  }
+
+  private static void assertNeedsReadmission(Executable call) {
+    String error = assertThrows(RuntimeException.class, call).toString();
+    assertTrue(error.contains("swarm node readmit"), error);
+  }
+
+  @Test
+  void nodeThatWasRemovedAfterTheBackupGetsNoSession() throws IOException {
+    TestNode lost = nodes.initialized("lost");
+    TestNode removed = nodes.joined("removed", lost, NodeRole.WORKER);
+    TestNode absent = nodes.joined("absent", lost, NodeRole.WORKER);
+    SavedBackup backup = SavedBackup.of(lost);
+    forceRemove(lost, removed);
+    lost.close();
+    TestNode found = nodes.node("found");
+    var _ = found.node().restore(backup.at(found));
+
+    assertNeedsReadmission(() -> removed.node().rejoin(List.of(found.address()), ""));
+    assertNeedsReadmission(() -> finish(found));
+    forceRemove(found, removed);
+    finish(found);
+
+    // Neither the restore's end nor an update that drops a node's labels readmits that node.
+    found.node().client().nodes().update(absent.id(), NodeSpec.Builder::clearAnnotations);
+    assertNeedsReadmission(() -> absent.node().rejoin(List.of(found.address()), ""));
+    assertFalse(isReady(found, absent.id()));
+    readmit(found, absent);
+    absent.node().rejoin(List.of(found.address()), "");
+  }
+
   @Test
   void workersReconnectAfterARestoreAtTheLostManagersAddress() throws IOException {
     TestNode lost = nodes.initialized("lost");
@@ -85,6 +132,9 @@ class RestoreTest {
         after.getRootCa().toBuilder().clearJoinTokens().build());
     assertNotEquals(before.getRootCa().getJoinTokens(), after.getRootCa().getJoinTokens());
     assertTrue(after.getMeta().getVersion().getIndex() >= 1L << 40);
+    await("both workers are refused", () -> waiting(found).size() == 2);
+    readmit(found, worker);
+    readmit(found, late);
     await("the worker is back", () -> isReady(found, workerId));
     await("so is one that the backup does not know", () -> isReady(found, late.id()));
     finish(found);
@@ -141,6 +191,7 @@ class RestoreTest {
     lost.close();
     TestNode found = nodes.node("found");
     var _ = found.node().restore(backup.at(found));
+    readmit(found, worker);
     worker.node().rejoin(List.of(found.address()), "");
     await("the worker is back", () -> isReady(found, worker.id()));
 
@@ -166,6 +217,7 @@ class RestoreTest {
     TestNode first = nodes.node("first");
     for (TestNode manager : List.of(first, nodes.node("second"))) {
       var _ = manager.node().restore(backup.at(manager));
+      readmit(manager, worker);
       worker.node().rejoin(List.of(manager.address()), "");
     }
 

@@ -12,6 +12,7 @@ import dev.swarm.cli.e2e.lab.CommandResult;
 import dev.swarm.cli.e2e.lab.DaemonProcess;
 import dev.swarm.cli.e2e.lab.ExternalCommands;
 import dev.swarm.cli.e2e.lab.Poller;
+import dev.swarm.core.control.node.ReadmissionGate;
 import dev.swarm.host.tls.UserCredential;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -137,6 +138,9 @@ record FeatureLevel8Checks(ManagerApi manager, Path directory, Map<String, Strin
         taskOn("import", "target").path("DesiredState").asText(),
         "the failover must still be pending");
     edge.replaceVolume("journal", directory.resolve("outdated-journal"));
+    if (manager.get("nodes/edge").at("/Spec/Labels").has(ReadmissionGate.LABEL)) {
+      var _ = manager.post("nodes/edge/readmit", Map.of());
+    }
     edge.start(clock);
     Poller.await(
         "edge is Ready",

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.swarm.core.control.node.ReadmissionGate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -106,6 +107,10 @@ record ReleasedApiObjectsFixture(Map<String, Map<String, JsonNode>> kinds, JsonN
   ReleasedApiObjectsFixture afterRestore() {
     Map<String, JsonNode> workers = new TreeMap<>(kinds.get("nodes"));
     workers.values().removeIf(node -> node.has("ManagerStatus"));
+    workers.replaceAll((_, node) -> node.deepCopy());
+    workers
+        .values()
+        .forEach(node -> node.withObject("/Spec/Labels").put(ReadmissionGate.LABEL, "true"));
     Map<String, Map<String, JsonNode>> rest = new TreeMap<>(kinds);
     rest.put("nodes", workers);
     Map<String, JsonNode> tasks = new TreeMap<>(kinds.get("tasks"));

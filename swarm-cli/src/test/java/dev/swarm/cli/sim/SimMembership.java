@@ -2,6 +2,7 @@ package dev.swarm.cli.sim;
 
 import dev.swarm.cli.sim.outcome.Operation;
 import dev.swarm.core.control.node.NodeAdmission;
+import dev.swarm.core.control.node.ReadmissionGate;
 import dev.swarm.core.control.node.Restoration;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.Meta;
@@ -25,6 +26,7 @@ import docker.swarmkit.v1.NodeSpec.Availability;
 import docker.swarmkit.v1.RootCA;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -214,8 +216,9 @@ final class SimMembership {
   }
 
   /**
-   * Restarts all managers from the backup, as if the others had already joined the restored one. A
-   * worker that the backup does not know or trust joins again.
+   * Restarts all managers from the backup, as if the others had already joined the restored one,
+   * and the owner had readmitted the backup's workers. A worker that the backup does not know or
+   * trust joins again.
    */
   void restore() {
     if (backup.cluster().isEmpty()) {
@@ -228,6 +231,10 @@ final class SimMembership {
     Node restorer = node(new NodeId("restorer"), NodeRole.MANAGER, false);
     Snapshot begun = Restoration.begin(saved, restorer, simulation.time().now());
     List<Change> managers = new ArrayList<>(List.of(new Change.RemoveNode(restorer.id())));
+    begun.nodes().stream()
+        .filter(ReadmissionGate::refuses)
+        .sorted(Comparator.comparing(Node::id))
+        .forEach(node -> managers.add(new Change.PutNode(ReadmissionGate.openedTo(node))));
     simulation
         .managers()
         .forEach(manager ->

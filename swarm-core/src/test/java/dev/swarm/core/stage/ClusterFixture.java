@@ -2,6 +2,7 @@ package dev.swarm.core.stage;
 
 import dev.swarm.core.api.IdSource;
 import dev.swarm.core.base.level.FeatureLevel;
+import dev.swarm.core.control.node.ReadmissionGate;
 import dev.swarm.core.control.node.Restoration;
 import dev.swarm.core.control.service.ServiceControl;
 import dev.swarm.core.control.task.TaskControl;
@@ -507,8 +508,19 @@ public final class ClusterFixture {
     failOver();
   }
 
-  /** Simulates a restore from the backup {@code kept} on a new manager. */
+  /** Simulates a restore on a new manager, after which the owner readmits the backup's nodes. */
   public void restore(Snapshot kept, NodeId manager) {
+    beginRestore(kept, manager);
+    List<Change> readmitted =
+        snapshot.nodes().stream()
+            .filter(ReadmissionGate::refuses)
+            .<Change>map(node -> new Change.PutNode(ReadmissionGate.openedTo(node)))
+            .toList();
+    snapshot = snapshot.apply(snapshot.index() + 1, snapshot.at(), readmitted).snapshot();
+  }
+
+  /** Simulates a restore from the backup {@code kept} on a new manager. */
+  public void beginRestore(Snapshot kept, NodeId manager) {
     snapshot =
         Restoration.begin(
             kept,

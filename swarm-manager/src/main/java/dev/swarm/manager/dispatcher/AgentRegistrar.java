@@ -4,8 +4,10 @@ import dev.swarm.core.api.Cancellable;
 import dev.swarm.core.api.Clock;
 import dev.swarm.core.api.EventLoop;
 import dev.swarm.core.api.IdSource;
+import dev.swarm.core.base.io.SessionError;
 import dev.swarm.core.base.io.StreamReceiver;
 import dev.swarm.core.control.node.NodeDecisions;
+import dev.swarm.core.control.node.ReadmissionGate;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.spec.Durations;
 import dev.swarm.core.orchestration.NodeReturn;
@@ -114,6 +116,14 @@ final class AgentRegistrar {
       StreamReceiver<SessionMessage> receiver) {
     if (!leading.getAsBoolean()) {
       receiver.closed(NOT_LEADING);
+      return;
+    }
+    if (ReadmissionGate.refuses(control.snapshot(), node)) {
+      String hostname = request.getDescription().getHostname();
+      control
+          .submit(ReadmissionGate.recordRequest(node, hostname, addr))
+          .whenComplete((_, _) ->
+              events.execute(() -> receiver.closed(SessionError.readmissionOf(node.value()))));
       return;
     }
     AgentSession now = sessions.get(node);

@@ -81,6 +81,9 @@ public interface BootstrapNodeOperations {
   /** Reports a question from a member of any swarm, whose IP address is {@code host}. */
   default void askedBy(BootstrapQuestion question, String host) {}
 
+  /** If the local manager leads a restored swarm, lets a copy from before the restore reconnect. */
+  default void readmitAfterRestore(String nodeId) {}
+
   /** Whether the local manager can confirm that its swarm has no such node. */
   default boolean hasRemoved(String nodeId) {
     return false;

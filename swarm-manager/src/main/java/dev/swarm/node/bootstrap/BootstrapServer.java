@@ -161,6 +161,7 @@ final class BootstrapServer implements Closeable {
       node.askedBy(asked, from.getHostAddress());
       if (options.isEmbedded()) {
         memory.callers().record(asked);
+        node.readmitAfterRestore(asked.getNodeId());
       }
       node.self().ifPresent(self -> reply.setMember(describe(self, asked.getNodeId())));
     }

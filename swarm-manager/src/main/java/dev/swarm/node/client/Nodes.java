@@ -164,10 +164,12 @@ public final class Nodes extends SwarmObjects<Node> {
   }
 
   /**
-   * Returns a secret token for the {@code rejoin} method of a node whose certificate has expired.
-   * The token works once, and for at least 15 minutes.
+   * Lets a node reconnect after a restore of the swarm, or after its certificate has expired.
    *
-   * @throws InvalidRequestException if the node is connected, or is a Docker Engine node
+   * @return a secret token for the node's {@code rejoin} method, which works once, and for at least
+   *     15 minutes; empty if the node needs none after a restore
+   * @throws InvalidRequestException if the node is connected, or is a Docker Engine node that no
+   *     restore keeps out
    */
   public String readmit(String nameOrId) {
     Arguments.notNull("nameOrId", nameOrId);

@@ -125,6 +125,7 @@ final class RestoreIT {
             .ok();
     assertTrue(restored.contains("join --rejoin " + found.address()), restored);
     assertEquals(swarm, found.swarm("info", "--format", "{{.Swarm.Cluster.ID}}").line());
+    found.swarm("node", "readmit", "w1").ok();
     Poller.await("the worker is back", LIMIT, () -> isBack(found));
     assertTrue(found.swarm("health").out().contains("swarm restore --finish"));
     assertEquals(running, worker.running("sleep"));
@@ -192,6 +193,7 @@ final class RestoreIT {
             found.address(),
             files(all).getLast().toString())
         .ok();
+    found.swarm("node", "readmit", "w1").ok();
     worker.swarm("join", "--rejoin", found.address()).ok();
     Poller.await("the worker is back", LIMIT, () -> isBack(found));
     found.swarm("restore", "--finish", "--force").ok();

@@ -22,8 +22,13 @@ public record SessionError(Kind kind, String message) {
     HEARTBEAT_TIMEOUT,
     OTHER,
     /** The connection to the manager failed, as opposed to that manager's call of the leader. */
-    UNREACHABLE
+    UNREACHABLE,
+    /** The swarm was restored from a backup, and no administrator has readmitted this node. */
+    NEEDS_READMISSION
   }
+
+  private static final String NOT_READMITTED =
+      "needs readmission, because the swarm was restored from a backup";
 
   /** How gRPC reports a socket's error, and a TCP proxy that has no manager behind it. */
   private static final List<String> CONNECTION_ERRORS =
@@ -42,6 +47,9 @@ public record SessionError(Kind kind, String message) {
     if (text.contains(AgentLink.COPY_OF_NODE)) {
       return new SessionError(Kind.COPY_OF_NODE, text);
     }
+    if (text.contains(NOT_READMITTED)) {
+      return new SessionError(Kind.NEEDS_READMISSION, text);
+    }
     return text.endsWith(AgentLink.UNKNOWN_NODE)
         ? new SessionError(Kind.UNKNOWN_NODE, text)
         : other(text);
@@ -50,6 +58,12 @@ public record SessionError(Kind kind, String message) {
   /** Returns the error with which a manager refuses a node that an operator has removed. */
   public static String removalOf(String nodeId) {
     return "node " + nodeId + " is not, or no longer, part of this swarm: it was removed";
+  }
+
+  /** Returns the error with which a restored swarm refuses a node from before the restore. */
+  public static String readmissionOf(String nodeId) {
+    return "node %s %s: to readmit it, run 'swarm node readmit %s' on a manager"
+        .formatted(nodeId, NOT_READMITTED, nodeId);
   }
 
   /** Whether that node was removed. A manager may also forward such an error about itself. */

@@ -33,13 +33,23 @@ public enum CertificateStanding {
    */
   AHEAD,
   /** A manager certificate of a node that joined between a backup and its restore. */
-  LOST_IN_RESTORE;
+  LOST_IN_RESTORE,
+  /** A node from before a restore, which the {@link ReadmissionGate} refuses. */
+  NOT_READMITTED;
 
   /**
    * Compares a peer's certificate with its node's record and the blacklist. The caller must have
    * verified that this cluster's root CA signed it.
    */
   public static CertificateStanding of(Snapshot snapshot, PeerCertificate certificate) {
+    CertificateStanding recorded = recorded(snapshot, certificate);
+    boolean refused =
+        (recorded == WORKER || recorded == DEMOTED)
+            && ReadmissionGate.refuses(snapshot, new NodeId(certificate.holder().nodeId()));
+    return refused ? NOT_READMITTED : recorded;
+  }
+
+  private static CertificateStanding recorded(Snapshot snapshot, PeerCertificate certificate) {
     String id = certificate.holder().nodeId();
     boolean removed =
         snapshot

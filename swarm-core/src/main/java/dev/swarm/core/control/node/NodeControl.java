@@ -93,7 +93,8 @@ public final class NodeControl {
     if (refused.isPresent()) {
       return Verdict.reject(refused.get());
     }
-    Node updated = old.withSpec(LeaveVolumes.without(request.getSpec()));
+    Node updated =
+        old.withSpec(ReadmissionGate.keptIn(LeaveVolumes.without(request.getSpec()), old));
     boolean leavesData =
         LeaveVolumes.isAdded(old.spec().getAnnotations(), request.getSpec().getAnnotations());
     if (leavesData && !updated.isDrained()) {

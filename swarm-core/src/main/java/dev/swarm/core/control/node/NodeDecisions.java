@@ -1,8 +1,9 @@
 package dev.swarm.core.control.node;
 
 import dev.swarm.core.base.io.AgentLink;
+import dev.swarm.core.base.io.SessionError;
+import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.cluster.RootRotations;
-import dev.swarm.core.data.volume.RestoredNodes;
 import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -109,6 +110,10 @@ public final class NodeDecisions {
       if (known == null && !draft.holdsStill()) {
         return Verdict.reject(Rejection.notFound(AgentLink.UNKNOWN_NODE));
       }
+      if (ReadmissionGate.refuses(draft, id)) {
+        return Verdict.reject(Refuse.precondition(SessionError.readmissionOf(id.value())));
+      }
+      // An adoption's state may lack a worker that has just joined.
       Node node = known == null ? NodeAdmission.worker(id) : known;
       if (!draft.holdsStill() && !NodeTaskLimit.surplus(draft, node, 1).isEmpty()) {
         // The session's first message would exhaust the node's heap.
@@ -127,9 +132,6 @@ public final class NodeDecisions {
               && node.description().equals(description)
               && node.certificate().equals(ready.certificate());
       List<Change> changes = new ArrayList<>(same ? List.of() : List.of(new Change.PutNode(ready)));
-      if (known == null) {
-        RestoredNodes.reconnected(draft, id).ifPresent(changes::add);
-      }
       if (node.carriesOverlaysByGossip()
           && !ready.carriesOverlaysByGossip()
           && description.getFeatureLevel() > 0) {

@@ -7,6 +7,7 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.pki.CertificateChain;
 import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.JoinToken;
+import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.plan.Decision;
 import dev.swarm.core.store.plan.Rejection;
@@ -32,6 +33,30 @@ public final class Readmission {
   private Readmission() {}
 
   /**
+   * Lets a node reconnect after a restore, or after its certificate has expired. Only the latter
+   * needs a token.
+   */
+  public static Verdict<Optional<JoinToken>> grant(Snapshot now, NodeId id, Instant at) {
+    Node refused = now.nodes().find(id).filter(ReadmissionGate::refuses).orElse(null);
+    List<Change> changes =
+        refused == null
+            ? List.of()
+            : List.of(new Change.PutNode(ReadmissionGate.openedTo(refused)));
+    if (refused != null && (hasValidCertificate(refused, at) || !runsDaemon(refused))) {
+      return Verdict.accept(changes, _ -> Optional.empty());
+    }
+    return switch (token(now, id, at)) {
+      case Verdict.Rejected<JoinToken> rejected -> Verdict.reject(rejected.rejection());
+      case Verdict.Accepted<JoinToken> issued ->
+          Verdict.accept(changes, after -> Optional.of(issued.reply().apply(after)));
+    };
+  }
+
+  private static boolean runsDaemon(Node node) {
+    return node.description().getFeatureLevel() != 0;
+  }
+
+  /**
    * Issues a token with which a disconnected node can rejoin after its certificate has expired.
    * Rejected for Docker Engine nodes.
    */
@@ -47,7 +72,7 @@ public final class Readmission {
           Refuse.precondition(
               "node %s is already connected: it needs no readmission token".formatted(id)));
     }
-    if (node.description().getFeatureLevel() == 0) {
+    if (!runsDaemon(node)) {
       return Verdict.reject(
           Refuse.precondition(
               "node %s cannot be readmitted because it does not run 'swarm daemon': run 'docker swarm leave' on the node, then join it again"

@@ -42,7 +42,8 @@ public final class Restoration {
   /**
    * Returns the cluster state to start from after restoring the backup {@code kept}.
    *
-   * @param manager the only manager; the former managers become workers
+   * @param manager the only manager; the former managers become workers, and all other nodes
+   *     {@linkplain ReadmissionGate need readmission}
    */
   public static Snapshot begin(Snapshot kept, Node manager, Instant now) {
     Instant at = now.isAfter(kept.at()) ? now : kept.at();
@@ -60,6 +61,7 @@ public final class Restoration {
     changes.add(new Change.PutNode(manager));
     changes.addAll(RestoredAttachments.mark(kept));
     changes.addAll(RestoredJobs.recordRuns(kept));
+    changes.addAll(RestoredJobs.skipNodesWithoutTask(kept));
     // Any user may have been removed, and any credential replaced, after the backup.
     kept.table(StoredKinds.USERS).stream()
         .sorted(Comparator.comparing(User::id))
@@ -88,7 +90,7 @@ public final class Restoration {
   }
 
   private static Node awaited(Node node, Instant at) {
-    return ForceNewCluster.asWorker(node)
+    return ReadmissionGate.closedTo(ForceNewCluster.asWorker(node))
         .withStatus(
             new Node.Status(Node.State.UNKNOWN, RestoredNodes.AWAITED, node.status().addr(), at));
   }

@@ -30,7 +30,7 @@ public final class RestoredNodes {
 
   /** Whether the managers know the node and its tasks only from the backup. */
   public static boolean isAwaited(Node node) {
-    return node.status().message().equals(AWAITED);
+    return node.status().message().startsWith(AWAITED);
   }
 
   /** Records that a node that joined after the backup has survived. */

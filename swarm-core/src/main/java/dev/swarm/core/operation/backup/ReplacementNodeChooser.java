@@ -1,6 +1,7 @@
 package dev.swarm.core.operation.backup;
 
 import dev.swarm.core.base.constraint.Constraint;
+import dev.swarm.core.control.node.ReadmissionGate;
 import dev.swarm.core.data.volume.Volumes;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -108,7 +109,7 @@ record ReplacementNodeChooser(Snapshot state, List<Node> lost, List<Node> ready)
       spec.getAnnotationsBuilder()
           .putAllLabels(old.spec().getAnnotations().getLabelsMap())
           .putAllLabels(next.spec().getAnnotations().getLabelsMap());
-      labelled.put(next.id(), next.withSpec(spec.build()));
+      labelled.put(next.id(), next.withSpec(ReadmissionGate.keptIn(spec.build(), next)));
     });
     return labelled.values().stream().<Change>map(Change.PutNode::new).toList();
   }

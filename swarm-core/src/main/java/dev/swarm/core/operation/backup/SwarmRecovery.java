@@ -3,6 +3,7 @@ package dev.swarm.core.operation.backup;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.node.NodeControl;
+import dev.swarm.core.control.node.ReadmissionGate;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.spec.Durations;
@@ -10,6 +11,7 @@ import dev.swarm.core.store.Change;
 import dev.swarm.core.store.NodeNames;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.plan.Decision;
+import dev.swarm.core.store.plan.Rejection;
 import dev.swarm.core.store.plan.Rejection.RejectedException;
 import dev.swarm.core.store.plan.Verdict;
 import dev.swarm.v1.BackupOperation;
@@ -149,6 +151,16 @@ public final class SwarmRecovery {
   /** Returns what the restore waits for before it maps the nodes. */
   public static Optional<String> awaited(Snapshot state, BackupOperation operation) {
     ContinueRestoreRequest wanted = operation.getWork().getNodes();
+    // A running node must not be replaced by mistake, because its data is newer than the backup.
+    List<Node> waiting =
+        ReadmissionGate.waiting(state).stream()
+            .filter(node -> !wanted.containsNodeMap(node.hostname()))
+            .toList();
+    if (!waiting.isEmpty()) {
+      return Optional.of(
+          "waiting for %s to reconnect. Readmit each node that still belongs to the swarm: run 'swarm node readmit NODE'. If a node was removed after the backup, repeat the restore with --map NODE=NEW"
+              .formatted(ReadmissionGate.describe(waiting)));
+    }
     ReplacementNodeChooser nodes = ReplacementNodeChooser.of(state);
     if (nodes.ready().size() < Math.max(1, wanted.getNodes())) {
       return Optional.of(
@@ -257,7 +269,10 @@ public final class SwarmRecovery {
   public static Decision<Boolean> finishing(Decision<Boolean> resume) {
     return (draft, context) -> {
       if (!isUnfinished(draft)) {
-        return withPathsOnOwnDisks(draft, resume.decide(draft, context));
+        Optional<Rejection> refusal = ReadmissionGate.refusalOfFinish(draft);
+        return refusal.isPresent()
+            ? Verdict.reject(refusal.get())
+            : withPathsOnOwnDisks(draft, resume.decide(draft, context));
       }
       Optional<BackupOperation> last = lastAttempt(draft).filter(one -> canFinish(draft, one));
       if (last.isEmpty()) {
@@ -312,6 +327,7 @@ public final class SwarmRecovery {
           "Warning: %s; %s."
               .formatted(PathConflicts.describe(draft, path), PathConflicts.remedy(draft, path)));
     }
+    SkippedJobs.warnings(draft).forEach(note -> BackupSteps.note(operation, note));
     BackupPlan plan = BackupCatalog.plan(draft);
     if (plan.getDrill()) {
       BackupSteps.note(operation, DrillRestore.note(plan));

@@ -1,6 +1,7 @@
 package dev.swarm.core.orchestration.bootstrap;
 
 import dev.swarm.core.control.node.Readmission;
+import dev.swarm.core.control.node.ReadmissionGate;
 import dev.swarm.core.data.volume.VolumeRule;
 import dev.swarm.core.data.volume.Volumes;
 import dev.swarm.core.model.Node;
@@ -9,8 +10,11 @@ import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.JoinToken;
+import dev.swarm.core.store.Change;
 import dev.swarm.core.store.ReplacementPolicy;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.plan.Decision;
+import dev.swarm.core.store.plan.Verdict;
 import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.NodeSpec;
 import docker.swarmkit.v1.PluginDescription;
@@ -20,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** The rules for copies of an application that bootstrap their swarm, and have no operator. */
 public final class Copies {
@@ -34,6 +39,8 @@ public final class Copies {
   static final String REPLACED_BY = "dev.swarm.replaced-by";
 
   private static final Duration FORGET_AFTER = Duration.ofMinutes(1);
+
+  private static final Set<String> AUTOMATIC_LABELS = Set.of(Seats.LABEL, ReadmissionGate.LABEL);
 
   private Copies() {}
 
@@ -55,6 +62,19 @@ public final class Copies {
     return state.nodes().find(id).filter(Copies::isCopy).isPresent()
         ? Readmission.forExpiredWorker(state, id, now)
         : Optional.empty();
+  }
+
+  /**
+   * Readmits a copy after a restore, at the request of a holder of the bootstrap secret. The secret
+   * would also let that copy join as a new node.
+   */
+  public static Decision<NodeId> readmitAfterRestore(NodeId id) {
+    return (draft, context) ->
+        Verdict.accept(
+            draft.nodes().find(id).filter(ReadmissionGate::refuses).stream()
+                .<Change>map(node -> new Change.PutNode(ReadmissionGate.openedTo(node)))
+                .toList(),
+            _ -> id);
   }
 
   /**
@@ -111,7 +131,7 @@ public final class Copies {
     boolean untouched =
         isCopy(node)
             && node.isActive()
-            && spec.getAnnotations().getLabelsMap().keySet().stream().allMatch(Seats.LABEL::equals);
+            && AUTOMATIC_LABELS.containsAll(spec.getAnnotations().getLabelsMap().keySet());
     return node.role() == NodeRole.WORKER
         && spec.getDesiredRole() == NodeRole.WORKER
         && (isReplaced(node) || untouched)

@@ -1,6 +1,7 @@
 package dev.swarm.core.report.health;
 
 import dev.swarm.core.base.text.DurationAndSizeFormatter;
+import dev.swarm.core.control.node.ReadmissionGate;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeCondition;
 import dev.swarm.core.model.NodeId;
@@ -90,8 +91,14 @@ final class NodeHealthRules {
     NodeData data = NodeData.of(state, node.id());
     boolean manager =
         node.manager() || managers.stream().anyMatch(one -> one.id().equals(node.id().value()));
-    return "start its daemon%s; if the node is permanently gone, %s%s"
+    String readmission =
+        ReadmissionGate.refuses(state, node.id())
+            ? "; unless the node was removed after the restored backup, readmit it: run 'swarm node readmit %s'"
+                .formatted(nodeReference)
+            : "";
+    return "start its daemon%s%s; if the node is permanently gone, %s%s"
         .formatted(
+            readmission,
             rejoin(node, managers, state),
             LostNodeRemedy.of(state, nodeReference, manager, data),
             // A drain would let the tasks start without their data.

@@ -322,8 +322,12 @@ class CertificateStatusTest {
     Node manager = backup.nodes().find(other).orElseThrow();
     becomes(NodeRole.MANAGER);
     PeerCertificate lost = renews();
-    Snapshot stale = Restoration.begin(backup, manager, controlApiFixture.now);
-    controlApiFixture.snapshot = stale;
+    controlApiFixture.snapshot = Restoration.begin(backup, manager, controlApiFixture.now);
+    assertStands(CertificateStanding.NOT_READMITTED, controlApiFixture.snapshot, lost);
+    NodeId id = new NodeId(lost.holder().nodeId());
+    var _ =
+        controlApiFixture.accept((draft, context) -> Readmission.grant(draft, id, context.now()));
+    Snapshot stale = controlApiFixture.snapshot;
     becomes(NodeRole.MANAGER);
     PeerCertificate fresh = renews();
 

@@ -10,6 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.swarm.core.base.level.FeatureLevel;
 import dev.swarm.core.control.node.NodeControl;
 import dev.swarm.core.control.node.NodeDecisions;
+import dev.swarm.core.control.node.Readmission;
+import dev.swarm.core.control.node.ReadmissionGate;
 import dev.swarm.core.control.task.ExecTargets;
 import dev.swarm.core.control.volume.InventoryControl;
 import dev.swarm.core.model.Node;
@@ -46,6 +48,7 @@ import docker.swarmkit.v1.ServiceSpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -420,6 +423,28 @@ class RepositoryRestoreTest extends BackupScenario {
             .getId());
   }
 
+  @ParameterizedTest
+  @CsvSource({"true", "false"})
+  void nodeThatAsksForReadmissionIsReplacedOnlyIfTheOwnerMapsIt(boolean mapped)
+      throws RejectedException {
+    enable();
+    var request = ContinueRestoreRequest.newBuilder().setNodes(1);
+    loseAll(mapped ? request.putNodeMap("a", "x") : request);
+    var _ = node("x");
+    NodeId late = new NodeId("late");
+    accept(ReadmissionGate.recordRequest(late, "a", "10.0.0.9"));
+
+    Optional<String> awaited = SwarmRecovery.awaited(cluster.snapshot(), operation());
+    if (mapped) {
+      assertEquals(Optional.empty(), awaited);
+      replaceNodes();
+      assertFalse(cluster.snapshot().nodes().contains(late));
+      assertFalse(cluster.snapshot().nodes().stream().anyMatch(ReadmissionGate::refuses));
+    } else {
+      assertContains("waiting for a (late at 10.0.0.9)", awaited.orElseThrow());
+    }
+  }
+
   @Test
   void failedRestoreCanBeRepeatedOrFinishedAndNoTaskStartsWithoutItsData()
       throws RejectedException {
@@ -547,6 +572,8 @@ class RepositoryRestoreTest extends BackupScenario {
         cluster.node(b).description().toBuilder().setHostname("late").build();
     loseAll(ContinueRestoreRequest.newBuilder().setNodes(2));
     NodeId late = new NodeId("late");
+    accept(ReadmissionGate.recordRequest(late, "late", "10.0.0.9"));
+    cluster.accept((draft, context) -> Readmission.grant(draft, late, context.now()));
     accept(NodeDecisions.register(late, description, "10.0.0.9"));
     report(
         late,

@@ -8,6 +8,7 @@ import dev.swarm.core.control.node.Returned;
 import dev.swarm.core.loop.adopt.DockerImport;
 import dev.swarm.core.loop.whatif.RestoreForecast;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.operation.backup.SkippedJobs;
 import dev.swarm.core.operation.backup.SwarmRecovery;
 import dev.swarm.core.pki.JoinToken;
 import dev.swarm.core.report.health.LastBackup;
@@ -30,6 +31,7 @@ import dev.swarm.v1.RecoveryGrpc;
 import dev.swarm.v1.UnknownTask;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -106,12 +108,13 @@ public final class RecoveryService extends RecoveryGrpc.RecoveryImplBase {
   @Override
   public void readmitNode(
       ReadmitNodeRequest request, StreamObserver<ReadmitNodeResponse> observer) {
-    Decision<JoinToken> asked =
-        (draft, context) -> Readmission.token(draft, new NodeId(request.getNodeId()), clock.now());
+    Decision<Optional<JoinToken>> asked =
+        (draft, context) -> Readmission.grant(draft, new NodeId(request.getNodeId()), clock.now());
     Replies.answer(
         requests
             .submit(asked)
-            .thenApply(token -> ReadmitNodeResponse.newBuilder().setToken(token.format()).build()),
+            .thenApply(token -> token.map(JoinToken::format).orElse(""))
+            .thenApply(token -> ReadmitNodeResponse.newBuilder().setToken(token).build()),
         observer);
   }
 
@@ -121,6 +124,7 @@ public final class RecoveryService extends RecoveryGrpc.RecoveryImplBase {
         DescribeRestoreResponse.newBuilder().setHoldsStill(now.holdsStill());
     if (now.holdsStill() && !OrchestrationPause.isAdoption(now)) {
       response.addAllWarnings(RestoreForecast.conflicts(now, nodes, clock.now()));
+      response.addAllWarnings(SkippedJobs.warnings(now));
       for (RestoreForecast.Stop stop : RestoreForecast.stops(now, nodes, clock.now())) {
         response.addUnknown(
             UnknownTask.newBuilder()

@@ -6,6 +6,7 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.WireMarker;
 import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.PeerCertificate;
+import docker.swarmkit.v1.DispatcherGrpc;
 import docker.swarmkit.v1.NodeRole;
 import java.util.Map;
 import java.util.Optional;
@@ -203,8 +204,18 @@ public final class Authority {
           .<Verdict>map(one -> new Verdict.Granted(caller(one, stateFreshness)))
           .orElseGet(() -> new Verdict.Granted(Caller.Anonymous.INSTANCE));
     }
+    if (peer.isPresent() && asksForReadmission(method, peer.get())) {
+      return new Verdict.Granted(new Caller.Node(peer.get(), NodeRole.WORKER));
+    }
     return peer.map(one -> authorize(access.get(), one, stateFreshness))
         .orElseGet(() -> new Verdict.Denied("this call requires a node certificate of this swarm"));
+  }
+
+  /** The dispatcher records such a node's request for a session, and opens none. */
+  private boolean asksForReadmission(String method, PeerCertificate peer) {
+    return method.equals(DispatcherGrpc.getSessionMethod().getFullMethodName())
+        && peer.holder().clusterId().equals(clusterId)
+        && standing.apply(peer) == CertificateStanding.NOT_READMITTED;
   }
 
   private Verdict authorize(Access access, PeerCertificate peer, StateFreshness stateFreshness) {
@@ -231,7 +242,7 @@ public final class Authority {
     return peer.holder().clusterId().equals(clusterId)
         && switch (standing.apply(peer)) {
           case MANAGER, WORKER, DEMOTED, AHEAD -> true;
-          case UNKNOWN -> stateFreshness == StateFreshness.FOR_CERTAIN;
+          case UNKNOWN, NOT_READMITTED -> stateFreshness == StateFreshness.FOR_CERTAIN;
           case REMOVED, LOST_IN_RESTORE -> false;
         };
   }
@@ -246,7 +257,7 @@ public final class Authority {
         && switch (standing.apply(peer)) {
           case MANAGER -> true;
           case UNKNOWN, AHEAD -> stateFreshness == StateFreshness.FOR_CERTAIN;
-          case WORKER, DEMOTED, REMOVED, LOST_IN_RESTORE -> false;
+          case WORKER, DEMOTED, REMOVED, LOST_IN_RESTORE, NOT_READMITTED -> false;
         };
   }
 
@@ -259,7 +270,11 @@ public final class Authority {
       return "the node certificate belongs to another swarm";
     }
     String nodeId = peer.holder().nodeId();
-    return standing.apply(peer) == CertificateStanding.REMOVED
+    CertificateStanding found = standing.apply(peer);
+    if (found == CertificateStanding.NOT_READMITTED) {
+      return SessionError.readmissionOf(nodeId);
+    }
+    return found == CertificateStanding.REMOVED
         ? SessionError.removalOf(nodeId)
         : "node " + nodeId + " is not, or no longer, part of this swarm";
   }

@@ -54,12 +54,15 @@ class RpcAuthorizationTest {
   private static final PeerCertificate NEW_WORKER = peer(CLUSTER, NodeRole.WORKER, "unheard of");
   private static final PeerCertificate STRANGER = peer("theirs", NodeRole.MANAGER, "m");
 
+  private static final PeerCertificate REVIVED = peer(CLUSTER, NodeRole.WORKER, "revived");
+
   private static final Map<PeerCertificate, CertificateStanding> STANDINGS =
       Map.of(
           WORKER, CertificateStanding.WORKER,
           MANAGER, CertificateStanding.MANAGER,
           DEMOTED, CertificateStanding.DEMOTED,
           AHEAD, CertificateStanding.AHEAD,
+          REVIVED, CertificateStanding.NOT_READMITTED,
           REMOVED, CertificateStanding.REMOVED);
 
   private final Authority authority =
@@ -121,6 +124,21 @@ class RpcAuthorizationTest {
     var manager = new TreeSet<>(node);
     manager.addAll(List.of("CA/GetUnlockKey", "Control", "Health/Check"));
     assertEquals(manager, servicesOpenTo(MANAGER));
+  }
+
+  @Test
+  void nodeFromBeforeARestoreMayOnlyAskForASession() {
+    for (ServiceDescriptor service : SERVICES) {
+      for (MethodDescriptor<?, ?> method : service.getMethods()) {
+        String name = method.getFullMethodName();
+        assertEquals(
+            served(name) || name.endsWith("Dispatcher/Session"), served(name, REVIVED), name);
+      }
+    }
+    // A certificate of an anonymous caller cannot be renewed.
+    assertEquals(
+        new Verdict.Granted(Caller.Anonymous.INSTANCE),
+        authority.decide("docker.swarmkit.v1.NodeCA/IssueNodeCertificate", by(REVIVED)));
   }
 
   @Test

@@ -140,7 +140,9 @@ public final class RestoreCommand {
         Swarm restored: this node (%s) is now its only manager. Orchestration is paused: no tasks are
         started, stopped or moved, and running tasks keep running.
 
-        Workers that already use the manager address %s reconnect automatically. On every other worker, run
+        The backup cannot show which nodes were removed later, so each worker needs readmission.
+        For the workers that still belong to the swarm, run 'swarm node readmit NODE' here.
+        Workers that already use the manager address %s then reconnect. On every other worker, run
 
             swarm join --rejoin %s
 

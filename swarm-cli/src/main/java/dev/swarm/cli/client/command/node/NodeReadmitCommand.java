@@ -13,16 +13,21 @@ import dev.swarm.cli.json.ApiViews;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.base.io.Reason;
 import dev.swarm.core.base.text.Printable;
+import dev.swarm.core.control.node.ReadmissionGate;
 import dev.swarm.core.loop.adopt.ShellWords;
 import docker.swarmkit.v1.Node;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Implements {@code swarm node readmit}, which lets nodes with expired certificates rejoin. */
+/**
+ * Implements {@code swarm node readmit}, which lets nodes rejoin after a restore or with expired
+ * certificates.
+ */
 public final class NodeReadmitCommand {
   private final CommandContext context;
   private final ParsedFlags flags;
@@ -37,10 +42,10 @@ public final class NodeReadmitCommand {
   public static Command command() {
     return Command.of(
         "node readmit",
-        "[NODE]",
+        "[NODE...]",
         0,
-        1,
-        "Rejoin nodes whose certificates have expired, or print their commands",
+        Command.ANY,
+        "Let nodes rejoin after a restore, or after their certificates have expired",
         List.of(
             Flag.toggle("expired", "Readmit all workers whose certificates have expired"),
             SshFlags.IDENTITY,
@@ -63,13 +68,12 @@ public final class NodeReadmitCommand {
       throw UsageError.conflict("--identity and the --ssh-* flags need --ssh");
     }
     if (flags.on("quiet")) {
-      context.line(token(context.nodeReference(operands.getFirst())));
+      for (String operand : operands) {
+        context.line(token(context.nodeReference(operand)));
+      }
       return 0;
     }
-    List<Node> nodes =
-        operands.isEmpty()
-            ? expiredWorkers()
-            : List.of(ApiObjects.node(context, context.nodeReference(operands.getFirst())));
+    List<Node> nodes = operands.isEmpty() ? expiredWorkers() : named(operands);
     if (nodes.isEmpty()) {
       context.line("No worker has an expired certificate.");
       return 0;
@@ -92,6 +96,14 @@ public final class NodeReadmitCommand {
     return exitCode;
   }
 
+  private List<Node> named(List<String> operands) throws IOException {
+    List<Node> nodes = new ArrayList<>();
+    for (String operand : operands) {
+      nodes.add(ApiObjects.node(context, context.nodeReference(operand)));
+    }
+    return nodes;
+  }
+
   private List<Node> expiredWorkers() throws IOException {
     ApiViews.Health health =
         context.get(ApiViews.Health.class, RequestTarget.of("swarm", "health"));
@@ -105,13 +117,35 @@ public final class NodeReadmitCommand {
                 .formatted(Printable.of(node.name()), node.id()));
       }
     }
-    return ApiObjects.nodes(context).stream()
-        .filter(node -> expired.contains(node.getId()))
-        .toList();
+    List<Node> workers = new ArrayList<>();
+    for (Node node : ApiObjects.nodes(context)) {
+      if (!expired.contains(node.getId())) {
+        continue;
+      }
+      if (node.getSpec().getAnnotations().containsLabels(ReadmissionGate.LABEL)) {
+        context.warn(
+            "Skipping %s, which may have been removed after the restored backup. To readmit it, name it."
+                .formatted(name(node)));
+      } else {
+        workers.add(node);
+      }
+    }
+    return workers;
   }
 
   private void readmit(Node node, String manager) throws IOException {
     String token = token(node.getId());
+    if (ssh.isEmpty() && token.isEmpty()) {
+      context.print(
+          """
+          Readmitted %s. Unless it already uses this manager's address, run the following command on that node:
+
+              swarm join --rejoin %s
+
+          """
+              .formatted(name(node), manager));
+      return;
+    }
     if (ssh.isEmpty()) {
       context.print(
           """
@@ -123,9 +157,8 @@ public final class NodeReadmitCommand {
               .formatted(name(node), token, manager));
       return;
     }
-    String command =
-        "swarm join --rejoin --token %s %s"
-            .formatted(ShellWords.quote(token), ShellWords.quote(manager));
+    String tokenFlag = token.isEmpty() ? "" : "--token " + ShellWords.quote(token) + " ";
+    String command = "swarm join --rejoin " + tokenFlag + ShellWords.quote(manager);
     try {
       HostCommand.Result result =
           new HostCommand(
