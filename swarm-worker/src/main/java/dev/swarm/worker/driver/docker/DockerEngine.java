@@ -32,6 +32,7 @@ import dev.swarm.worker.os.MemoryDisk;
 import docker.swarmkit.v1.LogMessage;
 import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.TaskSpec;
+import java.io.IOException;
 import java.net.URI;
 import java.util.List;
 import java.util.Map;
@@ -197,6 +198,11 @@ public final class DockerEngine implements ExtendedEngine {
   /** Sets the receiver of the engine's own swarm mode, which is read with each description. */
   public void onSwarmMode(Consumer<EngineSwarmMode> listener) {
     describer.onSwarmMode(listener);
+  }
+
+  /** Sets the disk that records which hooks have run. Nothing else may write to that disk. */
+  public void keepHookProgressIn(Disk disk) throws IOException {
+    lifecycle.keepHookProgressIn(disk);
   }
 
   /** Sets the network plugin, which attaches the HTTPS proxy's networks faster than the engine. */

@@ -145,6 +145,7 @@ public final class NodeRuntime implements AutoCloseable {
         networks.ifPresent(own -> engine.protectBridgesWith(own.plane().bridgeFirewall()));
         networks.map(OverlayNetworking::plugin).ifPresent(engine::attachDirectlyWith);
         engines.add(docker.decorator().apply(engine));
+        engine.keepHookProgressIn(new FileDisk(directory.root().resolve("hooks")));
         attachments = Optional.of(engine.attachments(networks.map(OverlayNetworking::latecomers)));
         engines.add(attachments.get());
       }
