@@ -363,6 +363,7 @@ final class ConvergenceChecker {
   private boolean volumesAllow(Snapshot now, Service service, Task task, Node node) {
     PendingTask pending = new PendingTask(simulation, now, task);
     return !pending.isUnusable(node)
+        && !pending.waitsForAddress()
         && !new ClusterVolumeWait(simulation, now, task).forbids(node)
         && !pending.waitsFor(Reason.RIVAL_COPIES, node)
         && !waitsForHostPath(now, service, task, node)

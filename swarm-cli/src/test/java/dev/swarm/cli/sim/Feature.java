@@ -42,6 +42,8 @@ enum Feature {
   HOST_PATHS,
   /** A Compose project's site gets new releases. Needs {@link #NETWORKS}. */
   RELEASES,
+  /** Needs {@link #NETWORKS}. */
+  FIXED_ADDRESSES,
 
   // The cluster.
   /** Default settings, no Compose projects, and mostly Docker's clients. */
@@ -139,6 +141,7 @@ enum Feature {
                 PROXY,
                 HOST_PATHS,
                 RELEASES,
+                FIXED_ADDRESSES,
                 DEFAULTS,
                 APPLICATIONS,
                 ENGINE_OUTAGES))) {
@@ -175,6 +178,9 @@ enum Feature {
         && !enabled.contains(DEFAULTS)
         && SimRandom.of(seed + 120).split().percent(50)) {
       enabled.add(RELEASES);
+    }
+    if (enabled.contains(NETWORKS) && SimRandom.of(seed + 135).split().percent(40)) {
+      enabled.add(FIXED_ADDRESSES);
     }
     // A simulated host cannot change its role, and a drill fails only workers.
     if (Stream.of(ROLE_CHANGES, RESTORES, DRILL).anyMatch(enabled::contains)) {

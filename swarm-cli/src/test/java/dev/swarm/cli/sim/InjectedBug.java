@@ -56,6 +56,8 @@ enum InjectedBug {
   EARLY_STOP_REPLY(ContainerOverlapInvariant.SAME_VOLUME),
   /** A held task starts before the previous task of its slot has stopped. */
   OVERLAPPING_REPLACEMENT(ContainerOverlapInvariant.SAME_SLOT),
+  /** A held task starts while the previous task still has their fixed address. */
+  ADDRESS_USED_TWICE("NO_HARM: two tasks have one address"),
   /** A task with a volume does not wait for its Down node. */
   NO_RESCHEDULE_DELAY(RescheduleInvariant.TOO_EARLY),
   /** A task of a Down node is shut down although it fits nowhere else. */
@@ -210,7 +212,8 @@ enum InjectedBug {
       case LOST_ALARM ->
           changed(
               sound, (snapshot, key, plan) -> new Plan(plan.commands(), Instant.MAX, plan.more()));
-      case HASTY_SUCCESSOR, OVERLAPPING_REPLACEMENT -> changed(sound, InjectedBug::startHeldTask);
+      case HASTY_SUCCESSOR, OVERLAPPING_REPLACEMENT, ADDRESS_USED_TWICE ->
+          changed(sound, InjectedBug::startHeldTask);
       case NO_RESCHEDULE_DELAY ->
           changed(sound, FailoverBugInjector.shuttingDown(FailoverBugInjector::hasVolume));
       case SHUTDOWN_WITHOUT_ROOM ->

@@ -171,7 +171,7 @@ class InjectedBugTest {
   /** Returns where the search starts. An outdated value only costs time. */
   private static int firstSeed(InjectedBug bug) {
     return switch (bug) {
-      case DOUBLE_RUN, JUDGED_BY_NEW_PERIOD -> 5;
+      case DOUBLE_RUN, JUDGED_BY_NEW_PERIOD, ADDRESS_USED_TWICE -> 5;
       case OVERLAPPING_REPLACEMENT -> 7;
       case UNEXPLAINED_MOVE, NO_LAST_PASS -> 14;
       case VOLUME_FORGOTTEN -> 50;
@@ -213,6 +213,7 @@ class InjectedBugTest {
       case NO_HOST_PATH_AFFINITY -> Set.of(STACKS, Feature.HOST_PATHS);
       case RESTORE_KEEPS_FILES -> Set.of(SERVICES, VOLUMES, Feature.BACKUPS, Feature.RESTORES);
       case READINESS_GATE_SKIPPED -> Set.of(SERVICES, Feature.NETWORKS, Feature.RELEASES);
+      case ADDRESS_USED_TWICE -> Set.of(Feature.NETWORKS, Feature.FIXED_ADDRESSES, SLOW_SHUTDOWNS);
       case COMPLETION_LOST -> Set.of(SERVICES, JOBS);
       case NO_LAST_PASS -> Set.of(SERVICES, VOLUMES, VOLUME_COMMANDS);
       case DRAIN_LOST_IN_ELECTION, DRAIN_UNPACED_AFTER_ELECTION ->

@@ -9,6 +9,7 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
+import dev.swarm.core.model.spec.FixedAddress;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.v1.VolumeMark;
@@ -50,8 +51,21 @@ record PendingTask(Simulation simulation, Snapshot now, Task task) {
         .filter(reason -> reason != Reason.HOST_PATH || !waitsForRemovedPath())
         .filter(reason -> reason != Reason.VOLUME || !waitsForRemovedVolume())
         .filter(reason -> reason != Reason.PATH_NOT_RESTORED || !waitsForLostPath())
+        .filter(reason -> reason != Reason.PREVIOUS_TASK || !waitsForAddress())
         .filter(reason -> states(reason) && namedNodes().noneMatch(node -> isTrue(reason, node)))
         .findFirst();
+  }
+
+  /** Whether the task names another service's task that has its fixed address. */
+  boolean waitsForAddress() {
+    return now.tasks().stream()
+        .filter(other -> other.occupiesNode() && !other.serviceId().equals(task.serviceId()))
+        .filter(other -> task.status().err().contains(other.id().value()))
+        .flatMap(other -> other.networks().stream())
+        .flatMap(attachment -> attachment.addresses().stream())
+        .anyMatch(held ->
+            FixedAddress.allOf(task.template().spec()).stream()
+                .anyMatch(fixed -> held.startsWith(fixed.address() + "/")));
   }
 
   /** Whether the status gives this reason and names the node, and the machines confirm it. */

@@ -23,6 +23,7 @@ final class ScriptGenerator {
   private final BackupGenerator backups;
   private final ApplicationGenerator application;
   private final ReleaseGenerator releases;
+  private final FixedAddressGenerator fixedAddresses;
   private final Choices proxy;
   private final ClientGenerator clients;
   private final ClusterVolumeGenerator clusterVolumes;
@@ -51,6 +52,8 @@ final class ScriptGenerator {
         new ClientGenerator(new Choices(SimRandom.of(seed + 11).split(), features, choose.setup()));
     releases =
         new ReleaseGenerator(new Choices(SimRandom.of(seed + 121), features, choose.setup()));
+    fixedAddresses =
+        new FixedAddressGenerator(new Choices(SimRandom.of(seed + 136), features, choose.setup()));
     proxy = new Choices(SimRandom.of(seed + 4), features, choose.setup());
     backups = new BackupGenerator(new Choices(SimRandom.of(seed + 2), features, choose.setup()));
     clusterVolumes = new ClusterVolumeGenerator(SimRandom.of(seed + 10), features, choose.setup());
@@ -123,7 +126,8 @@ final class ScriptGenerator {
   /** Returns the lines before the first turn. */
   List<ScriptLine> opening() {
     String volumes = choose.has(Feature.CLUSTER_VOLUMES) ? clusterVolumes.opening() : "";
-    return Script.of(volumes + alerts.map(AlertGenerator::opening).orElse("")).lines();
+    String network = choose.has(Feature.FIXED_ADDRESSES) ? FixedAddressGenerator.OPENING : "";
+    return Script.of(volumes + network + alerts.map(AlertGenerator::opening).orElse("")).lines();
   }
 
   /** Returns the lines after the last turn. */
@@ -154,6 +158,9 @@ final class ScriptGenerator {
     }
     if (choose.has(Feature.RELEASES)) {
       text.insert(0, releases.before());
+    }
+    if (choose.has(Feature.FIXED_ADDRESSES)) {
+      text.insert(0, fixedAddresses.before(state));
     }
     if (choose.has(Feature.CLUSTER_VOLUMES)) {
       text.insert(0, clusterVolumes.before(state, clients::adapt));

@@ -4,12 +4,17 @@ import dev.swarm.core.model.Attachment;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
+import dev.swarm.core.model.spec.FixedAddress;
+import dev.swarm.core.store.Addresses;
 import dev.swarm.core.store.Snapshot;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Checks that each IP address of a network belongs to only one task, service or node. */
+/**
+ * Checks that each IP address of a network belongs to only one task, service or node. Only tasks
+ * may share a fixed address, and {@code FixedAddressCheck} checks that one of them runs at a time.
+ */
 final class UniqueAddressInvariant implements InvariantChecker.Invariant {
   private final Simulation simulation;
 
@@ -22,9 +27,15 @@ final class UniqueAddressInvariant implements InvariantChecker.Invariant {
   @Override
   public void check(Snapshot before, Snapshot after) {
     Map<NetworkAddress, String> owners = new HashMap<>();
-    for (Task task : after.tasks().values()) {
-      if (!task.state().isTerminal()) {
-        claimAddresses(task.networks(), "task " + task.id(), owners);
+    List<Task> live = after.tasks().stream().filter(task -> !task.state().isTerminal()).toList();
+    for (Task task : live) {
+      claimAddresses(attachments(task, /* fixed= */ false), "task " + task.id(), owners);
+    }
+    for (Task task : live) {
+      for (Attachment attachment : attachments(task, /* fixed= */ true)) {
+        owners.put(
+            new NetworkAddress(attachment.network(), attachment.addresses().getFirst()),
+            "task " + task.id());
       }
     }
     for (Node node : after.nodes().values()) {
@@ -40,6 +51,16 @@ final class UniqueAddressInvariant implements InvariantChecker.Invariant {
                   "service " + service.id(),
                   owners));
     }
+  }
+
+  private static List<Attachment> attachments(Task task, boolean fixed) {
+    List<String> addresses =
+        FixedAddress.allOf(task.template().spec()).stream().map(FixedAddress::address).toList();
+    return task.networks().stream()
+        .filter(attachment ->
+            attachment.addresses().stream().map(Addresses::bare).anyMatch(addresses::contains)
+                == fixed)
+        .toList();
   }
 
   private void claimAddresses(

@@ -4,6 +4,7 @@ import dev.swarm.core.api.EventLoop;
 import dev.swarm.core.base.io.SessionError;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskPhrase;
+import dev.swarm.core.network.view.Ipv4;
 import dev.swarm.core.network.view.NetworkChange;
 import dev.swarm.core.network.view.NetworkEndpoint;
 import dev.swarm.core.network.view.NetworkNode;
@@ -254,6 +255,13 @@ public final class NetworkFollower {
     }
     loop.schedule(WAIT_REPORT_INTERVAL, () -> explain(mine));
     return mine.placed();
+  }
+
+  /** Returns this node's applied addresses on the task's networks: the task's DNS servers. */
+  List<Ipv4> nodeAddresses(Task task) {
+    return Places.of(task).stream()
+        .flatMap(attachment -> Places.nodeAddress(applied, task, attachment).stream())
+        .toList();
   }
 
   private void explain(WaitingTask mine) {

@@ -2,6 +2,7 @@ package dev.swarm.worker.network;
 
 import dev.swarm.core.api.EventLoop;
 import dev.swarm.core.model.Node;
+import dev.swarm.core.network.view.Ipv4;
 import dev.swarm.worker.engine.Dependencies;
 import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.EngineException;
@@ -15,9 +16,11 @@ import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.TaskSpec;
 import docker.swarmkit.v1.TaskState;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Flow;
 import java.util.function.BooleanSupplier;
 
@@ -30,6 +33,9 @@ public final class NetworkedEngine implements Engine {
   private final NetworkFollower networks;
   private final EventLoop loop;
   private final BooleanSupplier managersAreDockerEngines;
+
+  /** The tasks that were prepared without their endpoints, with this node's addresses then. */
+  private final Map<String, List<Ipv4>> preparedEarly = new ConcurrentHashMap<>();
 
   /**
    * Wraps {@code engine}.
@@ -94,11 +100,35 @@ public final class NetworkedEngine implements Engine {
                   + " is encrypted, but this node cannot encrypt traffic: "
                   + networks.plane().encryptionUnsupported()));
     }
-    return networks.placed(task).thenCompose(_ -> engine.prepare(task, dependencies));
+    return networks
+        .placed(task)
+        .thenCompose(_ -> {
+          if (Places.of(task).stream().anyMatch(at -> Places.sharesAddress(task, at))) {
+            preparedEarly.put(task.getId(), networks.nodeAddresses(task));
+          }
+          return engine.prepare(task, dependencies);
+        });
   }
 
   @Override
   public CompletionStage<Unit> start(Task task) {
+    List<Ipv4> dnsServers = preparedEarly.remove(task.getId());
+    if (dnsServers == null) {
+      return startPlaced(task);
+    }
+    return networks
+        .placed(task)
+        .thenCompose(_ -> {
+          // The node may have left the network and joined it again just before the assignment.
+          if (!dnsServers.equals(networks.nodeAddresses(task))) {
+            throw new EngineException(
+                "this node's address on the task's network changed while the task was prepared");
+          }
+          return startPlaced(task);
+        });
+  }
+
+  private CompletionStage<Unit> startPlaced(Task task) {
     return engine
         .start(task)
         .whenComplete((_, failure) -> {
@@ -132,6 +162,7 @@ public final class NetworkedEngine implements Engine {
 
   @Override
   public CompletionStage<Void> remove(String taskId) {
+    preparedEarly.remove(taskId);
     networks.forget(taskId);
     networks.ended(taskId);
     return engine.remove(taskId);

@@ -24,7 +24,10 @@ public enum OutcomeRule {
                   .flatMap(all -> all);
           case TRUTH ->
               Stream.concat(ApplyCheck.violations(history), new TruthCheck(history).violations());
-          case NO_HARM -> new NoHarmCheck(history).violations();
+          case NO_HARM ->
+              Stream.concat(
+                  new NoHarmCheck(history).violations(),
+                  new FixedAddressCheck(history).violations());
           case ALERTS ->
               history
                   .operations()

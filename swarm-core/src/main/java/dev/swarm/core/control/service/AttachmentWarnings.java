@@ -2,6 +2,7 @@ package dev.swarm.core.control.service;
 
 import dev.swarm.core.control.Networks;
 import dev.swarm.core.model.spec.FixedAddress;
+import dev.swarm.core.model.spec.ServiceNames;
 import dev.swarm.core.model.spec.StackLabel;
 import dev.swarm.core.network.view.InterfaceName;
 import docker.swarmkit.v1.Network;
@@ -57,7 +58,7 @@ public final class AttachmentWarnings {
   /** Whether the alias is the service's short name, which stack deploy adds on every network. */
   private static boolean isOwnName(String alias, ServiceSpec spec) {
     String stack = StackLabel.of(spec.getAnnotations());
-    return spec.getAnnotations().getName().equals(stack + "_" + alias);
+    return ServiceNames.matches(spec.getAnnotations().getName(), stack, alias);
   }
 
   private static void options(

@@ -177,6 +177,10 @@ public final class TaskNetworks {
     return named.isEmpty();
   }
 
+  public boolean hasFixedAddress() {
+    return !fixed.isEmpty();
+  }
+
   /** Whether the task spec names an overlay network other than ingress. */
   public boolean spanNodes() {
     return reach.isPresent();

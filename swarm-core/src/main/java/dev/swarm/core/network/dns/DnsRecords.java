@@ -1,11 +1,11 @@
 package dev.swarm.core.network.dns;
 
+import dev.swarm.core.model.spec.ServiceNames;
 import dev.swarm.core.network.view.Ipv4;
 import dev.swarm.core.network.view.NetworkEndpoint;
 import dev.swarm.core.network.view.NetworkService;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -103,19 +103,25 @@ record DnsRecords(
    * Networks carry no labels, but a deploy gives service {@code STACK_NAME} the alias {@code NAME}.
    */
   static String stackOf(String service, List<NetworkEndpoint> tasks) {
-    return tasks.stream()
-        .flatMap(task -> task.aliases().stream())
-        .distinct()
-        .map(alias -> "_" + alias.toLowerCase(Locale.ROOT))
-        .filter(service::endsWith)
-        .map(suffix -> service.substring(0, service.length() - suffix.length()))
-        .min(Comparator.comparingInt(String::length))
-        .orElse("");
+    List<String> aliases =
+        tasks.stream().flatMap(task -> task.aliases().stream()).distinct().toList();
+    for (int end = service.indexOf('_'); end > 0; end = service.indexOf('_', end + 1)) {
+      String stack = service.substring(0, end);
+      if (aliases.stream()
+          .anyMatch(alias -> ServiceNames.fullName(stack, alias).equalsIgnoreCase(service))) {
+        return stack;
+      }
+    }
+    return "";
   }
 
   /** Returns the name that a short name, with or without {@code tasks.}, stands for in a stack. */
   static String fullName(String stack, String name) {
-    return stack + "_" + (name.startsWith(TASKS) ? name.substring(TASKS.length()) : name);
+    return ServiceNames.fullName(stack, withoutTasks(name));
+  }
+
+  private static String withoutTasks(String name) {
+    return name.startsWith(TASKS) ? name.substring(TASKS.length()) : name;
   }
 
   /** How well a holder of a name answers a caller, best first. */
@@ -129,7 +135,9 @@ record DnsRecords(
     if (!stack.isEmpty() && stack.equals(callersStack)) {
       return Rank.OWN_STACK;
     }
-    return service.endsWith(fullName("", name)) ? Rank.SHORT_NAME_IN_OTHER_STACK : Rank.OTHER;
+    boolean isShortName =
+        service.endsWith("_" + withoutTasks(name)) || service.equals(fullName(stack, name));
+    return isShortName ? Rank.SHORT_NAME_IN_OTHER_STACK : Rank.OTHER;
   }
 
   Stream<Ipv4> addressesOf(String name) {

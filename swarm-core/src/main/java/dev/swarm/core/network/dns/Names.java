@@ -1,6 +1,7 @@
 package dev.swarm.core.network.dns;
 
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.spec.NameSyntax;
 import dev.swarm.core.network.view.Ipv4;
 import dev.swarm.core.network.view.NetworkEndpoint;
 import dev.swarm.core.network.view.NetworkState;
@@ -101,7 +102,8 @@ public final class Names {
     String name = question.name();
     // Try the whole name on every network, then split it as name.network.
     for (int end = name.length(); end > 0; end = name.lastIndexOf('.', end - 1)) {
-      String network = end == name.length() ? "" : name.substring(end + 1);
+      String network =
+          end == name.length() ? "" : NameSyntax.DNS_LABEL.derive(name.substring(end + 1));
       Optional<List<Ipv4>> found =
           find(
               networks.stream()

@@ -168,9 +168,13 @@ final class NetworkDnsZone {
    * service. A program can listen on this address, but not on a VIP.
    */
   Optional<Ipv4> ownAddress(NetworkEndpoint asking, String name) {
-    DnsRecords own = addresses.getOrDefault(name, Map.of()).get(asking.service().value());
+    NetworkEndpoint endpoint = state.endpoints().get(asking.task());
+    if (endpoint == null) {
+      return Optional.empty();
+    }
+    DnsRecords own = addresses.getOrDefault(name, Map.of()).get(endpoint.service().value());
     return own != null && own.ownNames().contains(name)
-        ? state.endpoints().find(asking.task()).map(NetworkEndpoint::address)
+        ? Optional.of(endpoint.address())
         : Optional.empty();
   }
 

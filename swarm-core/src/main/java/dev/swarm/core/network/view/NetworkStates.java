@@ -12,6 +12,7 @@ import dev.swarm.core.model.spec.ProjectLabels;
 import dev.swarm.core.store.AddressHolders;
 import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Indexes;
+import dev.swarm.core.store.Sidecars;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.Table;
 import dev.swarm.core.store.TableIndex;
@@ -114,6 +115,7 @@ public record NetworkStates(long index, Table<String, NetworkState> networks) {
       // depend on it.
       touchTasksOn(snapshot, changed.latest().id(), dirtyObjects);
     }
+    touchOwners(snapshot, delta, dirtyObjects);
     for (Delta.Changed<Task> changed : delta.tasks()) {
       if (changed.before().isEmpty()
           || changed.after().isEmpty()
@@ -126,6 +128,8 @@ public record NetworkStates(long index, Table<String, NetworkState> networks) {
           NetworkStateExtractor.siblings(snapshot, changed.latest())
               .filter(NetworkStateExtractor::isStartingInProject)
               .forEach(dirtyObjects::task);
+          touchSlot(snapshot, changed.latest(), dirtyObjects);
+        } else if (hasSidecars(snapshot, changed.latest())) {
           touchSlot(snapshot, changed.latest(), dirtyObjects);
         }
       }
@@ -142,14 +146,32 @@ public record NetworkStates(long index, Table<String, NetworkState> networks) {
       Task task = snapshot.tasks().get(id);
       if (task != null) {
         dirtyObjects.task(task);
-        if (hasProjectTasks(snapshot, task)) {
+        if (hasProjectTasks(snapshot, task) || hasSidecars(snapshot, task)) {
           touchSlot(snapshot, task, dirtyObjects);
         }
       }
     }
   }
 
-  /** A project's new task may get requests only once its predecessor no longer serves. */
+  /** Whether a service has sidecars decides when its new tasks get requests. */
+  private static void touchOwners(Snapshot snapshot, Delta delta, DirtyObjects dirtyObjects) {
+    delta.services().stream()
+        .flatMap(changed -> Stream.concat(changed.before().stream(), changed.after().stream()))
+        .flatMap(service -> Sidecars.owner(snapshot, service).stream())
+        .flatMap(owner ->
+            snapshot.tasksOf(owner.id()).runnable().keys().stream()
+                .flatMap(slot -> snapshot.tasksIn(owner.id(), slot).stream()))
+        .forEach(dirtyObjects::task);
+  }
+
+  private static boolean hasSidecars(Snapshot snapshot, Task task) {
+    return !Sidecars.of(snapshot, task.template().service()).isEmpty();
+  }
+
+  /**
+   * The new task of a project or an owner may get requests only once its predecessor no longer
+   * serves.
+   */
   private static void touchSlot(Snapshot snapshot, Task task, DirtyObjects dirtyObjects) {
     snapshot.tasksIn(task.serviceId(), task.slot()).forEach(dirtyObjects::task);
   }

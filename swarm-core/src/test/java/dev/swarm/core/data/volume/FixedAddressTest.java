@@ -151,7 +151,14 @@ class FixedAddressTest extends DataSafetyScenario {
     assertAdvises("dns", DRAIN);
     drain(a);
     assertStartsElsewhere("dns", Duration.ZERO);
+  }
 
+  @Test
+  void taskThatWasGivenUpGetsNoTrafficWhenItsNodeReturns() {
+    startOnA(DNS);
+    fail(a);
+    drain(a);
+    assertStartsElsewhere("dns", Duration.ZERO);
     cluster.state(a, Node.State.READY);
     assertEquals(2, holders(ADDRESS).size());
     assertEquals(List.of(task("dns").id()), endpoints(ADDRESS));
@@ -258,6 +265,15 @@ class FixedAddressTest extends DataSafetyScenario {
     assertRefused(fixedAddress(global("all"), "back", "10.9.0.3"), "only one task at a time");
     assertRefused(fixedAddress(job("scan", 2, 2), "back", "10.9.0.3"), "only one task at a time");
     assertRefused(label(DNS, CanaryPolicy.COUNT_LABEL, "1"), "fixed address");
+  }
+
+  @Test
+  void olderDaemonsGetNoTask() {
+    featureLevel(b, FeatureLevel.MINIMUM);
+    request(on(DNS, b));
+    assertContains("needs a daemon of version 0.5", reason("dns"));
+    featureLevel(b, FeatureLevel.known());
+    assertRunOn(b, "dns");
   }
 
   @Test

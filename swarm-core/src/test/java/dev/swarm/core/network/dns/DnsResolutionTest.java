@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.TaskId;
+import dev.swarm.core.model.spec.NameSyntax;
+import dev.swarm.core.model.spec.ServiceNames;
 import dev.swarm.core.network.dns.Question.Kind;
 import dev.swarm.core.network.view.Ipv4;
 import dev.swarm.core.network.view.Ipv4Prefix;
@@ -121,6 +123,23 @@ class DnsResolutionTest {
   }
 
   @Test
+  void derivedNamesResolveByTheirOriginalsAndWithinTheirStack() {
+    ServiceId other = new ServiceId("id-of-other");
+    network(1, NameSyntax.DNS_LABEL.derive("meet.jitsi"), false, false);
+    service(1, WEB, ServiceNames.fullName("my_shop", "laravel.test"), "10.0.1.100");
+    service(1, other, ServiceNames.fullName("my_blog", "laravel.test"), "10.0.1.101");
+    service(1, STORE, "my_shop_store", "10.0.1.102");
+    task(1, "a", 5, HERE, WEB, "laravel.test");
+    task(1, "b", 6, HERE, other, "laravel.test");
+    task(1, "c", 7, HERE, STORE, "store");
+
+    assertEquals(addresses("10.0.1.100"), ask(1, 7, "laravel.test"));
+    assertEquals(addresses("10.0.1.100"), ask(1, 7, "laravel.test.meet.jitsi"));
+    assertEquals(addresses("10.0.1.5"), ask(1, 7, "tasks.laravel.test"));
+    assertEquals(addresses("10.0.1.102"), ask(1, 5, "store.meet.jitsi"));
+  }
+
+  @Test
   void serviceNameAndAliasesResolveToTheVip() {
     twoServices();
 
@@ -130,6 +149,34 @@ class DnsResolutionTest {
     assertEquals(addresses("10.0.1.5", "10.0.1.6"), ask(1, 7, "tasks.web"));
     assertEquals(addresses("10.0.1.5", "10.0.1.6"), ask(1, 7, "tasks.www.back"));
     assertEquals(addresses("10.0.1.6"), ask(1, 7, "web.2.b"));
+  }
+
+  @Test
+  void singleReplicaFindsItsOwnAddressBeforeItIsHealthy() {
+    twoServices();
+    ServiceId kafka = new ServiceId("id-of-kafka");
+    service(1, kafka, "shop_kafka", "10.0.1.101");
+    endpoint(1, "shop_kafka.1.e", 9, HERE, kafka, /* healthy= */ false, "kafka", "Broker");
+
+    for (String name : List.of("shop_kafka", "kafka", "broker", "KAFKA.back")) {
+      assertEquals(addresses("10.0.1.9"), ask(1, 9, name), name);
+      assertEquals(addresses("10.0.1.101"), ask(1, 5, name), name);
+    }
+    assertEquals(new Answer.NoRecords(), ask(1, 9, "tasks.kafka"));
+    assertEquals(addresses("10.0.1.100"), ask(1, 9, "web"));
+  }
+
+  @Test
+  void replacementFindsItsOwnAddressButOneOfTwoReplicasFindsTheVip() {
+    network(1, "back", false, false);
+    service(1, WEB, "web", "10.0.1.100");
+    task(1, "web.1.old", 5, HERE, WEB);
+    endpoint(1, "web.1.new", 6, HERE, WEB, /* healthy= */ false);
+    assertEquals(addresses("10.0.1.5"), ask(1, 5, "web"));
+    assertEquals(addresses("10.0.1.6"), ask(1, 6, "web"));
+
+    task(1, "web.2.other", 7, THERE, WEB);
+    assertEquals(addresses("10.0.1.100"), ask(1, 5, "web"));
   }
 
   @Test

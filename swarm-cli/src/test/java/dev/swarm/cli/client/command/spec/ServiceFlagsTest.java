@@ -101,6 +101,11 @@ class ServiceFlagsTest {
             "--domain a.test:81 --domain b.test/x",
             "/Labels",
             "{'dev.swarm.domain':'a.test:81,b.test/x'}"),
+        c("--sidecar-of vpn", "/Labels", "{'dev.swarm.sidecar-of':'vpn'}"),
+        c(
+            "--sidecar-shares pid,ipc --sidecar-of db",
+            "/Labels",
+            "{'dev.swarm.sidecar-of':'db','dev.swarm.sidecar-shares':'pid,ipc'}"),
         c("--with db", "/Labels", "{'dev.swarm.with':'db'}"),
         c("--shm-size 0.5g", "/Labels", "{'dev.swarm.shm-size':'512m'}"),
         c(
@@ -308,6 +313,16 @@ class ServiceFlagsTest {
             "/Labels",
             "{'dev.swarm.domain':'a.testing,c.test'}",
             "{'dev.swarm.domain':'a.test:81,a.test/x,a.testing'}"),
+        c(
+            "--sidecar-of=",
+            "/Labels",
+            "{'a':'b'}",
+            "{'a':'b','dev.swarm.sidecar-of':'db','dev.swarm.sidecar-shares':'pid'}"),
+        c(
+            "--sidecar-shares=",
+            "/Labels",
+            "{'dev.swarm.sidecar-of':'db','dev.swarm.sidecar-shares':''}",
+            "{'dev.swarm.sidecar-of':'db'}"),
         c(
             "--with-add b --with-rm a",
             "/Labels",
