@@ -16,6 +16,7 @@ import dev.swarm.core.model.TaskStatus;
 import dev.swarm.core.placement.job.JobRuns;
 import dev.swarm.core.placement.scheduler.Scheduler;
 import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Sidecars;
 import dev.swarm.core.store.SlotAttempts;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.Table;
@@ -138,8 +139,9 @@ final class Rescheduler {
       create = new Command.Create(service.id(), slot, NodeId.NONE, create.desired(), retry, false);
     }
     Task original = UpdateRules.serving(runnable);
-    // A held task has not started, so it has nothing to keep.
-    if (!original.isHeld()) {
+    // A held task has not started, so it has nothing to keep. An exclusive sidecar can join the
+    // stand-in only once it has left the original.
+    if (!original.isHeld() && !Sidecars.hasExclusive(snapshot, service)) {
       shutdowns.remove(runnable.indexOf(original));
     }
     moves.put(task.id(), new Move(shutdowns, create));

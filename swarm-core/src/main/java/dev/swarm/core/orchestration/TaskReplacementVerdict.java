@@ -202,10 +202,7 @@ sealed interface TaskReplacementVerdict {
         MassFailure.includes(snapshot, node)
             ? new Cause.MassFailure(node.id(), since)
             : new Cause.NodeDown(node.id(), since);
-    // An exclusive sidecar cannot also run beside a stand-in.
-    boolean exclusive =
-        task.slot() instanceof Slot.Replica && Sidecars.hasExclusive(snapshot, service);
-    return fence.isPresent() || exclusive || !task.occupiesNode()
+    return fence.isPresent() || !task.occupiesNode()
         ? new Evicted(why)
         : new StrandedOnDownNode(why);
   }

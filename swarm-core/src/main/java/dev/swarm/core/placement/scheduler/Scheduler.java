@@ -364,8 +364,23 @@ public final class Scheduler {
         plan.more();
         return;
       }
-      placed = BatchScheduler.place(snapshot, service, alike, now, plan);
+      placed =
+          placeForPlannedSidecars(snapshot, service, alike, now, plan)
+              || BatchScheduler.place(snapshot, service, alike, now, plan);
     }
+  }
+
+  /** Planned sidecars are only a preference, because the deploy may fail before it applies them. */
+  private static boolean placeForPlannedSidecars(
+      Snapshot snapshot, Service service, List<Task> tasks, Instant now, Plan.Builder plan) {
+    Snapshot planned = PlannedSidecars.apply(snapshot, service).orElse(null);
+    Plan.Builder trial = Plan.builder();
+    if (planned == null || !BatchScheduler.place(planned, service, tasks, now, trial)) {
+      return false;
+    }
+    trial.build().commands().forEach(plan::add);
+    plan.more();
+    return true;
   }
 
   static void explain(Task task, String why, Instant now, Plan.Builder plan) {
