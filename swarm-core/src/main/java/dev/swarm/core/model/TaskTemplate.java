@@ -71,6 +71,7 @@ public record TaskTemplate(
         endpoint,
         TaskPolicy.parse(spec, endpoint)
             .needing(privileges(spec, service))
+            .needingPlugins(ContainerOption.pluginsIn(service.getLabelsMap()))
             .needingPlugins(
                 ReadOnlySocket.isSet(service, spec) ? List.of(ReadOnlySocket.PLUGIN) : List.of())
             .needingPlugins(

@@ -17,6 +17,7 @@ import dev.swarm.core.model.spec.RestartPolicy;
 import dev.swarm.core.placement.filter.Filters;
 import dev.swarm.core.placement.filter.Neighbors;
 import dev.swarm.core.placement.job.JobRuns;
+import dev.swarm.core.placement.job.RestoredJobs;
 import dev.swarm.core.store.NodeTaskLimit;
 import dev.swarm.core.store.ReplacementPolicy;
 import dev.swarm.core.store.Sidecars;
@@ -214,7 +215,7 @@ public final class SlotReconciler {
     }
     if (ended.isPresent()) {
       restart(service, ended.get(), nodeId);
-    } else if (!isFinished(snapshot, service, slot)) {
+    } else if (!isFinished(snapshot, service, slot) && !RestoredJobs.skips(service, nodeId)) {
       if (tasks.isEmpty()) {
         plan.add(
             new Command.Create(

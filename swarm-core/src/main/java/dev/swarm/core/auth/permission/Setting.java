@@ -36,7 +36,6 @@ record Setting(
           "task.container.mounts.bind_options", "volumes.bind",
           "task.container.mounts.tmpfs_options.options", "tmpfs",
           "task.resources.reservations.generic", "generic_resources",
-          "task.networks.driver_attachment_opts", "networks.driver_opts",
           "ipam.configs", "networks.ipam");
 
   Setting(String key, String field, String value, Optional<Grant> grant, String reason) {

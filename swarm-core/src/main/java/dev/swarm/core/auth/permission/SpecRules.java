@@ -9,6 +9,7 @@ import dev.swarm.core.model.spec.AutoRebalance;
 import dev.swarm.core.model.spec.CanaryPolicy;
 import dev.swarm.core.model.spec.ContainerOption;
 import dev.swarm.core.model.spec.DomainRoute;
+import dev.swarm.core.model.spec.FixedAddress;
 import dev.swarm.core.model.spec.HostAddresses;
 import dev.swarm.core.model.spec.LabelScope;
 import dev.swarm.core.model.spec.MultipleWriters;
@@ -59,7 +60,7 @@ final class SpecRules {
           PlacementPreference: spread;
           SpreadOver: spread_descriptor;
           Platform: architecture os;
-          NetworkAttachmentConfig: target aliases;
+          NetworkAttachmentConfig: target aliases driver_attachment_opts;
           ContainerSpec: image labels command args hostname env dir user groups privileges init tty
             open_stdin read_only stop_signal mounts stop_grace_period pull_options secrets configs
             hosts dns_config healthcheck pidsLimit capability_add capability_drop ulimits oom_score_adj sysctls;
@@ -148,6 +149,12 @@ final class SpecRules {
             Set.of()),
         Stream.of(ContainerOption.values())
             .flatMap(option -> option.in(labels).stream().flatMap(entry -> of(option, entry))),
+        other(
+            "networks.driver_opts",
+            "task.networks.driver_attachment_opts",
+            spec.getTask().getNetworksList().stream()
+                .flatMap(network -> network.getDriverAttachmentOptsMap().keySet().stream()),
+            Set.of(FixedAddress.OPTION)),
         other(
             "cap_add",
             "task.container.capability_add",

@@ -40,6 +40,7 @@ public enum LabelScope {
                   "dev.swarm.volume-holder",
                   "dev.swarm.bootstrap-peer",
                   "dev.swarm.held-name",
+                  "dev.swarm.needs-readmission",
                   "dev.swarm.network.driver",
                   "dev.swarm.network.id",
                   "dev.swarm.node.id",

@@ -35,6 +35,7 @@ public final class Filters {
           new HostAddressFilter(),
           new NetworkReachabilityFilter(),
           new NetworkConflictFilter(),
+          new FixedAddressFilter(),
           new OverlayFailureFilter(),
           new CoLocationFilter(),
           new ConflictFilter(),

@@ -1,9 +1,13 @@
 package dev.swarm.core.placement.job;
 
+import static dev.swarm.core.stage.ServiceSpecFixtures.globalJob;
 import static dev.swarm.core.stage.ServiceSpecFixtures.job;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.core.control.node.Readmission;
+import dev.swarm.core.control.node.ReadmissionGate;
 import dev.swarm.core.control.node.Restoration;
 import dev.swarm.core.control.node.Returned;
 import dev.swarm.core.control.service.ServiceControl;
@@ -13,6 +17,7 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.operation.backup.SkippedJobs;
 import dev.swarm.core.progress.ServiceConvergence;
 import dev.swarm.core.report.health.ServiceHealth;
 import dev.swarm.core.stage.ClusterFixture;
@@ -22,6 +27,8 @@ import docker.swarmkit.v1.CreateServiceRequest;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.UpdateServiceRequest;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class RestoredJobsTest {
@@ -107,6 +114,40 @@ class RestoredJobsTest {
     assertEquals(Progress.State.WAITING, progress());
     runTasks(TaskState.COMPLETE);
     assertEquals(Progress.State.DONE, progress());
+  }
+
+  @Test
+  void finishedGlobalJobRunsOnlyOnNewNodesUntilItsNextUpdate() {
+    NodeId down = cluster.node("down");
+    cluster.state(down, Node.State.DOWN);
+    create(globalJob("job"));
+    runTasks(TaskState.COMPLETE);
+    cluster.restore(cluster.snapshot(), new NodeId("m"));
+    NodeId late = new NodeId("late");
+    cluster.accept(ReadmissionGate.recordRequest(late, "late", "10.0.0.9"));
+    cluster.accept((draft, context) -> Readmission.grant(draft, late, context.now()));
+    List.of(node, down, late).forEach(old -> cluster.state(old, Node.State.READY));
+    NodeId fresh = cluster.node("fresh");
+    assertLinesMatch(
+        List.of("Job job does not run on down, late, .*"),
+        SkippedJobs.warnings(cluster.snapshot()));
+    cluster.accept(Restoration.finish(List.of()));
+    cluster.run();
+    assertEquals(Set.of(node, fresh, new NodeId("m")), nodesWithTasks());
+
+    UpdateServiceRequest.Builder update =
+        UpdateServiceRequest.newBuilder().setServiceId(id.value()).setSpec(globalJob("job"));
+    update.getServiceVersionBuilder().setIndex(cluster.service(id).meta().version());
+    update.getSpecBuilder().getTaskBuilder().setForceUpdate(1);
+    cluster.state(new NodeId("m"), Node.State.READY);
+    runTasks(TaskState.COMPLETE);
+    cluster.accept(ServiceControl.update(update.build()));
+    cluster.run();
+    assertTrue(nodesWithTasks().containsAll(Set.of(down, late)));
+  }
+
+  private Set<NodeId> nodesWithTasks() {
+    return cluster.tasks().stream().map(Task::node).collect(Collectors.toSet());
   }
 
   @Test
