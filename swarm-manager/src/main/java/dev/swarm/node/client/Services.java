@@ -4,6 +4,8 @@ import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.base.level.ClusterFeature;
 import dev.swarm.core.model.spec.LeaveVolumes;
+import dev.swarm.core.model.spec.LifecycleHooks;
+import dev.swarm.core.model.spec.Sidecar;
 import dev.swarm.core.model.spec.SpecDigest;
 import dev.swarm.core.model.spec.TaskFiles;
 import dev.swarm.core.operation.deploy.StackNamespace;
@@ -468,6 +470,12 @@ public final class Services extends SwarmObjects<Service> {
   private void requireSupport(ServiceSpec spec) {
     if (LeaveVolumes.isRequested(spec.getAnnotations())) {
       connection.require(ClusterFeature.DATA_SAFETY, LeaveVolumes.OPERATION);
+    }
+    if (Sidecar.isSet(spec.getAnnotations())) {
+      connection.require(ClusterFeature.SIDECARS, "run a sidecar");
+    }
+    if (LifecycleHooks.anyIn(spec.getTask().getContainer())) {
+      connection.require(ClusterFeature.LIFECYCLE_HOOKS, "run a lifecycle hook");
     }
   }
 

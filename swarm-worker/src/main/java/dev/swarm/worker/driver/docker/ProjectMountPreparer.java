@@ -213,6 +213,7 @@ final class ProjectMountPreparer {
         .ofService(task.getServiceId())
         .valueStream()
         .filter(container -> !container.path("State").asText().equals("created"))
+        .filter(container -> !PreStartRequest.isHook(container))
         .filter(container ->
             container
                 .path("Labels")
