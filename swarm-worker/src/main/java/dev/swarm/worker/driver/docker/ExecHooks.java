@@ -12,7 +12,6 @@ import dev.swarm.host.Timeouts;
 import dev.swarm.worker.driver.docker.HookProgress.Position;
 import dev.swarm.worker.engine.EngineException;
 import docker.swarmkit.v1.Task;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -34,6 +33,9 @@ record ExecHooks(
     HookProgress progress) {
   private static final Logger LOG = LoggerFactory.getLogger(ExecHooks.class);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+
+  /** A shell's exit code for a command that it cannot start. */
+  private static final int CANNOT_RUN = 126;
 
   /** Throws if a hook fails, unless the container has ended: its own exit explains more. */
   void postStart(Task task, String containerId, TaskHandle handle) {
@@ -68,7 +70,7 @@ record ExecHooks(
       } catch (ApiException e) {
         LOG.warn("task {}: cannot run its pre_stop hooks: {}", task.getId(), e.getMessage());
       } catch (EngineException e) {
-        // The text after the colon is the hook's output, which may be secret.
+        // The text after the colon may quote the hook's command.
         LOG.warn("task {}: {}", task.getId(), Reason.of(e).replaceFirst("(?s): .*", ""));
       } finally {
         inTime.complete(true);
@@ -112,8 +114,7 @@ record ExecHooks(
       throw new EngineException(
           "hook %s is privileged, which this node does not allow".formatted(name));
     }
-    ObjectNode request =
-        EngineApi.JSON.createObjectNode().put("AttachStdout", true).put("AttachStderr", true);
+    ObjectNode request = EngineApi.JSON.createObjectNode();
     ContainerCreateRequest.strings(request, "Cmd", hook.command());
     ContainerCreateRequest.strings(request, "Env", hook.environment());
     ContainerCreateRequest.text(request, "User", hook.user());
@@ -130,7 +131,9 @@ record ExecHooks(
         state.path("Running").asBoolean()
             || state.path("Pid").asLong() > 0
             || state.path("ExitCode").asInt() != 0;
-    String output = hasStarted ? "" : startAndRead(execId, abort);
+    if (!hasStarted) {
+      start(task, containerId, name, execId);
+    }
     for (state = inspect(name, execId);
         state.path("Running").asBoolean();
         state = inspect(name, execId)) {
@@ -142,7 +145,7 @@ record ExecHooks(
     }
     int code = state.path("ExitCode").asInt();
     if (code != 0) {
-      throw HookOutput.failure(task, containers.inspect(containerId), name, code, output);
+      throw new EngineException(TaskPhrase.HOOK_EXITED.text(name, code, "its output is not kept"));
     }
   }
 
@@ -152,15 +155,19 @@ record ExecHooks(
     return state.orElseThrow(() -> new EngineException(TaskPhrase.HOOK_UNFINISHED.text(name)));
   }
 
-  private String startAndRead(String execId, CompletableFuture<?> abort) {
-    try (EngineConnection connection =
-        EngineConnection.hijack(api.address(), "/exec/" + execId + "/start", "{}")) {
-      CompletableFuture<String> output =
-          CompletableFuture.supplyAsync(() -> HookOutput.read(connection.input()), executor);
-      TaskHandle.awaitAny(output, abort);
-      return output.getNow("");
-    } catch (IOException e) {
-      throw ApiException.unanswered("cannot start a hook", Reason.of(e));
+  /**
+   * The command is detached, so its output is lost. If this daemon ended while it was attached, the
+   * engine would close the command's streams, and record a failure.
+   */
+  private void start(Task task, String containerId, String name, String execId) {
+    try {
+      api.post("/exec/" + execId + "/start", EngineApi.JSON.createObjectNode().put("Detach", true));
+    } catch (ApiException e) {
+      if (e.isUnanswered()) {
+        throw e;
+      }
+      int code = inspect(name, execId).path("ExitCode").asInt(CANNOT_RUN);
+      throw HookOutput.failure(task, containers.inspect(containerId), name, code, e.text());
     }
   }
 

@@ -10,7 +10,9 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
 
-/** Reads a hook's output, and quotes its end in the task's error if the hook fails. */
+/**
+ * Reads the log of a hook's container, and quotes the end of a failed hook's output in an error.
+ */
 final class HookOutput {
   /** Far more than is quoted, so that a secret is whole when it is redacted. */
   private static final int KEPT_CHARS_MAX = 64 << 10;

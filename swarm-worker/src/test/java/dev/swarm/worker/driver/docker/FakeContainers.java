@@ -34,7 +34,7 @@ final class FakeContainers {
     return Optional.of(
         switch (path[1]) {
           case "containers" -> answerContainers(request, path);
-          case "exec" -> answerExec(path[2], path[3]);
+          case "exec" -> answerExec(path[2], path[3], request.body());
           default -> Reply.ok("[]");
         });
   }
@@ -110,7 +110,7 @@ final class FakeContainers {
     return Reply.ok(list.toString());
   }
 
-  private Reply answerExec(String id, String action) {
+  private Reply answerExec(String id, String action, JsonNode options) {
     ObjectNode exec = execs.get(id);
     if (exec == null) {
       return MISSING;
@@ -118,11 +118,14 @@ final class FakeContainers {
     if (action.equals("json")) {
       return Reply.ok(exec.toString());
     }
+    if (!options.path("Detach").asBoolean()) {
+      return new Reply(400, "an attached command would not survive its client");
+    }
     JsonNode command = exec.path("Cmd");
     history.add("exec " + String.join(" ", command.valueStream().map(JsonNode::asText).toList()));
     exec.put("Pid", 1).put("Running", true);
     exitCode(command).ifPresent(code -> exec.put("Running", false).put("ExitCode", code));
-    return output(command);
+    return DONE;
   }
 
   private static Optional<Integer> exitCode(JsonNode command) {

@@ -120,7 +120,7 @@ final class FakeDocker implements AutoCloseable {
         if (reply.isEmpty()) {
           return;
         }
-        goesOn = !head.toLowerCase(Locale.ROOT).matches("(?s).*connection: (close|upgrade).*");
+        goesOn = !head.toLowerCase(Locale.ROOT).contains("connection: close");
         byte[] body = reply.get().body().getBytes(StandardCharsets.UTF_8);
         write(
             connection,

@@ -71,7 +71,7 @@ final class LifecycleHookRunTest {
         List.of(
             EngineApi.JSON.readTree(
                 """
-                {"AttachStdout": true, "AttachStderr": true, "Cmd": ["exit", "0"], "Env": ["A=b"],
+                {"Cmd": ["exit", "0"], "Env": ["A=b"],
                  "User": "root", "WorkingDir": "/srv", "Privileged": true}
                 """)),
         node.docker.requests.stream()
@@ -89,7 +89,7 @@ final class LifecycleHookRunTest {
     node.done(node.prepare(task));
 
     assertEquals(
-        "hook post_start[1] exited with code 4: bad:${KEY}",
+        "hook post_start[1] exited with code 4: its output is not kept",
         node.failure(node.engine().start(task)));
     assertFalse(node.containers.history().contains("exec hang"));
   }
