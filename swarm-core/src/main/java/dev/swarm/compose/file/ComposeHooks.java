@@ -41,6 +41,12 @@ public final class ComposeHooks {
     return list(service.copy().field("privileged", BOOLEAN).field("per_replica", BOOLEAN));
   }
 
+  /** Whether Docker Compose runs hooks before it starts the services that depend on this one. */
+  public static boolean delayDependents(Mapping service) {
+    return !service.items(LifecycleHooks.PRE_START.key()).isEmpty()
+        || !service.items(LifecycleHooks.POST_START.key()).isEmpty();
+  }
+
   /** Stores a service's hooks in its container spec, which must have its environment. */
   public static void addTo(ContainerSpec.Builder container, Mapping service, ComposeLoader loader) {
     for (LifecycleHooks point : LifecycleHooks.values()) {

@@ -6,6 +6,7 @@ import dev.swarm.compose.yaml.ComposeWarnings;
 import dev.swarm.compose.yaml.SourcePosition;
 import dev.swarm.compose.yaml.VariableInterpolator;
 import dev.swarm.compose.yaml.YamlReader;
+import dev.swarm.compose.yaml.YamlReader.Document;
 import dev.swarm.compose.yaml.YamlValue;
 import dev.swarm.compose.yaml.YamlValue.Mapping;
 import dev.swarm.compose.yaml.YamlValue.Scalar;
@@ -81,9 +82,6 @@ public record ComposeLoader(
     return shared.variablesByFile.getOrDefault(position.file(), variables);
   }
 
-  /** One file, and the paths that it replaces instead of merging. */
-  private record Document(Mapping tree, Set<String> replaced) {}
-
   public Mapping load(List<String> files) throws IOException {
     return load(files, 0);
   }
@@ -104,20 +102,22 @@ public record ComposeLoader(
 
   /** Returns the last {@code name:} of the files, which other values can refer to. */
   public Optional<String> declaredName(List<String> files) throws IOException {
-    Optional<String> name = Optional.empty();
     for (String file : files.reversed()) {
-      if (name.isEmpty()) {
-        Mapping only = parse(file, new HashSet<>()).retain("name"::equals);
-        name =
+      for (Document document : parse(file).reversed()) {
+        Mapping only = document.tree().retain("name"::equals);
+        Optional<String> name =
             ProjectSchema.FILE
                 .read(
                     VariableInterpolator.ofProject(variables, shared.warnings).mapping(only),
                     shared.warnings)
                 .text("name")
                 .filter(text -> !text.isEmpty());
+        if (name.isPresent()) {
+          return name;
+        }
       }
     }
-    return name;
+    return Optional.empty();
   }
 
   private boolean isProject() {
@@ -129,7 +129,7 @@ public record ComposeLoader(
         .merge(ComposeFileMerger.without(base, prefix, document.replaced()), over);
   }
 
-  private Mapping parse(String file, Set<String> replaced) throws IOException {
+  private List<Document> parse(String file) throws IOException {
     boolean stdin = file.equals(ComposeProject.STDIN);
     String name = stdin ? "stdin" : file;
     String text = shared.texts.get(file);
@@ -140,8 +140,7 @@ public record ComposeLoader(
               : shared.inputs.text(Path.of(file), FILE_BYTES_MAX);
       shared.texts.put(file, text);
     }
-    return YamlReader.read(
-        name, text, shared.warnings, isProject() ? Optional.of(replaced) : Optional.empty());
+    return YamlReader.read(name, text, shared.warnings, shared.dialect);
   }
 
   private Document read(String file) throws IOException {
@@ -155,9 +154,19 @@ public record ComposeLoader(
     return document;
   }
 
+  /** A file's later documents override its earlier ones, as later files do. */
   private Document readAgain(String file) throws IOException {
-    Set<String> replaced = new HashSet<>();
-    Mapping raw = parse(file, replaced);
+    List<Document> documents = parse(file);
+    Mapping tree = validate(documents.getFirst().tree());
+    Set<String> replaced = new HashSet<>(documents.getFirst().replaced());
+    for (Document next : documents.subList(1, documents.size())) {
+      tree = merge(tree, "", next, validate(next.tree()));
+      replaced.addAll(next.replaced());
+    }
+    return new Document(tree, replaced);
+  }
+
+  private Mapping validate(Mapping raw) {
     ComposePathResolver paths = new ComposePathResolver(folder, variables);
     Mapping tree =
         ComposePathResolver.each(
@@ -169,7 +178,7 @@ public record ComposeLoader(
               section,
               object -> isProject() ? paths.absolute(object, "file") : paths.file(object));
     }
-    return new Document(tree, replaced);
+    return tree;
   }
 
   private Mapping readStack(Mapping raw) {

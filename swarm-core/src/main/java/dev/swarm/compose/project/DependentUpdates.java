@@ -70,7 +70,7 @@ final class DependentUpdates {
             .anyMatch(name -> replaced.containsKey(name) && !isOwner(name, service));
   }
 
-  private static boolean isOwner(String name, ServiceSpec service) {
+  static boolean isOwner(String name, ServiceSpec service) {
     return Sidecar.of(service.getAnnotations()).map(Sidecar::owner).equals(Optional.of(name));
   }
 

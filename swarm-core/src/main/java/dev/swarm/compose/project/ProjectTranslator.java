@@ -31,7 +31,6 @@ import dev.swarm.core.base.template.Template;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.spec.ExecLabels;
 import dev.swarm.core.model.spec.HostPathMount;
-import dev.swarm.core.model.spec.LifecycleHooks;
 import dev.swarm.core.model.spec.ProjectLabels;
 import dev.swarm.core.model.spec.ReadOnlySocket;
 import dev.swarm.core.model.spec.RescheduleDelay;
@@ -239,7 +238,7 @@ public final class ProjectTranslator {
             .map(Mount::getSource)
             .collect(Collectors.toSet());
     for (StackService.Builder service : spec.getServicesBuilderList()) {
-      service.getAfterBuilderList().forEach(this::awaitPreStart);
+      awaitHooks(service);
       ServiceSpec.Builder own = service.setStartExited(true).getSpecBuilder();
       String name = stack.descope(own.getAnnotations().getName());
       Mapping given = project.services().child(name);
@@ -254,13 +253,19 @@ public final class ProjectTranslator {
     return project.selection().applyTo(spec, stack).build();
   }
 
-  /** A task counts as started while its {@code pre_start} steps run, but a container does not. */
-  private void awaitPreStart(Dependency.Builder dependency) {
-    Mapping service = tree.child("services").child(stack.descope(dependency.getService()));
-    if (dependency.getGoal() == Goal.STARTED
-        && service.has(LifecycleHooks.PRE_START.key())
-        && !service.child("deploy").text("mode").orElse("").endsWith("job")) {
-      dependency.setGoal(Goal.HEALTHY);
+  /**
+   * A task counts as started while its hooks still run, so its dependents wait until it is healthy.
+   * A sidecar need not, because its node holds it, and the owner's health may depend on it.
+   */
+  private void awaitHooks(StackService.Builder dependent) {
+    for (Dependency.Builder dependency : dependent.getAfterBuilderList()) {
+      Mapping service = tree.child("services").child(stack.descope(dependency.getService()));
+      if (dependency.getGoal() == Goal.STARTED
+          && ComposeHooks.delayDependents(service)
+          && !service.child("deploy").text("mode").orElse("").endsWith("job")
+          && !DependentUpdates.isOwner(dependency.getService(), dependent.getSpec())) {
+        dependency.setGoal(Goal.HEALTHY);
+      }
     }
   }
 

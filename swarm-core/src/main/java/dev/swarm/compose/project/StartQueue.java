@@ -1,9 +1,9 @@
 package dev.swarm.compose.project;
 
+import dev.swarm.compose.file.ComposeHooks;
 import dev.swarm.compose.file.ComposeProject;
 import dev.swarm.compose.file.ProjectNormalizer;
 import dev.swarm.compose.yaml.YamlValue.Mapping;
-import dev.swarm.core.model.spec.LifecycleHooks;
 import dev.swarm.core.operation.deploy.StackNamespace;
 import docker.swarmkit.v1.Service;
 import java.util.ArrayList;
@@ -78,7 +78,8 @@ final class StartQueue {
         String condition = dependencies.child(name).text("condition").orElse("service_started");
         boolean onlyStarts =
             condition.equals("service_started")
-                && !project.allServices().child(name).has(LifecycleHooks.PRE_START.key());
+                && (!ComposeHooks.delayDependents(project.allServices().child(name))
+                    || DependentUpdates.isOwner(nameOf(other), service.getSpec()));
         (onlyStarts ? started : converged).add(nameOf(other));
       }
     }

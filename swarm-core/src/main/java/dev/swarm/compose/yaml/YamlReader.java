@@ -8,7 +8,7 @@ import dev.swarm.compose.yaml.YamlValue.Sequence;
 import dev.swarm.core.base.text.NumberParser;
 import dev.swarm.host.yaml.YamlDocumentParser;
 import java.util.ArrayList;
-import java.util.Iterator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +33,7 @@ public final class YamlReader {
   private static final int VALUES_MAX = 200_000;
 
   private static final int CHARACTERS_MAX = 16 << 20;
+  private static final int DOCUMENTS_MAX = 32;
 
   /** Matches the YAML paths of a service's environment variables and labels. */
   private static final Pattern USER_TEXT =
@@ -53,40 +54,55 @@ public final class YamlReader {
     this.composeWarnings = composeWarnings;
   }
 
+  /** A YAML document, and the paths that it replaces instead of merging. */
+  public record Document(Mapping tree, Set<String> replaced) {}
+
   /**
-   * Parses one YAML document.
+   * Parses a file's documents. Only a project's file can have several, and the tags {@code !reset}
+   * and {@code !override}.
    *
    * @param file the file name for error messages
-   * @param replaced receives the paths that are tagged {@code !reset} or {@code !override}; without
-   *     it, those tags are errors
-   * @throws ComposeError if the YAML is invalid or the document is not a mapping
+   * @throws ComposeError if the YAML is invalid or a document is not a mapping
    */
-  public static Mapping read(
-      String file, String text, ComposeWarnings composeWarnings, Optional<Set<String>> replaced) {
+  public static List<Document> read(
+      String file, String text, ComposeWarnings composeWarnings, ComposeDialect dialect) {
+    Optional<Set<String>> replaced =
+        dialect == ComposeDialect.PROJECT ? Optional.of(new HashSet<>()) : Optional.empty();
     try {
       return new YamlReader(file, composeWarnings, replaced)
-          .document(YamlDocumentParser.parse(text));
+          .documents(YamlDocumentParser.parse(text));
     } catch (YamlDocumentParser.InvalidYaml e) {
       throw new SourcePosition(file, e.line(), e.column(), "")
           .error(String.valueOf(e.getMessage()));
     }
   }
 
-  private Mapping document(Iterable<Node> documents) {
-    Iterator<Node> each = documents.iterator();
-    if (!each.hasNext()) {
+  private List<Document> documents(Iterable<Node> nodes) {
+    List<Document> documents = new ArrayList<>();
+    for (Node node : nodes) {
+      if (replaced.isEmpty() && !documents.isEmpty()) {
+        throw position(node, "")
+            .error(
+                "a second document begins here; put each YAML document in its own file and pass"
+                    + " each file with -c");
+      }
+      if (documents.size() == DOCUMENTS_MAX) {
+        throw position(node, "")
+            .error("the file has over %d documents; merge some".formatted(DOCUMENTS_MAX));
+      }
+      documents.add(document(node));
+    }
+    if (documents.isEmpty()) {
       throw new ComposeError(file + ": the file is empty; it needs at least \"services:\"");
     }
-    YamlValue yamlValue = value(each.next(), "", 0);
-    if (each.hasNext()) {
-      throw position(each.next(), "")
-          .error(
-              "a second document begins here; put each YAML document in its own file and pass each"
-                  + " file with "
-                  + (replaced.isPresent() ? "-f" : "-c"));
-    }
+    return documents;
+  }
+
+  private Document document(Node node) {
+    replaced.ifPresent(Set::clear);
+    YamlValue yamlValue = value(node, "", 0);
     if (yamlValue instanceof Mapping mapping) {
-      return mapping;
+      return new Document(mapping, Set.copyOf(replaced.orElse(Set.of())));
     }
     throw yamlValue
         .position()

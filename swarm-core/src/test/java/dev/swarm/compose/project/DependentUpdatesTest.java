@@ -56,6 +56,7 @@ class DependentUpdatesTest {
           deploy: {update_config: {order: start-first}}       | STARTED | CONVERGED
           deploy: {update_config: {failure_action: rollback}} | STARTED | CONVERGED
           pre_start: [{command: migrate}]                     | HEALTHY | HEALTHY
+          post_start: [{command: warm}]                       | HEALTHY | HEALTHY
           """)
   void plainDependencyWaitsForHealthOnlyIfAnOldVersionRemainsOrAStepRuns(
       String keys, Goal whenUnchanged, Goal inUpdate) throws IOException {

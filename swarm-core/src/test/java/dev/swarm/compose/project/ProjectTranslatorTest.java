@@ -84,6 +84,22 @@ class ProjectTranslatorTest {
   }
 
   @Test
+  void laterYamlDocumentOverridesAnEarlierOne() throws IOException {
+    List<ServiceSpec> all =
+        services(
+            """
+            services: {web: {image: one, cap_add: [CHOWN], group_add: [a]}}
+            ---
+            services: {web: {image: two, cap_add: [KILL], group_add: !override [b]}}
+            """);
+
+    ContainerSpec web = all.getFirst().getTask().getContainer();
+    assertEquals("two", web.getImage());
+    assertEquals(List.of("CAP_CHOWN", "CAP_KILL"), web.getCapabilityAddList());
+    assertEquals(List.of("b"), web.getGroupsList());
+  }
+
+  @Test
   void readersOfAWritableDirectoryShareItsSingleVolume() throws IOException {
     List<ServiceSpec> all =
         services(
