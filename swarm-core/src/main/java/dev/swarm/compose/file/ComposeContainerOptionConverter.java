@@ -7,6 +7,7 @@ import static dev.swarm.compose.yaml.ComposeValueSchemas.TEXT;
 import static dev.swarm.compose.yaml.ComposeValueSchemas.TEXTS;
 
 import dev.swarm.compose.ComposeError;
+import dev.swarm.compose.yaml.ComposeDialect;
 import dev.swarm.compose.yaml.ComposeSchema;
 import dev.swarm.compose.yaml.ComposeWarnings;
 import dev.swarm.compose.yaml.YamlMappingSchema;
@@ -78,6 +79,11 @@ final class ComposeContainerOptionConverter {
     add(ContainerOption.GPUS, reservations, "devices", this::gpus);
     add(ContainerOption.SECURITY_OPT, service, "security_opt", this::securityOption);
     add(ContainerOption.PRIVILEGED, service, "privileged", this::privileged);
+    // A stack ignores these keys, as in Docker.
+    if (loader.shared().dialect == ComposeDialect.PROJECT) {
+      add(ContainerOption.PID, service, "pid", this::hostNamespace);
+      add(ContainerOption.IPC, service, "ipc", this::hostNamespace);
+    }
     Map<String, String> labels = new LinkedHashMap<>();
     found.forEach((option, all) -> labels.put(option.label(), option.join(List.copyOf(all))));
     return labels;
@@ -139,6 +145,10 @@ final class ComposeContainerOptionConverter {
 
   private String privileged(YamlValue value) {
     return text(BOOLEAN, value).equals("true") ? "true" : "";
+  }
+
+  private String hostNamespace(YamlValue value) {
+    return text(TEXT, value).equals(ContainerOption.HOST) ? ContainerOption.HOST : "";
   }
 
   private String securityOption(YamlValue value) {

@@ -162,4 +162,17 @@ public final class ComposeSidecars {
                 "labels",
                 all -> all.with(Sidecar.OWNER_LABEL, owner).with(Sidecar.SHARES_LABEL, shares)));
   }
+
+  /** Returns the services whose IPC namespace a sidecar joins, which Docker must allow. */
+  public Set<String> ipcOwners() {
+    Set<String> owners = new HashSet<>();
+    for (Mapping service : services.children()) {
+      Map<Namespace, String> targets = targets(service);
+      if (targets.containsKey(Namespace.IPC)) {
+        owner(targets).ifPresent(owners::add);
+        owners.add(creator(targets.get(Namespace.IPC), Namespace.IPC));
+      }
+    }
+    return owners;
+  }
 }

@@ -17,7 +17,7 @@ public final class ProjectLimits {
   private static final String NAMESPACE =
       "a task cannot share this namespace; remove the key, or run both programs in one service";
   private static final String SERVICE_NAMESPACE =
-      "a task can share only another service's namespace; write service:NAME, or remove the key";
+      "a task cannot have this mode; write host or service:NAME, or remove the key";
   private static final String ADDRESS =
       "a task can choose only its IPv4 address; remove the key, or use \"ipv4_address:\"";
   private static final String SERVICE = "|(service|container):.*";
@@ -60,9 +60,9 @@ public final class ProjectLimits {
   private static final Map<String, String> ALLOWED =
       Map.of(
           "ipc",
-          "private|shareable" + SERVICE,
+          "private|shareable|host" + SERVICE,
           "pid",
-          SERVICE,
+          "host" + SERVICE,
           "cgroup",
           "private",
           "network_mode",

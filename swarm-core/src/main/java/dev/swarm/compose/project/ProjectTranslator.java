@@ -29,6 +29,7 @@ import dev.swarm.compose.yaml.YamlValue.Mapping;
 import dev.swarm.compose.yaml.YamlValue.Scalar;
 import dev.swarm.core.base.template.Template;
 import dev.swarm.core.model.Node;
+import dev.swarm.core.model.spec.ContainerOption;
 import dev.swarm.core.model.spec.ExecLabels;
 import dev.swarm.core.model.spec.HostPathMount;
 import dev.swarm.core.model.spec.ProjectLabels;
@@ -237,12 +238,17 @@ public final class ProjectTranslator {
             .flatMap(service -> service.getTask().getContainer().getMountsList().stream())
             .map(Mount::getSource)
             .collect(Collectors.toSet());
+    // All profiles count, so that activating a sidecar does not restart its owner.
+    Set<String> ipcOwners = new ComposeSidecars(project.whole()).ipcOwners();
     for (StackService.Builder service : spec.getServicesBuilderList()) {
       awaitHooks(service);
       ServiceSpec.Builder own = service.setStartExited(true).getSpecBuilder();
       String name = stack.descope(own.getAnnotations().getName());
       Mapping given = project.services().child(name);
       label(own, given);
+      if (ipcOwners.contains(name)) {
+        shareIpc(own.getAnnotationsBuilder());
+      }
       OpenUpdateSettings.label(own, given.child("deploy"));
       if (own.getTask().hasContainer()) {
         keepWithData(own, perNode);
@@ -289,6 +295,13 @@ public final class ProjectTranslator {
       service.getAnnotationsBuilder().putLabels(ProjectLabels.KEEP_UNHEALTHY, "true");
     } else {
       service.getAnnotationsBuilder().putLabels(SlowStart.LABEL, SlowStart.ALWAYS);
+    }
+  }
+
+  /** An owner with the host's IPC namespace keeps it. */
+  private static void shareIpc(Annotations.Builder owner) {
+    if (!owner.containsLabels(ContainerOption.IPC.label())) {
+      owner.putLabels(ContainerOption.IPC.label(), ContainerOption.SHAREABLE);
     }
   }
 

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.swarm.compose.ComposeError;
 import dev.swarm.compose.ComposeFile;
 import dev.swarm.compose.ProjectReader;
+import dev.swarm.core.model.spec.ContainerOption;
 import dev.swarm.core.model.spec.Sidecar;
 import dev.swarm.core.model.spec.Sidecar.Namespace;
 import dev.swarm.core.operation.deploy.DeployOrder;
@@ -85,6 +86,24 @@ class ProjectSidecarsTest {
         Optional.of(new Sidecar("app_db", Set.of(Namespace.PID, Namespace.IPC))),
         Sidecar.of(client.getAnnotations()));
     assertEquals("app_default", client.getTask().getNetworks(0).getTarget());
+  }
+
+  @Test
+  void onlyTheOwnerOfAnIpcSidecarIsShareable() throws IOException {
+    assertEquals(
+        List.of(List.of(), List.of(), List.of(), List.of("shareable")),
+        specWith("ipc: 'service:db'").getServicesList().stream()
+            .map(each -> ContainerOption.IPC.in(each.getSpec().getAnnotations().getLabelsMap()))
+            .toList());
+  }
+
+  @Test
+  void hostNamespacesAreContainerOptions() throws IOException {
+    ServiceSpec client = specWith("pid: host, ipc: host").getServices(0).getSpec();
+
+    assertEquals(
+        Map.of("dev.swarm.pid", "host", "dev.swarm.ipc", "host"),
+        ContainerOption.replacingTasks(client.getAnnotations().getLabelsMap()));
   }
 
   @Test

@@ -254,7 +254,7 @@ class ProjectTranslatorTest {
       delimiter = '|',
       value = {
         "network_mode: service:db|--profile p",
-        "pid: host|service:NAME",
+        "ipc: none|service:NAME",
         "volumes_from: [db]|--profile p",
         "networks: {default: {ipv4_address: 10.0.0.256}}|must be an IPv4 address",
         "networks: {default: {use_service_name_alias: false}}|rename the service",
