@@ -69,6 +69,10 @@ public final class ProjectNormalizer {
     for (VolumesFrom.Lender lender : new VolumesFrom(project).lendersOf(given).reversed()) {
       service = dependOn(service, lender.service(), ProjectSchema.started(lender.position()));
     }
+    if (given.child("healthcheck").on("disable")) {
+      // Docker Compose ignores the test, whereas "docker stack deploy" rejects it.
+      service = service.edit("healthcheck", check -> check.without("test"));
+    }
     if (given.child("networks").names().isEmpty()
         && !given.has("network_mode")
         && !ComposeProcessSpecConverter.isProcess(given)) {

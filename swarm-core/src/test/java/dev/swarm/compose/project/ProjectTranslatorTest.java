@@ -56,6 +56,14 @@ class ProjectTranslatorTest {
   }
 
   @Test
+  void disabledHealthCheckMayHaveATest() throws IOException {
+    ServiceSpec web =
+        services("services: {web: {image: web, healthcheck: {test: x, disable: 'true'}}}\n")
+            .getFirst();
+    assertEquals(List.of("NONE"), web.getTask().getContainer().getHealthcheck().getTestList());
+  }
+
+  @Test
   void serviceKeysKeepTheirComposeMeaning() throws IOException {
     List<ServiceSpec> all =
         services(
