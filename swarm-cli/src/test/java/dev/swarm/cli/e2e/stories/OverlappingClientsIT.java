@@ -39,7 +39,7 @@ final class OverlappingClientsIT {
           labels: {dev.swarm.domain: shop.example.com}
           deploy: {update_config: {monitor: 1s}}
       networks:
-        default: {ipam: {config: [{subnet: 10.0.2.0/24}]}}
+        default: {ipam: {config: [{subnet: 10.0.2.0/24, ip_range: 10.0.2.0/25}]}}
       """;
   private static final String UDP_SERVER =
       """

@@ -50,7 +50,10 @@ public final class ServiceFlags {
                 .withChoices("replicated", "global", "replicated-job", "global-job"),
             list("mount", "mount", "Attach a filesystem mount (\"type=bind,source=/a,target=/b\")"),
             value("name", "string", "Service name").notEmpty(),
-            list("network", "network", "Network to attach the service to"),
+            list(
+                "network",
+                "network",
+                "Network to attach the service to (\"name=NAME,alias=NAME,ip=ADDRESS\")"),
             list("placement-pref", "pref", "Placement preference (\"spread=node.labels.zone\")"),
             list("publish", "port", "Publish a port on the nodes (\"[127.0.0.1:]8080:80/tcp\")")
                 .withLetter('p'),
