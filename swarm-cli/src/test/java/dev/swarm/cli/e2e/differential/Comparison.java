@@ -75,15 +75,23 @@ final class Comparison {
       }
       Poller.pause(Duration.ofMillis(pause));
     }
-    count += agreed.isEmpty() ? 0 : 1;
+    // A sidecar and its owner always run, so they do not count.
+    count +=
+        agreed.stream().map(Comparison::serviceOf).anyMatch(project.services()::contains) ? 1 : 0;
     if (subject.program() == ProjectSite.Program.SWARM) {
       cover(Situation.WRITE_TO_HOST_PATH, "/host/by task");
+      cover(Situation.DOTTED_NAME, ": " + GeneratedProject.DOTTED_NAME + " is ");
+      cover(Situation.LONG_NAME, ": " + GeneratedProject.LONG_NAME + " is ");
       agreed.stream().filter(GeneratedStrings::hasAllCharacters).forEach(this::coverString);
     }
   }
 
+  private static String serviceOf(String fact) {
+    return fact.split("#", 2)[0];
+  }
+
   private void coverString(String fact) {
-    String service = fact.split("#", 2)[0];
+    String service = serviceOf(fact);
     String text = fact.split(": ", 2)[1];
     if (text.startsWith("[")) {
       situations.add(

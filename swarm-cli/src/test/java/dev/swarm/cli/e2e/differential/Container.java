@@ -19,7 +19,10 @@ import java.util.stream.Stream;
 record Container(Host host, String id, long pid, String service, int replica, String health) {
   private static final String PROBE =
       """
-      [ -p /dev/shm/crash ] && cat /dev/shm/start || exit
+      names=$1 state=$2 hooks=$3; shift 3
+      [ -d $state ] || state=/dev/shm
+      [ -p $state/crash ] && cat $state/start || exit
+      [ ! -e $hooks ] || cat $hooks
       show() {
         if [ -L "$1" ]; then echo "$1 -> $(readlink "$1")"
         elif [ -d "$1" ]; then
@@ -31,7 +34,6 @@ record Container(Host host, String id, long pid, String service, int replica, St
           files="$files$1:"
         fi
       }
-      names=$1; shift
       for path; do
         [ -e "$path" ] || continue
         show "$path" 2>&1
@@ -42,6 +44,8 @@ record Container(Host host, String id, long pid, String service, int replica, St
       done
       [ -z "$files" ] || (IFS=:; md5sum $files 2>&1)
       for name in $names; do
+        # The reference's engine has no firewall, so it would route to another network's address.
+        case $name in 10.*) grep -qF " ${name%.*}." /proc/net/fib_trie || continue ;; esac
         who=$(RES_OPTIONS=attempts:1 timeout 3 wget -qO- http://$name:8000/who 2>/dev/null) && echo "$name is $who"
       done
       echo probed
@@ -51,6 +55,19 @@ record Container(Host host, String id, long pid, String service, int replica, St
     return host.docker(
         Stream.concat(Stream.of("exec", id, "sh", "-c", script, "sh"), Stream.of(arguments))
             .toArray(String[]::new));
+  }
+
+  /** Whether both containers are in the same namespace of a kind, such as {@code net}. */
+  boolean shares(String kind, Container other) {
+    try {
+      return namespace(kind).equals(other.namespace(kind));
+    } catch (IOException exited) {
+      return false;
+    }
+  }
+
+  private Path namespace(String kind) throws IOException {
+    return Files.readSymbolicLink(host.file("/proc/%d/ns/%s".formatted(pid, kind)));
   }
 
   /**
@@ -78,6 +95,7 @@ record Container(Host host, String id, long pid, String service, int replica, St
       return List.of();
     }
     words.addAll(List.of("sh", "-c", PROBE, "sh", String.join(" ", names)));
+    words.addAll(List.of(GeneratedSidecar.SIDECAR_STATE, GeneratedSidecar.HOOK_LOG));
     words.addAll(GeneratedProject.TARGETS);
     return host.run(words.toArray(String[]::new)).out().lines().toList();
   }

@@ -21,6 +21,9 @@ import java.util.regex.Pattern;
 
 /** A swarm of two nodes, and a laptop with the registry and the reference's engine. */
 final class DifferentialLab implements AutoCloseable {
+  /** Each entrypoint has the service's name from the file. A task's name may be a derived one. */
+  private static final String SERVICE_NAME = "/Config/Entrypoint/3";
+
   private final TestEnvironment environment = TestEnvironment.open("compose-differential");
   private final Host laptop = environment.host("laptop");
   private final Host manager = environment.host("manager0");
@@ -94,7 +97,7 @@ final class DifferentialLab implements AutoCloseable {
 
   /** Returns a project's running containers and tasks on a host. */
   List<Container> containers(Host host, String project) {
-    Pattern form = Pattern.compile("/" + project + "[_-](.+?)[.-](\\d+)(?:\\.\\w+)?");
+    Pattern form = Pattern.compile("/" + project + "[_-].+?[.-](\\d+)(?:\\.\\w+)?");
     List<Container> containers = new ArrayList<>();
     DockerApi engine = Objects.requireNonNull(engines.get(host));
     try {
@@ -106,16 +109,15 @@ final class DifferentialLab implements AutoCloseable {
         String id = listed.path("Id").asText();
         engine
             .find("/containers/" + id + "/json")
-            .map(details -> details.path("State"))
-            .filter(state -> state.path("Status").asText().equals("running"))
-            .map(state ->
+            .filter(details -> details.at("/State/Status").asText().equals("running"))
+            .map(details ->
                 new Container(
                     host,
                     id,
-                    state.path("Pid").asLong(),
-                    name.group(1),
-                    Integer.parseInt(name.group(2)),
-                    state.at("/Health/Status").asText()))
+                    details.at("/State/Pid").asLong(),
+                    details.at(SERVICE_NAME).asText(),
+                    Integer.parseInt(name.group(1)),
+                    details.at("/State/Health/Status").asText()))
             .ifPresent(containers::add);
       }
     } catch (IOException e) {

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -60,10 +61,14 @@ final class DifferentialRun {
   private static final int RESTORE_EXIT_CODE = 7;
   private static final String PRODUCTION_KEY = "production key";
 
+  /** The seeds of the default suite have no sidecar, which would make them slower. */
+  private static final int FIRST_SEED_WITH_SIDECAR = 3;
+
   private final long seed;
   private final boolean adopted;
   private final Random random;
   private final ImageRegistry registry;
+  private final Optional<GeneratedSidecar> sidecar;
   private final GeneratedProject project;
   private final Comparison comparison;
   private final ProjectPair pair;
@@ -78,6 +83,12 @@ final class DifferentialRun {
     this.seed = seed;
     adopted = seed % 2 == 0;
     random = new Random(new SplittableRandom(seed).nextLong());
+    // With its own random numbers, the sidecar does not change the seed's other choices.
+    sidecar =
+        seed < FIRST_SEED_WITH_SIDECAR
+            ? Optional.empty()
+            : Optional.of(
+                new GeneratedSidecar(seed, new Random(new SplittableRandom(-seed).nextLong())));
     registry = lab.registry();
     String name = "seed" + seed;
     Host laptop = lab.laptop();
@@ -106,17 +117,19 @@ final class DifferentialRun {
   private GeneratedProject generate(DifferentialLab lab, Host home, Path hostPath) {
     if (random.nextBoolean()) {
       List<Host> nodes = adopted ? List.of(home) : lab.nodes();
-      return new GeneratedProject(random, List.of(), nodes.stream().map(Host::name).toList());
+      return new GeneratedProject(
+          random, List.of(), nodes.stream().map(Host::name).toList(), sidecar);
     }
     String mount = hostPath + ":/host";
     if (random.nextInt(3) == 0) {
       // No node has the path yet.
-      return new GeneratedProject(random, List.of(mount), List.of());
+      return new GeneratedProject(random, List.of(mount), List.of(), sidecar);
     }
     for (Host host : List.of(lab.laptop(), home)) {
       host.run("sh", "-c", "mkdir $0 && echo old >$0/old", hostPath.toString()).ok();
     }
-    return new GeneratedProject(random, List.of(mount, mount + ":ro"), List.of(home.name()));
+    return new GeneratedProject(
+        random, List.of(mount, mount + ":ro"), List.of(home.name()), sidecar);
   }
 
   /** Describes the steps that were taken, and the project. */
@@ -164,13 +177,25 @@ final class DifferentialRun {
                 this::pipeToRun));
     steps.addAll(Collections.nCopies(STEPS - steps.size(), this::anyStep));
     Collections.shuffle(steps, random);
+    Iterator<Step> sidecarSteps = sidecarSteps().iterator();
     int compared = 0;
     for (int step = 0; step < STEPS && !pair.hasEnded(); step++) {
+      if (step % 2 == 0 && sidecarSteps.hasNext()) {
+        sidecarSteps.next().take();
+      }
       int before = comparison.count();
       steps.get(step).take();
       compared += comparison.count() > before ? 1 : 0;
     }
     return compared;
+  }
+
+  private List<Step> sidecarSteps() {
+    if (sidecar.isEmpty()) {
+      return List.of();
+    }
+    SidecarSteps steps = new SidecarSteps(sidecar.get(), pair, comparison);
+    return List.of(steps::changeOwner, steps::crashOwner, steps::stopOwner, steps::changeSidecar);
   }
 
   private void useAndAdopt() throws IOException {

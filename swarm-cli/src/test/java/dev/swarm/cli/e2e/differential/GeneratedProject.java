@@ -27,8 +27,17 @@ final class GeneratedProject {
 
   static final List<String> PUBLISHED = List.of(ImageRegistry.PLAIN, ImageRegistry.WITH_VOLUME);
 
-  private static final List<String> NAMES =
+  static final String DOTTED_NAME = "my.app";
+
+  /** Fits a DNS label, but not together with the project's name. */
+  static final String LONG_NAME = "worker-" + "x".repeat(53);
+
+  private static final List<String> PLAIN_NAMES =
       List.of("web", "my-app", "db_1", "2fa", "Admin", "worker");
+
+  /** Swarm must derive a valid name from two of these. */
+  private static final List<String> UNUSUAL_NAMES =
+      List.of("my-app", DOTTED_NAME, "db_1", "2fa", "Admin", LONG_NAME);
 
   /** Every path that a mount or an image's volume can have. */
   static final List<String> TARGETS =
@@ -100,6 +109,9 @@ final class GeneratedProject {
   private final GeneratedStrings strings;
   private final List<String> hostMounts;
   private final List<String> nodes;
+  private final Optional<GeneratedSidecar> sidecar;
+  private final List<String> names;
+  private final String backNetwork;
   private final Set<String> hostNames = new TreeSet<>(Set.of("pinned"));
   private final Map<String, Map<String, Object>> services = new LinkedHashMap<>();
   private Optional<String> node = Optional.empty();
@@ -107,11 +119,20 @@ final class GeneratedProject {
   /**
    * @param hostMounts the possible mounts of absolute paths; the project begins with the first
    * @param nodes the nodes to which an edit may move the project
+   * @param sidecar more services; a project with them also has unusual names
    */
-  GeneratedProject(Random random, List<String> hostMounts, List<String> nodes) {
+  GeneratedProject(
+      Random random,
+      List<String> hostMounts,
+      List<String> nodes,
+      Optional<GeneratedSidecar> sidecar) {
     this.random = random;
     this.hostMounts = hostMounts;
     this.nodes = nodes;
+    this.sidecar = sidecar;
+    names = sidecar.isPresent() ? UNUSUAL_NAMES : PLAIN_NAMES;
+    backNetwork = sidecar.isPresent() ? "back.end" : "back";
+    sidecar.ifPresent(more -> hostNames.addAll(more.hostNames()));
     strings = new GeneratedStrings(random);
     for (int left = 1 + random.nextInt(3); left > 0; left--) {
       addService();
@@ -163,13 +184,13 @@ final class GeneratedProject {
     return Objects.requireNonNull(services.get(name));
   }
 
-  /** Returns the DNS names that the project has, or may have had. */
+  /** Returns the DNS names and fixed addresses that the project has, or may have had. */
   Set<String> hostNames() {
     return hostNames;
   }
 
   private String unusedName() {
-    String name = any(NAMES.stream().filter(each -> !services.containsKey(each)).toList());
+    String name = any(names.stream().filter(each -> !services.containsKey(each)).toList());
     hostNames.addAll(List.of(name, name + ".alias"));
     return name;
   }
@@ -217,8 +238,8 @@ final class GeneratedProject {
         "networks",
         any(
             List.of(
-                List.of("back"),
-                List.of("default", "back"),
+                List.of(backNetwork),
+                List.of("default", backNetwork),
                 Map.of("default", Map.of("aliases", List.of(name + ".alias"))))));
     optional.put("extra_hosts", List.of("pinned:127.0.0.1"));
     // Each check starts processes, so it is frequent only if a step waits for its failure.
@@ -379,7 +400,7 @@ final class GeneratedProject {
 
   /** Returns the Compose file. JSON is YAML, and needs no decisions about quotes. */
   String text() {
-    Map<String, Object> all = new LinkedHashMap<>();
+    Map<String, Map<String, Object>> all = new LinkedHashMap<>();
     services.forEach((name, given) -> {
       Map<String, Object> service = new TreeMap<>(given);
       if (given.containsKey("build") && name.equals("Admin")) {
@@ -395,17 +416,24 @@ final class GeneratedProject {
             check.get("test") + " && timeout 5 wget -qO /dev/null http://" + name + ":8000/who");
         service.put("healthcheck", own);
       }
-      service.put(
-          "deploy",
-          Map.of(
-              "update_config",
-              Map.of("monitor", "200ms"),
-              "placement",
-              Map.of(
-                  "constraints",
-                  node.map(host -> List.of("node.hostname==" + host)).orElse(List.of()))));
       all.put(name, service);
     });
+    Map<String, Object> volumes = new TreeMap<>(Map.of("named", Map.of()));
+    Map<String, Object> networks = new TreeMap<>(Map.of(backNetwork, Map.of()));
+    sidecar.ifPresent(more -> {
+      all.putAll(more.services(PROGRAM));
+      volumes.put(GeneratedSidecar.VOLUME, Map.of());
+      networks.put("default", more.network());
+    });
+    Map<String, Object> deploy =
+        Map.of(
+            "update_config",
+            Map.of("monitor", "200ms"),
+            "placement",
+            Map.of(
+                "constraints",
+                node.map(host -> List.of("node.hostname==" + host)).orElse(List.of())));
+    all.values().forEach(service -> service.put("deploy", deploy));
     try {
       return JsonMapper.builder()
           .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
@@ -416,9 +444,9 @@ final class GeneratedProject {
                   "services",
                   all,
                   "volumes",
-                  Map.of("named", Map.of()),
+                  volumes,
                   "networks",
-                  Map.of("back", Map.of()),
+                  networks,
                   "secrets",
                   Map.of("password", Map.of("file", "password")),
                   "configs",

@@ -102,10 +102,24 @@ record ProjectSite(
   List<String> observe(Collection<String> names) {
     List<String> facts = new ArrayList<>();
     Map<String, Integer> counts = new HashMap<>();
-    for (Container container : containers()) {
+    List<Container> containers = containers();
+    for (Container container : containers) {
       String who = container.service() + "#" + counts.merge(container.service(), 1, Integer::sum);
       facts.add(who + " runs " + container.health());
       container.probe(names).forEach(line -> facts.add(who + ": " + line));
+      sharedNamespaces(container, containers).forEach(line -> facts.add(who + ": " + line));
+    }
+    return facts;
+  }
+
+  private static List<String> sharedNamespaces(Container container, List<Container> all) {
+    List<String> facts = new ArrayList<>();
+    for (String kind : List.of("net", "pid", "ipc")) {
+      for (Container other : all) {
+        if (!other.equals(container) && container.shares(kind, other)) {
+          facts.add("shares %s with %s".formatted(kind, other.service()));
+        }
+      }
     }
     return facts;
   }
