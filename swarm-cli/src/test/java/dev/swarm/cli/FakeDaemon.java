@@ -17,6 +17,9 @@ import java.util.function.Function;
 
 /** A fake daemon on a Unix socket. Tests supply raw HTTP responses, which may be malformed. */
 public final class FakeDaemon implements AutoCloseable {
+  /** The only stack whose plans and deploys the test answers itself. */
+  public static final String NATIVE_STACK = "native-stack";
+
   /** A received request. {@code path} includes the decoded query. */
   public record Request(String method, String path, String head, String body) {
     @Override
@@ -95,6 +98,7 @@ public final class FakeDaemon implements AutoCloseable {
         // Like a Docker daemon, the fake leaves deploys and the progress of services to the client.
         String reply =
             request.path().matches(".*/(services/[^/]+/progress|stacks/[^/]+/(deploy|plan)).*")
+                    && !request.path().contains(NATIVE_STACK)
                 ? error(404, "page not found")
                 : answers.apply(request);
         channel.write(ByteBuffer.wrap(reply.getBytes(StandardCharsets.UTF_8)));

@@ -24,6 +24,10 @@ import java.util.stream.Stream;
 
 /** Describes the result of a {@link DryRun} as a plan. */
 public final class StackPlans {
+  /** The leader simulates one request at a time. Clients ask for a plan again after this error. */
+  public static final String LEADER_BUSY =
+      "the leader is busy with other what-if requests: try again";
+
   private final StackCluster trial;
   private final Map<String, Service> before;
   private final List<DeployStep> done;

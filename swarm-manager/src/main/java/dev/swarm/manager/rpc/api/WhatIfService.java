@@ -4,6 +4,7 @@ import dev.swarm.core.api.Clock;
 import dev.swarm.core.loop.Backlog;
 import dev.swarm.core.loop.whatif.WhatIf;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.operation.deploy.StackPlans;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.plan.Decision;
 import dev.swarm.core.store.plan.Rejection;
@@ -41,8 +42,7 @@ public final class WhatIfService extends WhatIfGrpc.WhatIfImplBase {
   private static final Duration TIME_LIMIT = Duration.ofSeconds(15);
   private static final int ADMITTED_MAX = 8;
   private static final Rejection BUSY =
-      new Rejection(
-          Rejection.Kind.UNAVAILABLE, "the leader is busy with other what-if requests: try again");
+      new Rejection(Rejection.Kind.UNAVAILABLE, StackPlans.LEADER_BUSY);
 
   private final Supplier<CompletionStage<Backlog>> backlogs;
   private final Function<NodeId, Optional<ManagerStatus>> managers;

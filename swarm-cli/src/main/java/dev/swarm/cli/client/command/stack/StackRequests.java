@@ -15,6 +15,7 @@ import dev.swarm.core.model.spec.Durations;
 import dev.swarm.core.model.spec.LeaveVolumes;
 import dev.swarm.core.model.spec.RouteOption;
 import dev.swarm.core.operation.deploy.DeployRequests;
+import dev.swarm.core.operation.deploy.StackPlans;
 import dev.swarm.core.store.plan.Rejection;
 import dev.swarm.core.store.plan.Rejection.RejectedException;
 import dev.swarm.v1.DeployRequest;
@@ -29,6 +30,8 @@ import java.util.Optional;
 
 /** Sends a stack's requests to the daemon, and converts its errors for the code in swarm-core. */
 public record StackRequests(CommandContext context, String stack) {
+  private static final Duration BUSY_MAX = Duration.ofMinutes(2);
+
   /** Returns empty if the managers cannot run the deploy themselves. */
   public Optional<JsonNode> deploy(RequestTarget target, DeployRequest request) throws IOException {
     requireFeatures(request);
@@ -41,10 +44,23 @@ public record StackRequests(CommandContext context, String stack) {
     boolean fits =
         DeployRequests.fits(request)
             || (DeployRequests.fitsPlan(request) && context.has(ClusterFeature.LARGE_PLANS));
-    Optional<JsonNode> reply = fits ? postIfSupported(target, request) : Optional.empty();
+    Optional<JsonNode> reply = fits ? awaitPlan(target, request) : Optional.empty();
     return reply.isPresent()
         ? Optional.of(DeployJsonMappings.PLAN.readResponse(StackPlan.class, reply.get()))
         : Optional.empty();
+  }
+
+  /** Waits while the leader plans other deploys, so that concurrent deploys do not fail. */
+  private Optional<JsonNode> awaitPlan(RequestTarget target, DeployRequest request)
+      throws IOException {
+    return new DaemonPoller(context, "the leader's plan")
+        .deadline(BUSY_MAX)
+        .retry(() -> postIfSupported(target, request), StackRequests::isBusy);
+  }
+
+  private static boolean isBusy(Exception failure) {
+    return failure instanceof DaemonErrorException
+        && String.valueOf(failure.getMessage()).contains(StackPlans.LEADER_BUSY);
   }
 
   private void requireFeatures(DeployRequest request) throws IOException {

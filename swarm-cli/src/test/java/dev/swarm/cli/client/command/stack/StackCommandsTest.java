@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.swarm.cli.FakeDaemon;
 import dev.swarm.cli.client.command.CommandRunner;
 import dev.swarm.cli.client.command.CommandRunner.Outcome;
+import dev.swarm.core.operation.deploy.StackPlans;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,11 +15,14 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class StackCommandsTest {
   private static final String LABELS = "'Labels':{'com.docker.stack.namespace':'app'";
@@ -382,6 +386,29 @@ class StackCommandsTest {
     assertTrue(run("stack", "rm", "a b").err().contains("invalid stack name: \"a b\": use"));
     answers.put("GET /info", "{'Swarm':{}}");
     assertTrue(deploy(FILE).err().contains("this node is not a swarm manager"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({StackPlans.LEADER_BUSY + ", 3", "the store is closed, 1"})
+  void planIsRepeatedOnlyWhileTheLeaderIsBusy(String error, int expectedRequests)
+      throws IOException {
+    AtomicInteger plans = new AtomicInteger();
+    Function<FakeDaemon.Request, String> others = daemon();
+    Function<FakeDaemon.Request, String> failingTwice =
+        request -> {
+          if (!request.path().contains("/plan")) {
+            return others.apply(request);
+          }
+          return plans.incrementAndGet() <= 2 ? FakeDaemon.error(503, error) : FakeDaemon.ok("{}");
+        };
+
+    Outcome outcome =
+        new CommandRunner(folder, failingTwice)
+            .withStdin(FILE)
+            .run("stack", "plan", "-c", "-", FakeDaemon.NATIVE_STACK);
+
+    assertEquals(expectedRequests, plans.get());
+    assertEquals(expectedRequests == 1, outcome.err().contains(error), outcome.err());
   }
 
   @Test
