@@ -62,11 +62,13 @@ public final class DeployOrder {
 
   private final Map<String, StackService> services = new LinkedHashMap<>();
   private final Map<String, Integer> depths = new HashMap<>();
+  private final Set<String> owners;
   private final StackNamespace stack;
 
   private DeployOrder(StackNamespace stack, List<StackService> all) {
     this.stack = stack;
     all.forEach(service -> services.put(StackParts.name(service), service));
+    owners = all.stream().flatMap(each -> ownerOf(each).stream()).collect(Collectors.toSet());
   }
 
   /** A sidecar follows its owner, even if it does not list that dependency. */
@@ -104,7 +106,18 @@ public final class DeployOrder {
             Comparator.comparingInt(each -> WEAKEST_FIRST.indexOf(each.getGoal())));
     members.forEach(service ->
         dependencies(service).forEach(each -> after.merge(each.getService(), each, stronger)));
-    return new Stage(List.copyOf(after.values()), writersFirst(members));
+    return new Stage(List.copyOf(after.values()), writersFirst(ownersLast(members)));
+  }
+
+  /**
+   * A sidecar may share a new volume with another service. The sidecar's owner must then find that
+   * service placed, or that service must find the sidecar placed.
+   */
+  private List<StackService> ownersLast(List<StackService> members) {
+    Comparator<StackService> sidecarsFirst = Comparator.comparing(each -> ownerOf(each).isEmpty());
+    return members.stream()
+        .sorted(sidecarsFirst.thenComparing(each -> owners.contains(StackParts.name(each))))
+        .toList();
   }
 
   /** A volume's readers would otherwise start on other nodes, before its writer has chosen one. */
