@@ -11,9 +11,11 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Starts or restarts a project's deployed services in their order, for the CLI and the Java client.
@@ -45,6 +47,11 @@ public final class ProjectStart<W> {
 
     /** Waits until the changes' tasks have started, or cannot. {@link #await} follows later. */
     default void awaitStarted(List<W> changes) throws IOException {}
+
+    /** Waits until one change has succeeded or failed, and returns its index for {@link #await}. */
+    default int awaitFirst(List<W> changes) throws IOException {
+      return 0;
+    }
   }
 
   private final Services<W> client;
@@ -95,26 +102,42 @@ public final class ProjectStart<W> {
         .toList();
   }
 
-  private boolean run(List<StartQueue.Batch> batches, Map<String, ServiceSpec> edited)
-      throws IOException {
+  private boolean run(StartQueue queue, Map<String, ServiceSpec> edited) throws IOException {
     boolean succeeded = true;
     Map<Service, W> open = new LinkedHashMap<>();
-    for (StartQueue.Batch batch : batches) {
-      Map<Service, W> needed = select(open, batch.converged());
-      open.keySet().removeAll(needed.keySet());
-      if (!client.await(List.copyOf(needed.values()))) {
+    while (!queue.isEmpty()) {
+      List<StartQueue.Entry> ready =
+          queue.takeReady(
+              open.keySet().stream().map(ProjectStart::nameOf).collect(Collectors.toSet()));
+      if (!ready.isEmpty()) {
+        startAll(ready, edited, open);
+        continue;
+      }
+      Map<Service, W> awaited = select(open, queue.awaited());
+      int index = awaited.size() == 1 ? 0 : client.awaitFirst(List.copyOf(awaited.values()));
+      Service first = List.copyOf(awaited.keySet()).get(index);
+      if (!client.await(List.of(Objects.requireNonNull(open.remove(first))))) {
         succeeded = false;
-        if (!needed.keySet().stream().map(Service::getSpec).allMatch(ProjectStops::canStop)) {
+        if (!ProjectStops.canStop(first.getSpec())) {
           break; // later services need the job to complete
         }
       }
-      client.awaitStarted(List.copyOf(select(open, batch.started()).values()));
-      for (Service service : batch.services()) {
-        start(service, edited.getOrDefault(nameOf(service), service.getSpec()))
-            .ifPresent(change -> open.put(service, change));
-      }
     }
     return client.await(List.copyOf(open.values())) && succeeded;
+  }
+
+  /** Adds the changes to the {@code open} ones, which have not been awaited yet. */
+  private void startAll(
+      List<StartQueue.Entry> ready, Map<String, ServiceSpec> edited, Map<Service, W> open)
+      throws IOException {
+    Set<String> dependencies =
+        ready.stream().flatMap(each -> each.started().stream()).collect(Collectors.toSet());
+    client.awaitStarted(List.copyOf(select(open, dependencies).values()));
+    for (StartQueue.Entry entry : ready) {
+      Service service = entry.service();
+      start(service, edited.getOrDefault(nameOf(service), service.getSpec()))
+          .ifPresent(change -> open.put(service, change));
+    }
   }
 
   private Map<Service, W> select(Map<Service, W> changes, Set<String> names) {

@@ -14,59 +14,39 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Orders {@code compose start} and {@code restart}. A wait for a service's health comes as late as
- * possible, because its health check may need another service of the same command.
+ * The services that {@code compose start} or {@code restart} has yet to start. Each waits only for
+ * its own dependencies, because a health check may need any other service. All names are full
+ * names.
  */
 final class StartQueue {
   /**
-   * Services that start together. The two sets have full names.
+   * A service and its dependencies among the command's services.
    *
-   * @param started the services that must have started before
+   * @param started the services that must have started before it
    * @param converged the services that must be healthy, or have completed
    */
-  record Batch(Set<String> started, Set<String> converged, List<Service> services) {}
+  record Entry(Service service, Set<String> started, Set<String> converged) {}
 
-  private StartQueue() {}
+  private final List<Entry> entries;
 
-  /** Returns one batch, for a caller that lacks the project's files. */
-  static List<Batch> unordered(List<Service> services) {
-    return List.of(new Batch(Set.of(), Set.of(), services));
+  private StartQueue(List<Entry> entries) {
+    this.entries = new ArrayList<>(entries);
   }
 
-  static List<Batch> of(ComposeProject project, List<Service> services) {
+  /** Returns a queue without any order, for a caller that lacks the project's files. */
+  static StartQueue unordered(List<Service> services) {
+    return new StartQueue(
+        services.stream().map(service -> new Entry(service, Set.of(), Set.of())).toList());
+  }
+
+  static StartQueue of(ComposeProject project, List<Service> services) {
     StackNamespace stack = project.namespace();
-    List<Batch> open =
-        ProjectStops.stages(project, services, service -> stack.descope(nameOf(service))).stream()
-            .flatMap(List::stream)
-            .map(service -> alone(service, project, services))
-            .collect(Collectors.toCollection(ArrayList::new));
-    List<Batch> batches = new ArrayList<>();
-    Set<String> converged = new HashSet<>();
-    while (!open.isEmpty()) {
-      List<Batch> next = withoutWaitForHealth(open, converged);
-      if (next.isEmpty()) {
-        next = List.of(open.getFirst());
-      }
-      open.removeAll(next);
-      batches.add(merge(next));
-      converged.addAll(batches.getLast().converged());
-    }
-    return batches;
+    return new StartQueue(
+        services.stream().map(service -> entry(service, project, stack, services)).toList());
   }
 
-  private static List<Batch> withoutWaitForHealth(List<Batch> open, Set<String> converged) {
-    Set<String> waiting =
-        open.stream().map(each -> nameOf(each.services().getFirst())).collect(Collectors.toSet());
-    return open.stream()
-        .filter(each ->
-            Collections.disjoint(each.started(), waiting)
-                && converged.containsAll(each.converged()))
-        .toList();
-  }
-
-  /** Returns a service with its dependencies among the {@code selected} services. */
-  private static Batch alone(Service service, ComposeProject project, List<Service> selected) {
-    StackNamespace stack = project.namespace();
+  private static Entry entry(
+      Service service, ComposeProject project, StackNamespace stack, List<Service> selected) {
     Mapping declared = project.allServices().child(stack.descope(nameOf(service)));
     Mapping dependencies =
         ProjectNormalizer.withDefaults(declared, project.whole()).child("depends_on");
@@ -76,21 +56,43 @@ final class StartQueue {
       String name = stack.descope(nameOf(other));
       if (dependencies.has(name)) {
         String condition = dependencies.child(name).text("condition").orElse("service_started");
-        boolean onlyStarts =
-            condition.equals("service_started")
-                && (!ComposeHooks.delayDependents(project.allServices().child(name))
-                    || DependentUpdates.isOwner(nameOf(other), service.getSpec()));
+        boolean awaitsHooks =
+            ComposeHooks.delayDependents(project.allServices().child(name))
+                && !DependentUpdates.isOwner(nameOf(other), service.getSpec());
+        boolean onlyStarts = condition.equals("service_started") && !awaitsHooks;
         (onlyStarts ? started : converged).add(nameOf(other));
       }
     }
-    return new Batch(started, converged, List.of(service));
+    return new Entry(service, started, converged);
   }
 
-  private static Batch merge(List<Batch> batches) {
-    return new Batch(
-        batches.stream().flatMap(each -> each.started().stream()).collect(Collectors.toSet()),
-        batches.stream().flatMap(each -> each.converged().stream()).collect(Collectors.toSet()),
-        batches.stream().flatMap(each -> each.services().stream()).toList());
+  boolean isEmpty() {
+    return entries.isEmpty();
+  }
+
+  /** Returns the services whose health or completion a queued service needs. */
+  Set<String> awaited() {
+    return entries.stream().flatMap(each -> each.converged().stream()).collect(Collectors.toSet());
+  }
+
+  /**
+   * Removes and returns the services that may start. The result is empty only while an {@link
+   * #awaited} service is among the {@code converging} ones.
+   */
+  List<Entry> takeReady(Set<String> converging) {
+    Set<String> queued =
+        entries.stream().map(each -> nameOf(each.service())).collect(Collectors.toSet());
+    List<Entry> ready =
+        entries.stream()
+            .filter(each ->
+                Collections.disjoint(each.started(), queued)
+                    && Collections.disjoint(each.converged(), queued)
+                    && Collections.disjoint(each.converged(), converging))
+            .toList();
+    boolean isCycle = ready.isEmpty() && Collections.disjoint(awaited(), converging);
+    List<Entry> taken = isCycle ? List.copyOf(entries) : ready;
+    entries.removeAll(taken);
+    return taken;
   }
 
   private static String nameOf(Service service) {

@@ -193,6 +193,11 @@ public final class Projects {
     public void awaitStarted(List<Rollout> changes) {
       changes.forEach(rollout -> rollout.awaitStarted(timeout));
     }
+
+    @Override
+    public int awaitFirst(List<Rollout> changes) {
+      return Rollout.awaitFirst(changes, timeout);
+    }
   }
 
   /** Returns the deployed services with these short names. */

@@ -14,10 +14,12 @@ import docker.swarmkit.v1.Service;
 import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.TaskState;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -177,14 +179,40 @@ public final class Rollout {
     var _ = await(timeout, ServiceProgressRequest.Goal.STARTED, "start");
   }
 
+  /** Waits until one of the rollouts has converged, and returns its index. */
+  static int awaitFirst(List<Rollout> rollouts, Duration timeout) {
+    AtomicInteger index = new AtomicInteger();
+    ConditionPoller.until(
+        rollouts.getFirst().retryingManagerConnection,
+        timeout,
+        "one of several services to start",
+        poll -> {
+          List<String> obstacles = new ArrayList<>();
+          for (Rollout rollout : rollouts) {
+            var request = rollout.requestFor(ServiceProgressRequest.Goal.CONVERGED);
+            Optional<String> obstacle = rollout.obstacle(rollout.follow(poll, request));
+            if (obstacle.isEmpty()) {
+              index.set(obstacles.size());
+              return Optional.empty();
+            }
+            obstacles.add(rollout.name() + ": " + obstacle.get());
+          }
+          return Optional.of(String.join("\n", obstacles));
+        });
+    return index.get();
+  }
+
+  private ServiceProgressRequest requestFor(ServiceProgressRequest.Goal goal) {
+    return ServiceProgressRequest.newBuilder()
+        .setServiceId(id())
+        .setGoal(goal)
+        .setExpectsRollback(ServiceConvergence.isRollback(service.getUpdateStatus()))
+        .setListTasks(true)
+        .build();
+  }
+
   private List<Task> await(Duration timeout, ServiceProgressRequest.Goal goal, String verb) {
-    ServiceProgressRequest request =
-        ServiceProgressRequest.newBuilder()
-            .setServiceId(id())
-            .setGoal(goal)
-            .setExpectsRollback(ServiceConvergence.isRollback(service.getUpdateStatus()))
-            .setListTasks(true)
-            .build();
+    ServiceProgressRequest request = requestFor(goal);
     AtomicReference<ServiceProgress> last =
         new AtomicReference<>(ServiceProgress.getDefaultInstance());
     try {

@@ -173,6 +173,11 @@ public final class ComposeStartCommands {
       var _ = await(changes.stream().map(Requests::untilStarted).toList());
     }
 
+    @Override
+    public int awaitFirst(List<ServiceWaiter.Watched> changes) throws IOException {
+      return ServiceWaiter.awaitFirst(compose.context(), changes);
+    }
+
     private static ServiceWaiter.Watched untilStarted(ServiceWaiter.Watched change) {
       return new ServiceWaiter.Watched(
           change.name(),

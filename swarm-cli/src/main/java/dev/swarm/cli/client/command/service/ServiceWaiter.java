@@ -35,6 +35,26 @@ public final class ServiceWaiter {
 
   private ServiceWaiter() {}
 
+  /** Waits until {@link #await} would end for one of the services, and returns its index. */
+  public static int awaitFirst(CommandContext context, List<Watched> services) throws IOException {
+    DaemonPoller poller = new DaemonPoller(context, "services");
+    ServiceProgressReader reader = new ServiceProgressReader(context, poller);
+    ServiceProgressPrinter printer = new ServiceProgressPrinter(context, true, false);
+    while (true) {
+      for (int index = 0; index < services.size(); index++) {
+        Watched service = services.get(index);
+        ServiceProgress progress = reader.read(service.request()).orElse(null);
+        if (progress == null
+            || progress.getProgress().getState() != Progress.State.WAITING
+            || progress.getAwaitsUser()) {
+          return index;
+        }
+        printer.show(progress.toBuilder().setName(service.name()).build(), false);
+      }
+      poller.pause();
+    }
+  }
+
   /** Shows the services' progress, and returns the exit code: 1 if a service failed. */
   public static int await(CommandContext context, List<Watched> services, boolean quiet)
       throws IOException {

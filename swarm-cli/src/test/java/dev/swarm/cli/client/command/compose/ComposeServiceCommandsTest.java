@@ -114,6 +114,27 @@ final class ComposeServiceCommandsTest {
   }
 
   @Test
+  void slowDependencyOfOneServiceDoesNotDelayTheStartOfAnother() throws IOException {
+    Files.writeString(
+        folder.resolve("compose.yaml"),
+        """
+        x-quick: &quick {image: a, deploy: {update_config: {monitor: 10ms}}}
+        services:
+          api: {<<: *quick, depends_on: {cache: {condition: service_healthy}}}
+          cache: {image: a, deploy: {update_config: {monitor: 3s}}}
+          db: *quick
+          web: {<<: *quick, depends_on: {db: {condition: service_healthy}}}
+        """);
+    try (StackTestCluster cluster = new StackTestCluster(folder)) {
+      ok(cluster, "create --pull=never -y --quiet-pull");
+
+      String started = ok(cluster, "start");
+
+      assertTrue(started.endsWith("web: starting\napi: starting\n"), started);
+    }
+  }
+
+  @Test
   void numberAfterRunsShortFlagNamesTheProjectWithAWarning() {
     Command run = ComposeRunCommand.command();
     List<String> warnings = new ArrayList<>();
