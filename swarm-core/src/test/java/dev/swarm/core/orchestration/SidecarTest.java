@@ -27,6 +27,7 @@ import dev.swarm.core.model.TaskPhrase;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
 import dev.swarm.core.model.VolumeOperation;
+import dev.swarm.core.model.spec.CanaryPolicy;
 import dev.swarm.core.model.spec.RescheduleDelay;
 import dev.swarm.core.model.spec.Sidecar;
 import dev.swarm.core.model.spec.StackLabel;
@@ -36,6 +37,7 @@ import dev.swarm.core.orchestration.move.MoveSteps;
 import dev.swarm.core.orchestration.move.VolumeControl;
 import dev.swarm.core.orchestration.move.VolumeOperations;
 import dev.swarm.core.orchestration.rebalance.Rebalancer;
+import dev.swarm.core.report.health.PendingTasks;
 import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Handovers;
@@ -115,6 +117,9 @@ class SidecarTest {
   void sidecarWaitsForItsOwnerAndKeepsItsBindingUnderANewLeader() {
     ServiceId app = cluster.running(APP);
     assertWaits(app, "waiting for the sidecar's owner vpn, which does not exist");
+    assertEquals(
+        List.of(task(app).status().err()),
+        PendingTasks.of(cluster.snapshot()).stream().map(PendingTasks::reason).toList());
 
     ServiceId vpn = cluster.running(VPN);
     Task bound = task(app);
@@ -257,11 +262,16 @@ class SidecarTest {
   @Test
   void ownerWithDataStaysAndTheSidecarSaysWhy() {
     ServiceId vpn = cluster.running(volume(VPN, "state"));
-    node("n2");
+    NodeId second = node("n2");
     ServiceId app = cluster.running(constraint(APP, "node.hostname==n2"));
 
     assertEquals(first, task(vpn).node());
     assertWaits(app, "no suitable node beside its owner vpn on node n1");
+    assertWaits(app, "move the owner's volumes");
+
+    cluster.accept(new VolumeControl("state", first).move(second));
+    finishMove();
+    assertBeside(vpn, app);
   }
 
   @Test
@@ -421,8 +431,20 @@ class SidecarTest {
     ServiceId app = cluster.running(volume(APP, "data"));
     Task only = task(app);
 
-    assertTrue(cluster.submit(replicated("vpn", 3)).contains("swarm service scale app=3"));
+    assertTrue(cluster.submit(replicated("vpn", 3)).contains("scale the sidecar to 3"));
     assertEquals(only.id(), task(app).id());
+  }
+
+  @Test
+  void ownersCanaryGetsASidecar() {
+    ServiceSpec spec = label(VPN, CanaryPolicy.COUNT_LABEL, "1");
+    ServiceId vpn = cluster.running(spec);
+    ServiceId app = cluster.running(APP);
+
+    cluster.submit(image(spec, "new"));
+
+    assertEquals(2, cluster.liveTasks(app).size());
+    assertBeside(vpn, app);
   }
 
   @Test

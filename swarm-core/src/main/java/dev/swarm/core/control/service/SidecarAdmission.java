@@ -164,7 +164,7 @@ final class SidecarAdmission {
         && replicas < wanted
         && Sidecars.isExclusive(sidecar)) {
       change.warn(
-          "sidecar %s runs beside only %d of the %d replicas of %s, because more of its tasks could compete for its data or address; to add them, run 'swarm service scale %1$s=%3$d'"
+          "sidecar %s runs beside only %d of the %d replicas of %s, because more of its tasks could compete for its data or address; to add them, scale the sidecar to %3$d"
               .formatted(sidecar.name(), replicas, wanted, owner.name()));
     }
   }

@@ -3,6 +3,7 @@ package dev.swarm.core.operation.deploy;
 import dev.swarm.core.base.level.ClusterFeature;
 import dev.swarm.core.model.spec.ContainerOption;
 import dev.swarm.core.model.spec.DomainRoute;
+import dev.swarm.core.model.spec.FixedAddress;
 import dev.swarm.core.model.spec.OnDisconnect;
 import dev.swarm.core.model.spec.ProjectDefault;
 import dev.swarm.core.model.spec.ProjectLabels;
@@ -40,6 +41,7 @@ record StartFirstDefault(StackCluster cluster) {
   private boolean mayOverlap(ServiceSpec spec) {
     return spec.getTask().hasContainer()
         && Storage.of(spec.getTask()) == Storage.NONE
+        && !FixedAddress.isUsedBy(spec.getTask())
         && OnDisconnect.of(spec.getAnnotations()).isEmpty()
         && !usesDevices(spec.getAnnotations().getLabelsMap())
         && spec.getEndpoint().getPortsList().stream()

@@ -211,10 +211,15 @@ final class SidecarScheduler {
     mustReplan |= new OwnerMover(snapshot, now, plan).move(joined);
   }
 
-  private static Optional<String> cannotRun(Task joined, Node node, String reasons) {
+  private Optional<String> cannotRun(Task joined, Node node, String reasons) {
+    String remedy =
+        new VolumeRule(snapshot).homes(joined).isEmpty()
+            ? ""
+            : "; to use another node, move the owner's volumes";
     return Optional.of(
         TaskPhrase.NO_SUITABLE_NODE.text(
-            " beside its owner %s on node %s %s".formatted(nameOf(joined), node.name(), reasons)));
+            " beside its owner %s on node %s %s".formatted(nameOf(joined), node.name(), reasons)
+                + remedy));
   }
 
   private static String nameOf(Task task) {

@@ -52,8 +52,7 @@ final class PendingTaskHealthRules {
           ProblemKind.TASKS_PENDING,
           tasks.service(),
           pending,
-          "start the owner, or remove the sidecar with 'swarm service rm %s'"
-              .formatted(tasks.service()));
+          "start the owner, or remove the sidecar's service");
       return;
     }
     if (TaskReason.of(tasks.reason()) == TaskReason.Plain.AWAITS_CLUSTER_VOLUME) {
