@@ -15,7 +15,6 @@ import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.VolumeOperation;
-import dev.swarm.core.model.spec.ServiceMode;
 import dev.swarm.core.network.view.NetworkView;
 import dev.swarm.core.network.view.ViewChange;
 import dev.swarm.core.orchestration.move.VolumeOperations;
@@ -156,6 +155,7 @@ final class ConvergenceChecker {
         VolumeOperations.all(now)
                 .anyMatch(move -> move.source().equals(task.node()) && move.isUnsuccessful())
             && (PlacementInvariant.staysWithData(now, task)
+                || SidecarConvergence.staysWithGroup(now, task)
                 || Neighbors.targets(now, task.serviceId()).findAny().isPresent());
     return drained && !stays && NodeCapacityInvariant.reservesResources(task)
         ? "is still on drained node " + task.node()
@@ -167,6 +167,11 @@ final class ConvergenceChecker {
     now.tasks().stream()
         .filter(task -> task.serviceId().equals(service.id()))
         .forEach(task -> slots.computeIfAbsent(task.slot(), s -> new ArrayList<>()).add(task));
+    SidecarConvergence sidecars = new SidecarConvergence(simulation, now, service);
+    Optional<String> apart = sidecars.missing();
+    if (apart.isPresent()) {
+      return apart.get();
+    }
     boolean waits = false;
     int met = 0;
     Set<Slot> metSlots = new HashSet<>();
@@ -179,8 +184,8 @@ final class ConvergenceChecker {
       for (Task task : wanted) {
         Optional<String> untrue =
             task.state() == TaskState.PENDING
-                ? new PendingTask(simulation, now, task)
-                    .falseReason()
+                ? sidecars
+                    .falseReason(task)
                     .map(Reason::name)
                     .or(new ClusterVolumeWait(simulation, now, task)::falseReason)
                 : Optional.empty();
@@ -207,12 +212,14 @@ final class ConvergenceChecker {
     }
     if (service.mode().isGlobal()) {
       for (Node node : now.nodes().values()) {
-        if (isEligible(service, node) && !metSlots.contains(new Slot.OnNode(node.id()))) {
+        if (isEligible(service, node)
+            && sidecars.isWantedOn(node)
+            && !metSlots.contains(new Slot.OnNode(node.id()))) {
           return "nothing is on node " + node.id();
         }
       }
-    } else if (service.mode() instanceof ServiceMode.Replicated(int replicas) && met != replicas) {
-      return met + " slots are filled, " + replicas + " are asked for";
+    } else if (met != sidecars.replicas()) {
+      return met + " slots are filled, " + sidecars.replicas() + " are asked for";
     }
     return missingUpdate(now, service, waits);
   }
@@ -355,6 +362,7 @@ final class ConvergenceChecker {
             .noneMatch(stopping -> !stopping.isRunnable() && stopping.occupiesNode())
         && now.nodes().stream()
             .filter(node -> task.node().isNone() || node.id().equals(task.node()))
+            .filter(node -> new SidecarConvergence(simulation, now, service).allows(task, node))
             .filter(node -> volumesAllow(now, service, task, node))
             .noneMatch(node -> isEligible(service, node) && hasRoom(now, service, task, node));
   }

@@ -80,6 +80,10 @@ final class DrainInvariant implements InvariantChecker.Invariant {
               && (cause instanceof Cause.Drained || cause instanceof Cause.DrainDeadline)
               && OnDisconnect.of(task.template().service()).isEmpty()
               && !stopsFirst(after, service, task)
+              && SidecarInvariant.sidecars(after, service).stream()
+                  .noneMatch(sidecar ->
+                      sidecar.mode().isJob()
+                          || sidecar.spec().getTask().getContainer().getMountsCount() > 0)
               && before.tasks().find(task.id()).filter(DrainInvariant::serves).isPresent()
               && drainOf(before, after, task.node())
                   .filter(drain -> !drain.stopUnplaceable())

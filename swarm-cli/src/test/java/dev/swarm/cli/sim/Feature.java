@@ -40,6 +40,8 @@ enum Feature {
   BACKUPS,
   PROXY,
   HOST_PATHS,
+  /** Never drawn, but see {@link SidecarSimulationTest}. */
+  SIDECARS,
   /** A Compose project's site gets new releases. Needs {@link #NETWORKS}. */
   RELEASES,
   /** Needs {@link #NETWORKS}. */
@@ -140,6 +142,7 @@ enum Feature {
                 BACKUPS,
                 PROXY,
                 HOST_PATHS,
+                SIDECARS,
                 RELEASES,
                 FIXED_ADDRESSES,
                 DEFAULTS,

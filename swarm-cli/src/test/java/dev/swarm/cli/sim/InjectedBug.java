@@ -149,6 +149,9 @@ enum InjectedBug {
    */
   SILENT_DRAIN("DATA: a task starts without its data"),
 
+  /** A sidecar's task is assigned without a task of its owner. */
+  SIDECAR_UNBOUND(SidecarInvariant.APART),
+
   /** A detach reports success, but does nothing. */
   DETACH_SKIPPED(ClusterVolumeInvariant.TWICE),
   /** A detach names no node. */
@@ -207,6 +210,7 @@ enum InjectedBug {
                       : plan);
       case STATE_GOES_BACK -> changed(sound, InjectedBug::recreateRunningTask);
       case NEEDED_IMAGE_COLLECTED -> changed(sound, InjectedBug::collectNeededImages);
+      case SIDECAR_UNBOUND -> changed(sound, (_, _, plan) -> withoutOwnerTasks(plan));
       case CROWDED_NODE ->
           changed(sound, (snapshot, key, plan) -> assignAllToFirstNode(snapshot, plan));
       case LOST_ALARM ->
@@ -310,6 +314,18 @@ enum InjectedBug {
           HASTY_ROTATION ->
           sound;
     };
+  }
+
+  private static Plan withoutOwnerTasks(Plan plan) {
+    List<Command> commands =
+        plan.commands().stream()
+            .map(command ->
+                command instanceof Command.Make(Change.AssignTask assign, Cause cause)
+                        && !assign.ownerTask().isNone()
+                    ? new Command.Make(new Change.AssignTask(assign.id(), assign.node()), cause)
+                    : command)
+            .toList();
+    return new Plan(commands, plan.wakeAt(), plan.more());
   }
 
   static Requests ignoringUnreadyNodes(Requests sound) {

@@ -79,6 +79,7 @@ final class InvariantChecker {
                 new CanaryInvariant(simulation),
                 new DeployInvariant(simulation),
                 new PushedImageInvariant(simulation),
+                new SidecarInvariant(simulation),
                 new FencingTokenInvariant(simulation),
                 schedules));
     if (simulation.has(Feature.CLUSTER_VOLUMES)) {

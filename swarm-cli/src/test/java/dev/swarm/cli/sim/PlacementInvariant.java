@@ -57,7 +57,11 @@ final class PlacementInvariant implements InvariantChecker.Invariant {
                 Stream.of(before, after)
                     .anyMatch(services ->
                         fits(nodes.nodes().get(task.node()), versionFor(task, services))));
-    if (!fits && !staysWithData(before, task) && !staysWithData(after, task)) {
+    if (!fits
+        && !SidecarConvergence.staysWithGroup(after, task)
+        && !SidecarConvergence.staysWithGroup(before, task)
+        && !staysWithData(before, task)
+        && !staysWithData(after, task)) {
       simulation.reportViolation(
           "task %s was given to node %s, unfit for it".formatted(task.id(), task.node()));
     }

@@ -7,6 +7,7 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.model.spec.FixedAddress;
 import dev.swarm.core.model.spec.OnDisconnect;
 import dev.swarm.core.model.spec.Schedule;
 import dev.swarm.core.placement.job.JobRuns;
@@ -111,7 +112,15 @@ final class RescheduleInvariant implements InvariantChecker.Invariant {
     if (!fenced && !replaced && !givesUp) {
       broken(task, waited, NO_REPLACEMENT);
     }
-    if (!fenced && onlyAStandInStarts(after, task)) {
+    boolean freesWriter =
+        after
+            .services()
+            .find(task.serviceId())
+            .filter(owner -> SidecarInvariant.hasWritingSidecar(after, owner))
+            .isPresent();
+    // A stand-in gets a fixed address only once the original is given up.
+    boolean hasFixedAddress = FixedAddress.isUsedBy(task.template().spec());
+    if (!fenced && !freesWriter && !hasFixedAddress && onlyAStandInStarts(after, task)) {
       broken(task, waited, "before its stand-in runs");
     }
   }

@@ -4,6 +4,7 @@ import dev.swarm.cli.sim.outcome.WrittenData;
 import dev.swarm.core.model.Secret;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.spec.Schedule;
+import dev.swarm.core.model.spec.Sidecar;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.TaskLimit;
 import docker.swarmkit.v1.Mount;
@@ -130,6 +131,13 @@ final class ServiceGenerator {
       return removed.map(created::get).orElseThrow();
     }
     String name = prefix + created.size();
+    Optional<Service> owner =
+        choose.has(Feature.SIDECARS) && random.percent(75)
+            ? pick(state, one -> created.containsKey(one.name()))
+            : Optional.empty();
+    if (owner.isPresent()) {
+      return created.computeIfAbsent(name, _ -> createSidecar(name, owner.get()));
+    }
     boolean job = choose.has(Feature.JOBS) && random.oneIn(3);
     boolean global = random.percent(20);
     String program =
@@ -167,6 +175,24 @@ final class ServiceGenerator {
             + program;
     created.put(name, command);
     return command;
+  }
+
+  private String createSidecar(String name, Service owner) {
+    boolean job = choose.has(Feature.JOBS) && random.oneIn(6);
+    String program = job ? choose.of("finish", "finish-slowly") : program();
+    String mounts = choose.has(Feature.VOLUMES) && random.oneIn(2) ? mounts("mount", name) : "";
+    return "swarm service create --name=%s --label=%s=%s"
+            .formatted(name, Sidecar.OWNER_LABEL, owner.name())
+        + mode(job, owner.mode().isGlobal(), true)
+        + restart(program)
+        + reservations()
+        + mounts
+        + choose.maybe(Feature.PLACEMENT, 30, "--constraint=" + constraint())
+        + choose.maybe(Feature.VOLUMES, 20, rescheduleAfter())
+        + " "
+        + image()
+        + " "
+        + program;
   }
 
   private String mode(boolean job, boolean global, boolean stateful) {

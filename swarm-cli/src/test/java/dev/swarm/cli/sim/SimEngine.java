@@ -3,6 +3,7 @@ package dev.swarm.cli.sim;
 import dev.swarm.cli.sim.outcome.Container;
 import dev.swarm.cli.sim.outcome.WrittenData;
 import dev.swarm.core.model.Node;
+import dev.swarm.core.model.TaskPhrase;
 import dev.swarm.core.network.view.Ipv4;
 import dev.swarm.v1.VolumeMark;
 import dev.swarm.worker.agent.task.KillTimer;
@@ -100,6 +101,7 @@ final class SimEngine implements ExtendedEngine {
     private final boolean unheard;
     private int operation;
     private boolean stopping;
+    private boolean lostOwner;
     private Duration launchedAt = Duration.ZERO;
     private @Nullable Container observed; // once it has started
 
@@ -161,16 +163,39 @@ final class SimEngine implements ExtendedEngine {
                 simulation.elapsed());
         observed().exitedAt(simulation.elapsed());
         healthy.completeExceptionally(
-            new EngineException("the container exited before it was healthy"));
+            lostOwner
+                ? ownerEnded()
+                : new EngineException("the container exited before it was healthy"));
         exitCode = code == 0 && simulation.hasBug(InjectedBug.COMPLETION_LOST) ? 1 : code;
         phase = Phase.EXITED;
         boolean killed = code == 1 && needsMemory();
         Exit exit = Exit.of(unit(), killed ? "a process was OOM-killed (memory limit 1 MiB)" : "");
-        if (!unheard) {
+        if (lostOwner) {
+          List.copyOf(waiters).forEach(waiter -> waiter.completeExceptionally(ownerEnded()));
+        } else if (!unheard) {
           List.copyOf(waiters).forEach(waiter -> waiter.complete(exit));
         }
         waiters.clear();
+        endSidecars(code == 255 ? code : 143);
       }
+    }
+
+    private void endSidecars(int code) {
+      for (Instance sidecar : List.copyOf(containers.values())) {
+        if (sidecar.phase == Phase.RUNNING && sidecar.task.getOwnerTaskId().equals(task.getId())) {
+          sidecar.lostOwner = true;
+          sidecar.exit(code);
+        }
+      }
+    }
+
+    /** Returns the phase of the container that this one joins; RUNNING if it joins none. */
+    private Phase ownerPhase() {
+      if (!SidecarInvariant.isSidecar(task.getServiceAnnotations())) {
+        return Phase.RUNNING;
+      }
+      Instance owner = containers.get(task.getOwnerTaskId());
+      return owner == null || owner.stopping ? Phase.EXITED : owner.phase;
     }
   }
 
@@ -185,6 +210,10 @@ final class SimEngine implements ExtendedEngine {
             .setMemoryBytes((2L + simRandom.below(3)) << 30)
             .build();
     namesRuntime = simRandom.percent(60) || !simulation.has(Feature.ENGINE_NODES);
+  }
+
+  private static EngineException ownerEnded() {
+    return new EngineException(TaskPhrase.OWNER_ENDED.text());
   }
 
   Resources resources() {
@@ -285,6 +314,7 @@ final class SimEngine implements ExtendedEngine {
         .filter(container -> container.phase == Phase.RUNNING)
         .map(container -> container.task)
         .filter(other -> other.getServiceId().equals(task.getServiceId()))
+        .filter(other -> other.getOwnerTaskId().equals(task.getOwnerTaskId()))
         .filter(other -> other.getSlot() == task.getSlot() && !other.getId().equals(task.getId()))
         .findFirst();
   }
@@ -614,6 +644,12 @@ final class SimEngine implements ExtendedEngine {
     if (container.phase == Phase.RUNNING || container.phase == Phase.EXITED) {
       return container.healthy.thenApply(_ -> container.unit());
     }
+    if (container.ownerPhase() == Phase.EXITED) {
+      return CompletableFuture.failedStage(ownerEnded());
+    }
+    if (container.ownerPhase() != Phase.RUNNING) {
+      return startAfterOwner(container);
+    }
     simulation.invariants().overlaps().starting(task, host, stopping());
     container.phase = Phase.STARTING;
     container.stopping = false;
@@ -625,6 +661,10 @@ final class SimEngine implements ExtendedEngine {
             () -> {
               if (container.operation != operation) {
                 throw new EngineException("the task was stopped");
+              }
+              if (container.ownerPhase() != Phase.RUNNING) {
+                container.phase = Phase.CREATED;
+                throw ownerEnded();
               }
               if (fails) {
                 container.phase = Phase.CREATED;
@@ -661,6 +701,19 @@ final class SimEngine implements ExtendedEngine {
               return container.healthy;
             })
         .thenCompose(healthy -> healthy);
+  }
+
+  private CompletionStage<Unit> startAfterOwner(Instance sidecar) {
+    int operation = ++sidecar.operation;
+    return later(
+            Duration.ofMillis(200),
+            () -> {
+              if (sidecar.operation != operation) {
+                throw new EngineException("the task was stopped");
+              }
+              return sidecar.task;
+            })
+        .thenCompose(this::start);
   }
 
   private void becomeHealthy(Instance container) {
@@ -739,6 +792,9 @@ final class SimEngine implements ExtendedEngine {
     if (container == null
         || (container.phase != Phase.RUNNING && container.phase != Phase.EXITED)) {
       return CompletableFuture.failedStage(new EngineException("no such program"));
+    }
+    if (container.lostOwner) {
+      return CompletableFuture.failedStage(ownerEnded());
     }
     if (container.phase == Phase.EXITED) {
       return CompletableFuture.completedStage(Exit.of(container.unit(), ""));

@@ -1,5 +1,6 @@
 package dev.swarm.cli.sim;
 
+import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
@@ -46,7 +47,8 @@ final class TasksPerSlotInvariant implements InvariantChecker.Invariant {
       }
       if (task.desired() == TaskState.RUNNING
           && !task.state().isTerminal()
-          && !isStandingIn(after, task)) {
+          && !isStandingIn(after, task)
+          && !joinsSecondOwner(after, task)) {
         counts.merge(new ServiceSlot(task.serviceId(), task.slot()), 1, Integer::sum);
       }
     }
@@ -77,6 +79,16 @@ final class TasksPerSlotInvariant implements InvariantChecker.Invariant {
             spec.getUpdate().getOrder() == UpdateOrder.START_FIRST
                 || spec.getRollback().getOrder() == UpdateOrder.START_FIRST)
         .isPresent();
+  }
+
+  /** A sidecar has one task for each task of its owner's replica. */
+  private static boolean joinsSecondOwner(Snapshot snapshot, Task task) {
+    return task.attempt().cause() == Cause.Plain.FOLLOWS_OWNER
+        && snapshot.tasksIn(task.serviceId(), task.slot()).stream()
+            .takeWhile(older -> !older.id().equals(task.id()))
+            .anyMatch(older ->
+                older.isRunnable()
+                    && !older.attempt().ownerTask().equals(task.attempt().ownerTask()));
   }
 
   private static boolean isStandingIn(Snapshot snapshot, Task task) {

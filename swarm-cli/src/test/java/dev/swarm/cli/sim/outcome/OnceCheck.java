@@ -50,7 +50,8 @@ record OnceCheck(RunHistory history) {
     if (!outages.stream().allMatch(Outage::isBrief)
         || wasRequested(first, decided, outages)
         || mayHaveStoppedForBackup(first)
-        || followsWriter(first, second)) {
+        || followsWriter(first, second)
+        || followsOwner(first)) {
       return Optional.empty();
     }
     // The original task can start after its stand-in, when its node returns from a long outage.
@@ -72,6 +73,15 @@ record OnceCheck(RunHistory history) {
         : Optional.of(
             "a brief outage stops a task: %s, after %.1f s"
                 .formatted(first, outages.getLast().length().toMillis() / 1e3));
+  }
+
+  /** Whether a sidecar was stopped because its owner's container ended, which is judged itself. */
+  private boolean followsOwner(Container first) {
+    return first.end() == End.STOPPED
+        && history
+            .containers()
+            .filter(owner -> owner.task().getId().equals(first.task().getOwnerTaskId()))
+            .anyMatch(owner -> owner.ended().compareTo(first.ended().plus(IN_TRANSIT)) <= 0);
   }
 
   private boolean mayHaveStoppedForBackup(Container first) {

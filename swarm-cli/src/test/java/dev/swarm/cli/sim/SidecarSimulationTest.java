@@ -1,0 +1,53 @@
+package dev.swarm.cli.sim;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.swarm.testing.TestSuite;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+
+/** Runs generated simulations in which most services are sidecars. */
+@ExtendWith(QuietLog.class)
+class SidecarSimulationTest {
+  private static final int SEEDS = TestSuite.FULL ? 60 : 8;
+
+  @Test
+  @Timeout(value = 4, unit = TimeUnit.HOURS) // for -Dsim.seeds; each run limits its own events
+  void generatedRunsKeepInvariantsAndConverge() {
+    long first = Long.getLong("sim.first", 1);
+    assertEquals(
+        List.of(),
+        LongStream.range(first, first + Integer.getInteger("sim.seeds", SEEDS))
+            .parallel()
+            .mapToObj(SidecarSimulationTest::run)
+            .flatMap(Optional::stream)
+            .map(SimulationFailure::getMessage)
+            .toList());
+  }
+
+  private static Optional<SimulationFailure> run(long seed) {
+    ScriptGenerator generator = new ScriptGenerator(seed, features(seed));
+    return SimulationFailure.of(() -> new Simulation(generator.setup()).simulate(generator));
+  }
+
+  static Set<Feature> features(long seed) {
+    Set<Feature> features = DataSimulationTest.features(seed);
+    // These leave too few turns for services.
+    features.removeAll(
+        EnumSet.of(
+            Feature.STACKS,
+            Feature.DOCKER_STACKS,
+            Feature.STACK_ROLLBACKS,
+            Feature.RELEASES,
+            Feature.DRILL));
+    features.add(Feature.SIDECARS);
+    return features;
+  }
+}
