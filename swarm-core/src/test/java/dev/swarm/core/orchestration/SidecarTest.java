@@ -3,6 +3,7 @@ package dev.swarm.core.orchestration;
 import static dev.swarm.core.stage.ServiceSpecFixtures.bind;
 import static dev.swarm.core.stage.ServiceSpecFixtures.constraint;
 import static dev.swarm.core.stage.ServiceSpecFixtures.cpus;
+import static dev.swarm.core.stage.ServiceSpecFixtures.fixedAddress;
 import static dev.swarm.core.stage.ServiceSpecFixtures.global;
 import static dev.swarm.core.stage.ServiceSpecFixtures.image;
 import static dev.swarm.core.stage.ServiceSpecFixtures.job;
@@ -17,6 +18,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.base.level.ClusterFeature;
+import dev.swarm.core.base.level.FeatureLevel;
 import dev.swarm.core.control.service.ServiceQueries;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -46,6 +48,7 @@ import dev.swarm.core.store.UpdateRules;
 import dev.swarm.core.store.plan.Decision;
 import dev.swarm.v1.DrainNodeRequest;
 import dev.swarm.v1.RebalanceRequest;
+import docker.swarmkit.v1.NetworkSpec;
 import docker.swarmkit.v1.NodeSpec.Availability;
 import docker.swarmkit.v1.RestartPolicy.RestartCondition;
 import docker.swarmkit.v1.ServiceSpec;
@@ -256,6 +259,29 @@ class SidecarTest {
     ServiceId app = cluster.running(constraint(APP, "node.hostname==n2"));
 
     assertEquals(second, task(vpn).node());
+    assertBeside(vpn, app);
+  }
+
+  @Test
+  void startingOwnerWithAFixedAddressMovesToTheVolumeThatItsSidecarShares() {
+    NodeId second = node("n2");
+    List.of(first, second).forEach(cluster::makeNativeNode);
+    List.of(first, second)
+        .forEach(id -> Daemons.setFeatureLevel(cluster, id, FeatureLevel.known()));
+    NetworkSpec.Builder back = NetworkSpec.newBuilder();
+    back.getAnnotationsBuilder().setName("back");
+    back.getIpamBuilder().addConfigsBuilder().setSubnet("10.9.0.0/24");
+    cluster.network(back.build()).orElseThrow();
+    cluster.running(constraint(volume(replicated("writer", 1), "data"), "node.hostname==n2"));
+    ServiceId vpn = cluster.service(fixedAddress(VPN, "back", "10.9.0.2"));
+    cluster.settle();
+    assertEquals(first, task(vpn).node());
+    cluster.report(task(vpn).id(), TaskState.STARTING);
+
+    ServiceId app = cluster.service(volume(APP, "data"));
+    cluster.settle();
+    assertEquals(second, cluster.tasks(vpn).getLast().node(), task(app).status().err());
+    cluster.run();
     assertBeside(vpn, app);
   }
 

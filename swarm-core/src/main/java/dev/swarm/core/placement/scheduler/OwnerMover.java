@@ -8,7 +8,6 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
-import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
 import dev.swarm.core.model.spec.ServiceMode;
@@ -50,7 +49,7 @@ record OwnerMover(Snapshot snapshot, Instant now, Plan.Builder plan) {
       plan.wakeAt(retry);
       return false;
     }
-    NodeId target = choose(service, owner.slot());
+    NodeId target = choose(service, owner);
     if (target.isNone() || target.equals(owner.node())) {
       return false;
     }
@@ -72,10 +71,12 @@ record OwnerMover(Snapshot snapshot, Instant now, Plan.Builder plan) {
             == 1;
   }
 
-  private NodeId choose(Service service, Slot slot) {
+  /** The trial has the ID of the task that it replaces, so that it does not wait for that task. */
+  private NodeId choose(Service service, Task owner) {
+    Slot slot = owner.slot();
     Task trial =
         new Task(
-            new TaskId("trial"),
+            owner.id(),
             Meta.NONE.touched(snapshot.index(), now.toEpochMilli()),
             AnonymousVolumeRule.template(snapshot, service.at(slot), slot),
             slot,

@@ -1,5 +1,6 @@
 package dev.swarm.core.placement.scheduler;
 
+import dev.swarm.core.data.volume.Volumes;
 import dev.swarm.core.model.Deploy;
 import dev.swarm.core.model.DeployPart;
 import dev.swarm.core.model.Service;
@@ -7,9 +8,11 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.spec.Sidecar;
 import dev.swarm.core.model.spec.StackLabel;
 import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Sidecars;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.TableIndex;
+import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.Endpoint;
 import docker.swarmkit.v1.JobStatus;
 import docker.swarmkit.v1.ServiceSpec;
@@ -17,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Anticipates the sidecars that a running deploy has yet to apply. A deploy starts an owner first,
@@ -52,6 +56,29 @@ final class PlannedSidecars {
     return changes.isEmpty()
         ? Optional.empty()
         : Optional.of(snapshot.apply(snapshot.index() + 1, snapshot.at(), changes).snapshot());
+  }
+
+  /**
+   * Returns the owners of the stored and planned sidecars that mount a volume of {@code writer}.
+   */
+  static Stream<Service> ownersOfUsers(Snapshot snapshot, Service writer, String volume) {
+    Stream<Annotations> stored =
+        Volumes.users(snapshot, volume).stream()
+            .map(user -> user.service().spec().getAnnotations());
+    Deploy deploy =
+        snapshot.table(StoredKinds.DEPLOYS).get(StackLabel.of(writer.spec().getAnnotations()));
+    Stream<Annotations> planned =
+        Stream.ofNullable(deploy)
+            .flatMap(running ->
+                snapshot.table(StoredKinds.DEPLOY_PARTS).groups(BY_OWNER).stream()
+                    .flatMap(owner -> sidecarsOf(snapshot, running, owner).stream()))
+            .filter(spec ->
+                spec.getTask().getContainer().getMountsList().stream()
+                    .anyMatch(mount -> mount.getSource().equals(volume)))
+            .map(ServiceSpec::getAnnotations);
+    return Stream.concat(stored, planned)
+        .flatMap(sidecar -> Sidecars.owner(snapshot, sidecar).stream())
+        .filter(owner -> !owner.id().equals(writer.id()));
   }
 
   /** The parts of another request are uploads that no dry run has validated yet. */

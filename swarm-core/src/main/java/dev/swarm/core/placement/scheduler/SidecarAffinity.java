@@ -136,14 +136,16 @@ final class SidecarAffinity {
   }
 
   /**
-   * The hypothetical task is held, so that its running predecessor is no obstacle. It has the
-   * status of the owner's task, from which the time limits count.
+   * The hypothetical task is held and has the ID of the slot's last task, so that its running
+   * predecessor is no obstacle. It has the status of the owner's task, from which the time limits
+   * count.
    */
   private Trial trial(Task ownerTask, Sidecars.Replica replica) {
     Service sidecar = replica.service();
+    List<TaskId> earlier = snapshot.slot(sidecar.id(), replica.slot()).tasks();
     Task task =
         new Task(
-            new TaskId(ownerTask.id().value() + "." + replica.slot()),
+            earlier.isEmpty() ? new TaskId("trial." + replica.slot()) : earlier.getLast(),
             ownerTask.meta(),
             AnonymousVolumeRule.template(snapshot, sidecar, replica.slot()),
             replica.slot(),

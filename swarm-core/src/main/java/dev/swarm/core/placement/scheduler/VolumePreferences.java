@@ -11,6 +11,7 @@ import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.spec.VolumeKind;
+import dev.swarm.core.store.Sidecars;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.VolumeNames;
 import dev.swarm.core.store.VolumeUsers;
@@ -82,6 +83,9 @@ final class VolumePreferences implements Predicate<Node> {
         rule.writingTasks(name)
             .filter(other -> other.isRunnable() && other.occupiesNode() && !companions.isEmpty())
             .forEach(other -> withData.add(other.node()));
+        if (!mount.getReadonly() && Volumes.withData(snapshot, name).isEmpty()) {
+          PlannedSidecars.ownersOfUsers(snapshot, service, name).forEach(this::preferNodesOf);
+        }
         for (User user : Volumes.users(snapshot, name)) {
           if (!user.service().id().equals(service.id())
               && !user.service().mode().isGlobal()
@@ -92,6 +96,16 @@ final class VolumePreferences implements Predicate<Node> {
         }
       }
     }
+  }
+
+  /**
+   * A sidecar can mount a new volume only on the node of its owner, which may be unable to move.
+   */
+  private void preferNodesOf(Service owner) {
+    snapshot.tasksOf(owner.id()).runnable().keys().stream()
+        .flatMap(slot -> snapshot.tasksIn(owner.id(), slot).stream())
+        .filter(Sidecars::isLive)
+        .forEach(task -> withData.add(task.node()));
   }
 
   @Override

@@ -46,6 +46,22 @@ class SidecarDeployTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"a", "b"})
+  void writerOfAPlannedSidecarsNewVolumeStartsBesideTheOwner(String node) {
+    DeployRequest.Builder request = stack.request(constraint(VPN, "node.hostname==" + node));
+    ServiceSpec writer = volume(DeployFixture.spec("writer", "one"), "downloads");
+    ServiceSpec app = label(volume(APP, "downloads"), Sidecar.OWNER_LABEL, "vpn");
+    request
+        .getSpecBuilder()
+        .addServices(DeployFixture.after(writer, Goal.STARTED, "vpn"))
+        .addServices(DeployFixture.after(app, Goal.STARTED, "vpn", "writer"));
+
+    stack.deploy(request);
+
+    assertBothRunOn(node);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a", "b"})
   void ownerStartsOnANodeThatMeetsThePlannedSidecarsConstraint(String node) {
     deployAsSidecar(constraint(APP, "node.hostname==" + node));
 
