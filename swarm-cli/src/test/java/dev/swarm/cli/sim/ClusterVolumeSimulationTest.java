@@ -46,7 +46,8 @@ class ClusterVolumeSimulationTest {
     if (seed % 5 != 0) {
       features.removeAll(EnumSet.range(Feature.SERVICES, Feature.STACK_ROLLBACKS));
       features.removeAll(EnumSet.range(Feature.PUSHED_IMAGES, Feature.HOST_PATHS));
-      features.removeAll(Set.of(Feature.CLIENTS, Feature.NETWORKS, Feature.SCHEDULES));
+      features.removeAll(
+          Set.of(Feature.CLIENTS, Feature.NETWORKS, Feature.FIXED_ADDRESSES, Feature.SCHEDULES));
     }
     Feature.addClusterVolumes(seed, features);
     return features;

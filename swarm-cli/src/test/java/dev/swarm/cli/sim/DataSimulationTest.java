@@ -46,6 +46,7 @@ class DataSimulationTest {
         EnumSet.of(
             Feature.CLIENTS,
             Feature.NETWORKS,
+            Feature.FIXED_ADDRESSES,
             Feature.SCHEDULES,
             Feature.ALERTS,
             Feature.CLUSTER_VOLUMES,
