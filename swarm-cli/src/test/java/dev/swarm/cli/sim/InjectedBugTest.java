@@ -29,6 +29,7 @@ import static dev.swarm.cli.sim.Feature.VOLUME_COMMANDS;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import java.util.Set;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class InjectedBugTest {
   private static final int SEEDS = 200;
 
+  @FullSuiteOnly
   @ParameterizedTest
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,
