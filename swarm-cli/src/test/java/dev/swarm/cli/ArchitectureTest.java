@@ -245,6 +245,9 @@ class ArchitectureTest {
         // These decode a stored service, or describe one to a client that has no store.
         .and()
         .haveNameNotMatching(".*[.](FromWire|RemoteStackCluster|RemoteStackPreview)")
+        // This one tries a deploy's later services on a snapshot that is never stored.
+        .and()
+        .haveNameNotMatching(".*[.]PlannedSidecars")
         .should()
         .accessTargetWhere(
             DescribedPredicate.<JavaAccess<?>>describe(

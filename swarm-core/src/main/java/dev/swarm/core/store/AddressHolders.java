@@ -18,7 +18,7 @@ public final class AddressHolders {
       Comparator.comparing((Task task) -> !task.isHeld())
           .thenComparing(Task::isRunnable)
           .thenComparing(AddressHolders::mayRun)
-          .thenComparing(task -> task.meta().createdAtMillis())
+          .thenComparingLong(task -> task.meta().createdAtMillis())
           .thenComparing(Task::id);
 
   private AddressHolders() {}

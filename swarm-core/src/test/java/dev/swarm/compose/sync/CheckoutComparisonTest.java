@@ -283,9 +283,10 @@ class CheckoutComparisonTest {
   /** Writes a copy without git history. Its files are newer than any deploy. */
   private Path copy(String command, String files) throws IOException {
     String project =
-        "== compose.yaml\nservices: {db: {image: db, command: %s, volumes: ['./conf:/conf:ro']}}\n";
+        "== compose.yaml\nservices: {db: {image: db, command: %s, volumes: ['./conf:/conf:ro']}}\n"
+            .formatted(command);
     Path folder = Files.createTempDirectory(root, "copy");
-    ComposeFixture.write(folder, project.formatted(command) + files);
+    ComposeFixture.write(folder, project + files);
     shell(folder, "find . -exec touch -t 209901010000 {} +");
     return folder;
   }

@@ -26,24 +26,6 @@ public final class BridgeFirewall {
       delete table inet swarm_bridges
       """;
 
-  /** An old engine also forwards a port on 127.0.0.1 for a neighbour that asks for that address. */
-  private static final String TABLE =
-      """
-      table inet swarm_bridges {
-        chain to_task {
-          ct direction reply accept
-          ct state related accept
-          ct status dnat ct original ip daddr 127.0.0.0/8 counter drop
-          ct status dnat accept
-          counter drop
-        }
-        chain forward {
-          type filter hook forward priority -10
-      %s
-        }
-      }
-      """;
-
   private static final Pattern INTERFACE_NAME = Pattern.compile("[\\w.-]{1,15}");
 
   /** A task's address, and the name of the bridge's interface. */
@@ -75,8 +57,28 @@ public final class BridgeFirewall {
     }
   }
 
+  /** An old engine also forwards a port on 127.0.0.1 for a neighbor that asks for that address. */
+  private static String table(Set<Endpoint> endpoints) {
+    return """
+    table inet swarm_bridges {
+      chain to_task {
+        ct direction reply accept
+        ct state related accept
+        ct status dnat ct original ip daddr 127.0.0.0/8 counter drop
+        ct status dnat accept
+        counter drop
+      }
+      chain forward {
+        type filter hook forward priority -10
+    %s
+      }
+    }
+    """
+        .formatted(rules(endpoints));
+  }
+
   private void apply(Set<Endpoint> endpoints) {
-    String error = nft(endpoints.isEmpty() ? REMOVE : REMOVE + TABLE.formatted(rules(endpoints)));
+    String error = nft(endpoints.isEmpty() ? REMOVE : REMOVE + table(endpoints));
     // A host without nftables has no rules to remove.
     if (!error.isEmpty() && !error.equals(lastError) && !endpoints.isEmpty()) {
       LOG.error(

@@ -39,7 +39,7 @@ class ManualExamplesTest {
 
   /** The pages whose files are for {@code compose up}; the others' are for {@code stack deploy}. */
   private static final List<String> PROJECT_PAGES =
-      List.of("README.md", "tutorial.md", "compose.md", "ci.md");
+      List.of("README.md", "tutorial.md", "compose.md", "ci.md", "hooks.md");
 
   private static final Map<String, String> CI_VARIABLES =
       Map.of(

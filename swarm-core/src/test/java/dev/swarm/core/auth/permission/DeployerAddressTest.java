@@ -1,6 +1,5 @@
 package dev.swarm.core.auth.permission;
 
-import static dev.swarm.core.auth.permission.DeployerFixture.create;
 import static dev.swarm.core.auth.permission.DeployerFixture.web;
 
 import dev.swarm.core.control.Networks;
@@ -20,7 +19,7 @@ class DeployerAddressTest {
             .getIpam()
             .getConfigs(0)
             .getSubnet();
-    return create(
+    return DeployerFixture.create(
         web(spec ->
             spec.getTaskBuilder()
                 .addNetworksBuilder()

@@ -1,6 +1,5 @@
 package dev.swarm.core.auth.permission;
 
-import static dev.swarm.core.auth.permission.DeployerFixture.create;
 import static dev.swarm.core.auth.permission.DeployerFixture.web;
 import static dev.swarm.core.model.spec.LifecycleHooks.POST_START;
 import static dev.swarm.core.model.spec.LifecycleHooks.PRE_START;
@@ -62,10 +61,10 @@ class LifecycleHookSpecTest {
   @EnumSource
   void privilegedHookNeedsAGrantAndANodeThatAllowsIt(LifecycleHooks phase) {
     ServiceSpec spec = with(phase, List.of(PRIVILEGED));
-    shop.denied(phase.key() + ".privileged", create(spec));
+    shop.denied(phase.key() + ".privileged", DeployerFixture.create(spec));
     shop.api.accept(
         shop.user("ops", Map.of(Grant.STACK, List.of("shop"), Grant.SETTING, List.of("privileged")))
-            .guard(create(spec)));
+            .guard(DeployerFixture.create(spec)));
 
     assertEquals(
         List.of("hooks", "privileged"),
@@ -76,7 +75,7 @@ class LifecycleHookSpecTest {
 
   @Test
   void deployerMaySetAnUnprivilegedHook() {
-    shop.allowed(create(with(POST_START, List.of(LifecycleHook.of("true")))));
+    shop.allowed(DeployerFixture.create(with(POST_START, List.of(LifecycleHook.of("true")))));
   }
 
   @Test
@@ -122,7 +121,7 @@ class LifecycleHookSpecTest {
   }
 
   private String rejection(ServiceSpec spec) {
-    return shop.api.reject(create(spec)).message();
+    return shop.api.reject(DeployerFixture.create(spec)).message();
   }
 
   @Test
@@ -142,7 +141,7 @@ class LifecycleHookSpecTest {
     PRE_START.set(
         spec.getTaskBuilder().getContainerBuilder(),
         List.of(new LifecycleHook(List.of(), "", "", List.of(), false, "tool", true)));
-    shop.allowed(create(spec.build()));
+    shop.allowed(DeployerFixture.create(spec.build()));
   }
 
   @Test

@@ -1,6 +1,5 @@
 package dev.swarm.core.auth.permission;
 
-import static dev.swarm.core.auth.permission.DeployerFixture.create;
 import static dev.swarm.core.auth.permission.DeployerFixture.service;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -16,7 +15,6 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 class SidecarPermissionTest {
-  private static final Consumer<ServiceSpec.Builder> PLAIN = _ -> {};
   private static final Consumer<ServiceSpec.Builder> NET_ADMIN =
       spec -> spec.getTaskBuilder().getContainerBuilder().addCapabilityAdd("NET_ADMIN");
 
@@ -31,7 +29,7 @@ class SidecarPermissionTest {
   }
 
   private static Decision<?> createApp(Consumer<ServiceSpec.Builder> edit) {
-    return create(service("shop", "shop_app", edit));
+    return DeployerFixture.create(service("shop", "shop_app", edit));
   }
 
   private void refused(String expected, Decision<?> request) {
@@ -41,9 +39,9 @@ class SidecarPermissionTest {
 
   @Test
   void ownerMustBeInTheSameStackWhateverItsName() {
-    shop.api.create(service("shop_eu", "shop_eu_db", PLAIN));
-    shop.api.create(service("", "shop_admin", PLAIN));
-    shop.api.create(service("shop", "shop_vpn", PLAIN));
+    shop.api.create(service("shop_eu", "shop_eu_db", _ -> {}));
+    shop.api.create(service("", "shop_admin", _ -> {}));
+    shop.api.create(service("shop", "shop_vpn", _ -> {}));
 
     refused("same stack", createApp(sidecarOf("shop_eu_db")));
     refused("same stack", createApp(sidecarOf("shop_admin")));
@@ -70,7 +68,7 @@ class SidecarPermissionTest {
 
   @Test
   void deployerCannotChangeAnOwnerThatSeesAPrivilegedSidecarsProcesses() {
-    shop.allowed(createApp(PLAIN));
+    shop.allowed(createApp(_ -> {}));
     shop.api.create(
         service(
             "shop", "shop_debug", NET_ADMIN.andThen(sidecarOf("shop_app")).andThen(shares("pid"))));
@@ -83,13 +81,13 @@ class SidecarPermissionTest {
   @Test
   void ownerGainsNoPrivilegeBesideADeployersSidecar() {
     shop.team("shop");
-    shop.allowed(create(service("shop", "shop_vpn", PLAIN)));
+    shop.allowed(DeployerFixture.create(service("shop", "shop_vpn", _ -> {})));
     shop.allowed(createApp(sidecarOf("shop_vpn")));
     refused("before its sidecar shop_app is removed", shop.update("shop_vpn", NET_ADMIN));
 
     String id = shop.api.service("shop_vpn").id().value();
     shop.allowed(ServiceControl.remove(RemoveServiceRequest.newBuilder().setServiceId(id).build()));
-    refused("NET_ADMIN", create(service("shop", "shop_vpn", NET_ADMIN)));
+    refused("NET_ADMIN", DeployerFixture.create(service("shop", "shop_vpn", NET_ADMIN)));
   }
 
   @Test
@@ -103,11 +101,12 @@ class SidecarPermissionTest {
     refused("network, pid or ipc", createApp(ofVpn.andThen(shares("uts"))));
     refused("network, pid or ipc", createApp(ofVpn.andThen(shares("pid,"))));
     refused("cycle", createApp(sidecarOf("shop_app")));
-    refused("cycle", create(service("shop", "shop_other", ofVpn)));
+    refused("cycle", DeployerFixture.create(service("shop", "shop_other", ofVpn)));
     refused("the owner is global", createApp(sidecarOf("shop_all")));
     refused(
         "the owner is global",
-        create(service("shop", "shop_other", ServiceSpec.Builder::getGlobalBuilder)));
+        DeployerFixture.create(
+            service("shop", "shop_other", ServiceSpec.Builder::getGlobalBuilder)));
     refused(
         "publish them on the owner",
         createApp(

@@ -61,7 +61,7 @@ record ExecHooks(
       return;
     }
     CompletableFuture<Boolean> inTime = new CompletableFuture<>();
-    Timeouts.completeAfter(inTime, false, limit.toMillis(), TimeUnit.MILLISECONDS);
+    var _ = Timeouts.completeAfter(inTime, false, limit.toMillis(), TimeUnit.MILLISECONDS);
     executor.execute(() -> {
       try {
         if (containers.inspect(containerId).isRunning()) {

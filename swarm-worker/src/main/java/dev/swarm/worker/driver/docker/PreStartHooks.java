@@ -88,8 +88,9 @@ record PreStartHooks(EngineApi api, TaskContainerClient containers) {
   }
 
   private String log(InspectedContainer container) {
-    String path = "/containers/%s/logs?stdout=1&stderr=1&tail=%d";
-    try (EngineApi.Followed log = api.follow(path.formatted(container.id(), LOG_LINES_MAX))) {
+    String path =
+        "/containers/%s/logs?stdout=1&stderr=1&tail=%d".formatted(container.id(), LOG_LINES_MAX);
+    try (EngineApi.Followed log = api.follow(path)) {
       return HookOutput.read(new BufferedInputStream(log.body()));
     } catch (ApiException | IOException e) {
       return ""; // not every log driver can be read

@@ -162,7 +162,7 @@ final class LifecycleHookRunTest {
     task.getSpecBuilder().getContainerBuilder().getStopGracePeriodBuilder().setSeconds(1);
     assertEquals(Duration.ofSeconds(11), StopGrace.of(task.getSpec()));
     task.getSpecBuilder().getContainerBuilder().getStopGracePeriodBuilder().setSeconds(60);
-    assertEquals(Duration.ofSeconds(120), StopGrace.of(task.getSpec()));
+    assertEquals(Duration.ofMinutes(2), StopGrace.of(task.getSpec()));
   }
 
   @Test
