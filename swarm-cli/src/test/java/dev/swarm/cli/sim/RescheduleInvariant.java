@@ -105,10 +105,10 @@ final class RescheduleInvariant implements InvariantChecker.Invariant {
                     SlotAttempts.isStandIn(other)
                         && other.occupiesNode()
                         && !after.tasks().contains(other.id()));
-    // A scheduled job gives up on the node if it is global, or if its run is from a backup.
+    // A job gives up on the node if it is scheduled and global, or if its run is from a backup.
+    boolean isScheduled = task.template().service().containsLabels(Schedule.LABEL);
     boolean givesUp =
-        (task.slot() instanceof Slot.OnNode || isOfRestoredRun(before, task))
-            && task.template().service().containsLabels(Schedule.LABEL);
+        (isScheduled && task.slot() instanceof Slot.OnNode) || isOfRestoredRun(before, task);
     if (!fenced && !replaced && !givesUp) {
       broken(task, waited, NO_REPLACEMENT);
     }
