@@ -271,7 +271,7 @@ class SidecarTest {
     NetworkSpec.Builder back = NetworkSpec.newBuilder();
     back.getAnnotationsBuilder().setName("back");
     back.getIpamBuilder().addConfigsBuilder().setSubnet("10.9.0.0/24");
-    cluster.network(back.build()).orElseThrow();
+    var _ = cluster.network(back.build()).orElseThrow();
     cluster.running(constraint(volume(replicated("writer", 1), "data"), "node.hostname==n2"));
     ServiceId vpn = cluster.service(fixedAddress(VPN, "back", "10.9.0.2"));
     cluster.settle();

@@ -65,10 +65,10 @@ final class PlannedSidecars {
     Stream<Annotations> stored =
         Volumes.users(snapshot, volume).stream()
             .map(user -> user.service().spec().getAnnotations());
-    Deploy deploy =
-        snapshot.table(StoredKinds.DEPLOYS).get(StackLabel.of(writer.spec().getAnnotations()));
+    Optional<Deploy> deploy =
+        snapshot.table(StoredKinds.DEPLOYS).find(StackLabel.of(writer.spec().getAnnotations()));
     Stream<Annotations> planned =
-        Stream.ofNullable(deploy)
+        deploy.stream()
             .flatMap(running ->
                 snapshot.table(StoredKinds.DEPLOY_PARTS).groups(BY_OWNER).stream()
                     .flatMap(owner -> sidecarsOf(snapshot, running, owner).stream()))
