@@ -1,12 +1,12 @@
 package dev.swarm.core.model.spec;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.PluginDescription;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -143,7 +143,7 @@ public enum LifecycleHooks {
     JsonNode list;
     try {
       list = Json.MAPPER.readTree(text);
-    } catch (JsonProcessingException e) {
+    } catch (IOException e) {
       throw invalid(key, "it is not valid JSON"); // the parser's message quotes the text
     }
     if (!list.isArray() || list.size() > HOOKS_MAX) {

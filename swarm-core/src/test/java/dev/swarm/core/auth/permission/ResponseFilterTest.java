@@ -51,7 +51,7 @@ class ResponseFilterTest {
       Certificate.csr Cluster.blacklisted_certificates Cluster.encryption_key_lamport_clock
       Cluster.former_heartbeat_period Cluster.generation Task.instance Task.volume_claims
       Task.keeps_anonymous_volumes Task.readiness_gate
-      Task.owner_task_id JobStatus.skipped_node_ids
+      Task.owner_task_id JobStatus.skipped_node_ids ProjectState.replaced_versions
       Cluster.heartbeat_period_changed_at Cluster.index_offset Cluster.last_backup_at
       Cluster.maintenance Cluster.restored_at Cluster.token_offset
       Cluster.network_bootstrap_keys Cluster.unlock_keys ClusterSpec.acceptance_policy
