@@ -100,12 +100,14 @@ final class ContainerLifecycle {
   private CompletableFuture<InspectedContainer> settled(
       Task task, String id, TaskHandle taskHandle) {
     if (!LifecycleHooks.anyIn(task.getSpec().getContainer())) {
+      taskHandle.joinable.complete(null);
       return watch.until(task, id, ContainerLifecycle::isSettled);
     }
     return calls
         .run(() -> {
           preStartHooks.remove(task);
           hooks.postStart(task, id, taskHandle);
+          taskHandle.joinable.complete(null);
           return id;
         })
         .thenCompose(_ -> watch.until(task, id, ContainerLifecycle::isSettled));
@@ -194,6 +196,8 @@ final class ContainerLifecycle {
   }
 
   CompletionStage<Exit> await(Task task) {
+    // An earlier run of the daemon may have started the task.
+    handles.of(task.getId()).joinable.complete(null);
     networks.noteRunning(DirectNetworks.forEngine(task));
     CompletableFuture<InspectedContainer> over =
         calls

@@ -46,7 +46,11 @@ final class SidecarSupervisor {
     return Sidecar.of(task.getServiceAnnotations()).isPresent();
   }
 
-  /** Blocks until a sidecar's new container can start. Throws if it never can. */
+  /**
+   * Blocks until a sidecar's new container can start, and throws if it never can. The owner's
+   * {@code post_start} hooks come first, because they may set the routes or the firewall that the
+   * sidecar relies on.
+   */
   void awaitOwnerStart(Task task, TaskHandle handle) {
     if (!isSidecar(task)) {
       return;
@@ -61,11 +65,11 @@ final class SidecarSupervisor {
       if (ownerHandle.cancelled.isDone()) {
         throw new EngineException(TaskPhrase.OWNER_ENDED.text());
       }
-      if (owner.isRunning()) {
+      if (owner.isRunning() && ownerHandle.joinable.isDone()) {
         handle.ownerStartedAt = owner.startedAt();
         return;
       }
-      var _ = TaskHandle.isDoneWithin(ownerHandle.started, OWNER_POLL_INTERVAL);
+      var _ = TaskHandle.isDoneWithin(ownerHandle.joinable, OWNER_POLL_INTERVAL);
     }
   }
 

@@ -8,6 +8,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.core.api.Privilege;
 import dev.swarm.core.model.TaskPhrase;
 import dev.swarm.core.model.spec.ContainerOption;
+import dev.swarm.core.model.spec.LifecycleHook;
+import dev.swarm.core.model.spec.LifecycleHooks;
 import dev.swarm.core.model.spec.Sidecar;
 import dev.swarm.worker.engine.Exit;
 import dev.swarm.worker.engine.Unit;
@@ -140,6 +142,24 @@ final class SidecarContainerTest {
         node.containers.history());
     assertEquals(OWNER_ENDED, node.failure(exit));
     assertEquals(OWNER_ENDED, node.failure(lastExit));
+  }
+
+  @Test
+  void sidecarStartsAfterItsOwnersPostStartHooks() {
+    Task.Builder owner = OWNER.toBuilder();
+    LifecycleHooks.POST_START.set(
+        owner.getSpecBuilder().getContainerBuilder(),
+        List.of(LifecycleHook.of("hang"), LifecycleHook.of("exit", "0")));
+    node.done(node.prepare(owner.build()));
+    node.done(node.prepare(SIDECAR));
+    node.engine().start(owner.build());
+    node.await(() -> node.containers.history().contains("exec hang"));
+    CompletionStage<Unit> start = node.engine().start(SIDECAR);
+    node.containers.finishCommands();
+    node.done(start);
+
+    assertEquals(
+        List.of("start vpn", "exec hang", "exec exit 0", "start app"), node.containers.history());
   }
 
   @Test
