@@ -3,11 +3,13 @@ package dev.swarm.compose.project;
 import dev.swarm.compose.file.ComposeProject;
 import dev.swarm.compose.mount.ProjectCluster;
 import dev.swarm.compose.mount.ProjectOptions;
+import dev.swarm.core.model.spec.Sidecar;
 import docker.swarmkit.v1.Service;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.TaskState;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -56,6 +58,9 @@ public final class ProjectStart<W> {
 
   private final Services<W> client;
   private final boolean restart;
+
+  /** The full names of the services whose tasks this command has had replaced. */
+  private final Set<String> restarted = new HashSet<>();
 
   /** With {@code restart}, the running tasks are replaced too. */
   public ProjectStart(Services<W> client, boolean restart) {
@@ -135,9 +140,30 @@ public final class ProjectStart<W> {
     client.awaitStarted(List.copyOf(select(open, dependencies).values()));
     for (StartQueue.Entry entry : ready) {
       Service service = entry.service();
-      start(service, edited.getOrDefault(nameOf(service), service.getSpec()))
-          .ifPresent(change -> open.put(service, change));
+      ServiceSpec wanted = edited.getOrDefault(nameOf(service), service.getSpec());
+      if (wanted.equals(service.getSpec()) && restartsWithOwner(entry)) {
+        open.put(service, client.unchanged(service));
+      } else {
+        start(service, wanted).ifPresent(change -> open.put(service, change));
+      }
+      if (restart) {
+        restarted.add(nameOf(service));
+      }
     }
+  }
+
+  /** The managers replace a sidecar's tasks with its owner's, so an update would do that twice. */
+  private boolean restartsWithOwner(StartQueue.Entry entry) throws IOException {
+    Service service = entry.service();
+    boolean followsOwner =
+        Sidecar.of(service.getSpec().getAnnotations())
+            .map(Sidecar::owner)
+            .filter(restarted::contains)
+            .filter(owner -> entry.started().contains(owner) || entry.converged().contains(owner))
+            .isPresent();
+    return followsOwner
+        && !ProjectStops.isStopped(service.getSpec())
+        && !ProjectStops.hasEnded(service, client.tasks(List.of(service)));
   }
 
   private Map<Service, W> select(Map<Service, W> changes, Set<String> names) {

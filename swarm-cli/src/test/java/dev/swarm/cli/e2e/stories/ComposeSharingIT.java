@@ -92,6 +92,9 @@ final class ComposeSharingIT {
     writeAndRead(SWARM, "1 2 3");
 
     lab.journal().step("restart, stop and start");
+    List<String> earlier = sidecarTasks();
+    shell(SWARM + " restart");
+    assertEquals(1, sidecarTasks().stream().filter(task -> !earlier.contains(task)).count());
     shell(SWARM + " restart vpn; " + SWARM + " stop; " + SWARM + " start");
     writeAndRead(SWARM, "1 2 3 4");
 
@@ -102,6 +105,10 @@ final class ComposeSharingIT {
     lab.journal().step("deploy without any data");
     shell(DOCKER + " down --volumes; " + SWARM + " up");
     writeAndRead(SWARM, "1");
+  }
+
+  private List<String> sidecarTasks() {
+    return shell("swarm service ps -q shop_client").lines().toList();
   }
 
   /** Appends the last of the lines, and reads all from the sidecar at its owner's address. */
