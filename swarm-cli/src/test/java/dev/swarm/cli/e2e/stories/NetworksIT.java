@@ -245,7 +245,7 @@ final class NetworksIT {
         .ok();
     swarm.awaitReplicas("vault", nodes.size());
     Concurrently.forEach(
-        List.of(worker, newer),
+        nodes,
         node -> {
           String task = node.docker("ps", "-q", "--filter", "name=vault").line();
           for (String name : List.of("vault", "in-" + manager)) {
