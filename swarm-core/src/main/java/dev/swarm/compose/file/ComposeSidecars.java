@@ -4,6 +4,7 @@ import dev.swarm.compose.yaml.SourcePosition;
 import dev.swarm.compose.yaml.YamlValue.Mapping;
 import dev.swarm.compose.yaml.YamlValue.Scalar;
 import dev.swarm.compose.yaml.YamlValue.Sequence;
+import dev.swarm.core.model.spec.ProjectLabels;
 import dev.swarm.core.model.spec.Sidecar;
 import dev.swarm.core.model.spec.Sidecar.Namespace;
 import dev.swarm.core.operation.deploy.StackNamespace;
@@ -153,14 +154,29 @@ public final class ComposeSidecars {
     if (targets.isEmpty()) {
       return service;
     }
-    String owner = stack.scope(owner(targets).orElseThrow());
+    String owner = owner(targets).orElseThrow();
+    // The deploy's order does not reach the tasks that follow a restart or a move of the owner.
+    boolean awaitsHealth =
+        service
+            .child("depends_on")
+            .child(owner)
+            .text("condition")
+            .orElse("")
+            .equals("service_healthy");
     String shares = targets.keySet().stream().map(Namespace::text).collect(Collectors.joining(","));
     return service.edit(
         "deploy",
         deploy ->
             deploy.edit(
                 "labels",
-                all -> all.with(Sidecar.OWNER_LABEL, owner).with(Sidecar.SHARES_LABEL, shares)));
+                all -> {
+                  Mapping labels =
+                      all.with(Sidecar.OWNER_LABEL, stack.scope(owner))
+                          .with(Sidecar.SHARES_LABEL, shares);
+                  return awaitsHealth
+                      ? labels.with(ProjectLabels.AWAITS_HEALTHY_OWNER, "true")
+                      : labels;
+                }));
   }
 
   /** Returns the services whose IPC namespace a sidecar joins, which Docker must allow. */

@@ -9,6 +9,7 @@ import dev.swarm.compose.ComposeError;
 import dev.swarm.compose.ComposeFile;
 import dev.swarm.compose.ProjectReader;
 import dev.swarm.core.model.spec.ContainerOption;
+import dev.swarm.core.model.spec.ProjectLabels;
 import dev.swarm.core.model.spec.Sidecar;
 import dev.swarm.core.model.spec.Sidecar.Namespace;
 import dev.swarm.core.operation.deploy.DeployOrder;
@@ -75,6 +76,21 @@ class ProjectSidecarsTest {
     }
     assertEquals("app_vpn", spec.getServices(0).getAfter(0).getService());
     assertEquals(1, spec.getNetworksCount());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"service_healthy", "service_started"})
+  void sidecarAwaitsItsOwnersHealthOnlyIfItDependsOnThat(String condition) throws IOException {
+    ServiceSpec client =
+        specWith(
+                "network_mode: 'service:vpn', depends_on: {vpn: {condition: %s}}"
+                    .formatted(condition))
+            .getServices(0)
+            .getSpec();
+
+    assertEquals(
+        condition.equals("service_healthy"),
+        client.getAnnotations().containsLabels(ProjectLabels.AWAITS_HEALTHY_OWNER));
   }
 
   @Test

@@ -16,6 +16,9 @@ public final class ProjectLabels {
   /** On a service whose tasks keep running while their health check fails. */
   public static final String KEEP_UNHEALTHY = "swarm.compose.keep-unhealthy";
 
+  /** On a sidecar whose tasks start only once their owner's task is healthy. */
+  public static final String AWAITS_HEALTHY_OWNER = "swarm.compose.awaits-healthy-owner";
+
   /** On an adopted service whose image was pushed; has the tag that the image stands for. */
   public static final String TAG = "swarm.compose.tag";
 

@@ -2,6 +2,7 @@ package dev.swarm.worker.driver.docker;
 
 import dev.swarm.core.model.TaskPhrase;
 import dev.swarm.core.model.spec.OnDisconnect;
+import dev.swarm.core.model.spec.ProjectLabels;
 import dev.swarm.core.model.spec.Sidecar;
 import dev.swarm.core.model.spec.StopGrace;
 import dev.swarm.worker.engine.EngineException;
@@ -65,12 +66,20 @@ final class SidecarSupervisor {
       if (ownerHandle.cancelled.isDone()) {
         throw new EngineException(TaskPhrase.OWNER_ENDED.text());
       }
-      if (owner.isRunning() && ownerHandle.joinable.isDone()) {
+      boolean isJoinable = ownerHandle.joinable.isDone();
+      if (owner.isRunning() && isJoinable && !awaitsHealth(task, owner)) {
         handle.ownerStartedAt = owner.startedAt();
         return;
       }
-      var _ = TaskHandle.isDoneWithin(ownerHandle.joinable, OWNER_POLL_INTERVAL);
+      CompletableFuture<Void> next = isJoinable ? handle.cancelled : ownerHandle.joinable;
+      var _ = TaskHandle.isDoneWithin(next, OWNER_POLL_INTERVAL);
     }
+  }
+
+  private static boolean awaitsHealth(Task sidecar, InspectedContainer owner) {
+    return sidecar.getServiceAnnotations().containsLabels(ProjectLabels.AWAITS_HEALTHY_OWNER)
+        && owner.hasHealth()
+        && !owner.health().equals("healthy");
   }
 
   /** Whether the engine could not start a sidecar's container, because the owner's has ended. */

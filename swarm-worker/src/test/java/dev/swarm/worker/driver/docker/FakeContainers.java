@@ -152,6 +152,11 @@ final class FakeContainers {
     return named(name).deepCopy();
   }
 
+  synchronized void setHealth(String name, String status) {
+    history.add(status + " " + name);
+    named(name).withObject("/State/Health").put("Status", status);
+  }
+
   /** Also restarts a running container. */
   synchronized void start(String name) {
     history.add("start " + name);

@@ -10,6 +10,7 @@ import dev.swarm.core.model.TaskPhrase;
 import dev.swarm.core.model.spec.ContainerOption;
 import dev.swarm.core.model.spec.LifecycleHook;
 import dev.swarm.core.model.spec.LifecycleHooks;
+import dev.swarm.core.model.spec.ProjectLabels;
 import dev.swarm.core.model.spec.Sidecar;
 import dev.swarm.worker.engine.Exit;
 import dev.swarm.worker.engine.Unit;
@@ -160,6 +161,25 @@ final class SidecarContainerTest {
 
     assertEquals(
         List.of("start vpn", "exec hang", "exec exit 0", "start app"), node.containers.history());
+  }
+
+  @Test
+  void sidecarThatAwaitsAHealthyOwnerStartsOnlyThen() {
+    Task.Builder sidecar = SIDECAR.toBuilder();
+    sidecar.getServiceAnnotationsBuilder().putLabels(ProjectLabels.AWAITS_HEALTHY_OWNER, "true");
+    node.run(OWNER);
+    node.containers.setHealth("vpn", "starting");
+    node.done(node.prepare(sidecar.build()));
+    int requests = node.docker.requests.size();
+    CompletionStage<Unit> start = node.engine().start(sidecar.build());
+    // The sidecar's container is inspected once, and the owner's in each poll.
+    node.await(() -> node.docker.requests.size() >= requests + 3);
+    node.containers.setHealth("vpn", "healthy");
+    node.done(start);
+
+    assertEquals(
+        List.of("start vpn", "starting vpn", "healthy vpn", "start app"),
+        node.containers.history());
   }
 
   @Test
