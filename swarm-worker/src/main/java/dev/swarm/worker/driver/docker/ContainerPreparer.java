@@ -32,6 +32,7 @@ final class ContainerPreparer {
   private final ProjectMountPreparer projectMounts;
   private final RemoteMounts remoteMounts;
   private final SidecarNamespaces sidecars;
+  private final DirectResolvConf resolvConf;
 
   ContainerPreparer(
       TaskHandles handles,
@@ -53,6 +54,7 @@ final class ContainerPreparer {
     this.projectMounts = projectMounts;
     this.remoteMounts = remoteMounts;
     sidecars = new SidecarNamespaces(handles, containers);
+    resolvConf = new DirectResolvConf(files);
   }
 
   Unit prepare(Task task, Dependencies dependencies, TaskHandle taskHandle) {
@@ -129,7 +131,7 @@ final class ContainerPreparer {
           step,
           attachments -> {
             if (earlier.isEmpty()) {
-              return containers.create(step, mounts, attachments);
+              return containers.create(step, resolvConf.addTo(mounts, task, attachments), attachments);
             }
             containers.connectMissing(step, earlier.get().id(), attachments);
             return earlier.get().id();
@@ -140,7 +142,7 @@ final class ContainerPreparer {
   private void createOrAdopt(Task task, List<FileMount> mounts, TaskHandle taskHandle) {
     try {
       taskHandle.containerId =
-          networks.joining(task, attachments -> containers.create(task, mounts, attachments));
+          networks.joining(task, attachments -> containers.create(task, resolvConf.addTo(mounts, task, attachments), attachments));
       taskHandle.fresh = true;
     } catch (ApiException e) {
       // A name conflict can mean that the container was created before a daemon restart.

@@ -41,7 +41,6 @@ final class EngineNetworkManager {
   private static final String NETWORK = dev.swarm.core.model.Network.ID_LABEL + "=";
   private static final String NODE = dev.swarm.core.model.Network.NODE_LABEL + "=";
   private static final String MTU = dev.swarm.core.model.Network.MTU_OPTION;
-  private static final int FORWARDS_INTERNAL_DNS_SINCE = 27;
 
   /**
    * A name prefix that makes the ingress network sort first. Engines before version 28 take the
@@ -340,7 +339,7 @@ final class EngineNetworkManager {
     body.put("Name", name);
     body.put("CheckDuplicate", true);
     body.put("Driver", spansNodes ? NetworkPlugin.DRIVER : driver.getName());
-    body.put("Internal", spec.getInternal() && !isIsolatedByPlugin(network));
+    body.put("Internal", spec.getInternal());
     Map<String, String> labels = new LinkedHashMap<>();
     body.path("Labels").forEachEntry((key, value) -> labels.put(key, value.asText()));
     labels.putAll(spec.getAnnotations().getLabelsMap());
@@ -349,19 +348,6 @@ final class EngineNetworkManager {
     labels.put(dev.swarm.core.model.Network.NODE_LABEL, nodeId.get());
     body.set("Labels", ContainerCreateRequest.object(labels));
     return body;
-  }
-
-  /**
-   * With the fix for CVE-2024-29018, an older engine forwards no DNS query of a container that has
-   * only internal networks, not even to this daemon. The daemon keeps a task's queries inside by
-   * itself. An attachable network needs the engine for that, because a container may bypass the
-   * daemon's resolver.
-   */
-  private boolean isIsolatedByPlugin(Network network) {
-    return network.getSpec().getInternal()
-        && !network.getSpec().getAttachable()
-        && Places.spansNodes(network)
-        && EngineDescriptionMapper.major(api.settings().version()) < FORWARDS_INTERNAL_DNS_SINCE;
   }
 
   private ObjectNode localConfig(NetworkSpec spec) {
@@ -401,9 +387,6 @@ final class EngineNetworkManager {
         new LinkedHashMap<>(network.getSpec().getDriverConfig().getOptionsMap());
     options.keySet().retainAll(List.of(MTU));
     options.put(EngineNetwork.NETWORK, network.getId());
-    if (isIsolatedByPlugin(network)) {
-      options.put(EngineNetwork.INTERNAL, "true");
-    }
     if (network.getSpec().getIngress()) {
       options.put(
           EngineNetwork.GATEWAY,

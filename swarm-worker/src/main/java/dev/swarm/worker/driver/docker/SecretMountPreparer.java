@@ -51,6 +51,11 @@ record SecretMountPreparer(EngineApi api, SecretFiles secrets, ExternalCommand c
         mounts, !mounts.isEmpty() && EngineDescriptionMapper.hasSecurityOption(info, "selinux"));
   }
 
+  /** Writes a file beside the task's {@code written} secrets and configs. */
+  FileMount writeAnother(Task task, List<FileMount> written, String target, String text) {
+    return secrets.writeText(task.getId(), written.size(), target, text, rootIds(api.settings().info()));
+  }
+
   private static RootIds rootIds(JsonNode info) {
     if (!EngineDescriptionMapper.hasSecurityOption(info, "userns")) {
       return RootIds.UNMAPPED;

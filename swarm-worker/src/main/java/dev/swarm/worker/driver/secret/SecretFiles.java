@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -132,6 +133,20 @@ public final class SecretFiles {
       throw new EngineException("cannot write the task's secrets: " + e.getMessage(), e);
     }
     return mounts;
+  }
+
+  /**
+   * Writes a file that all users of the task's container can read.
+   *
+   * @param number the number of files that the task already has
+   */
+  public FileMount writeText(String taskId, int number, String target, String text, RootIds ids) {
+    try {
+      byte[] data = text.getBytes(StandardCharsets.UTF_8);
+      return put(taskId, number, FileTarget.getDefaultInstance(), target, data, ids);
+    } catch (IOException e) {
+      throw new EngineException("cannot write the task's " + target + ": " + e.getMessage(), e);
+    }
   }
 
   private FileMount secret(

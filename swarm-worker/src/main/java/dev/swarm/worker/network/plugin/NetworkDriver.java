@@ -53,9 +53,7 @@ final class NetworkDriver {
             .put(
                 id,
                 new EngineNetwork(
-                    network,
-                    gateway.isEmpty() ? Optional.empty() : Optional.of(address(gateway)),
-                    call.option(EngineNetwork.INTERNAL).equals("true")));
+                    network, gateway.isEmpty() ? Optional.empty() : Optional.of(address(gateway))));
   }
 
   private static Ipv4 address(String text) {
@@ -150,9 +148,6 @@ final class NetworkDriver {
         .put("SrcName", KernelNames.PEER_PREFIX + endpoint.suffix())
         .put("DstPrefix", naming.prefix(endpoint, call.fields().path("SandboxKey").asText()));
     network.gateway().ifPresent(gateway -> answer.put("Gateway", gateway.toString()));
-    if (network.internal()) {
-      answer.put("DisableGatewayService", true);
-    }
     return answer;
   }
 
