@@ -8,7 +8,6 @@ import dev.swarm.core.model.spec.ProjectLabels;
 import dev.swarm.core.model.spec.Sidecar;
 import dev.swarm.core.model.spec.Sidecar.Namespace;
 import dev.swarm.core.operation.deploy.StackNamespace;
-import docker.swarmkit.v1.Annotations;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashSet;
@@ -50,8 +49,7 @@ public final class ComposeSidecars {
 
   /** Whether a service uses its owner's networks, by its {@code network_mode} or by its labels. */
   public static boolean joinsNetwork(Mapping service) {
-    Annotations labels =
-        Annotations.newBuilder().putAllLabels(service.child("deploy").map("labels")).build();
+    Map<String, String> labels = service.child("deploy").map("labels");
     return reference(service, Namespace.NETWORK).isPresent()
         || Sidecar.of(labels).filter(sidecar -> sidecar.joins(Namespace.NETWORK)).isPresent();
   }

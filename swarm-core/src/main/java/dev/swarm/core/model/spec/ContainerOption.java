@@ -36,10 +36,6 @@ public enum ContainerOption {
   /** Runs the container in its node's namespace. */
   public static final String HOST = "host";
 
-  /** The plugin that an engine advertises if it applies {@link #HOST}. */
-  public static final PluginDescription HOST_PLUGIN =
-      PluginDescription.newBuilder().setType("Container").setName("host-namespaces").build();
-
   private static final int ENTRIES_MAX = 64;
   private static final Pattern SIZE = Pattern.compile("(\\d{1,15})([kmg]?)b?");
   private static final long SHM_BYTES_MAX = 1L << 50;
@@ -167,10 +163,18 @@ public enum ContainerOption {
     return needed;
   }
 
+  /**
+   * Returns the plugin that an engine advertises if it applies {@link #HOST}. A constant would make
+   * every client that reads a Compose file load protobuf.
+   */
+  public static PluginDescription hostPlugin() {
+    return PluginDescription.newBuilder().setType("Container").setName("host-namespaces").build();
+  }
+
   /** Returns the plugins that a node needs, besides the privileges, to apply these labels. */
   public static List<PluginDescription> pluginsIn(Map<String, String> labels) {
     return IPC.in(labels).contains(HOST) || PID.in(labels).contains(HOST)
-        ? List.of(HOST_PLUGIN)
+        ? List.of(hostPlugin())
         : List.of();
   }
 

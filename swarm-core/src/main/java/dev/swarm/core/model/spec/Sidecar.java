@@ -4,6 +4,7 @@ import docker.swarmkit.v1.Annotations;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -37,11 +38,16 @@ public record Sidecar(String owner, Set<Namespace> shares) {
 
   /** Reads a service's labels. An unknown namespace is skipped. */
   public static Optional<Sidecar> of(Annotations service) {
-    String owner = service.getLabelsOrDefault(OWNER_LABEL, "");
+    return isSet(service) ? of(service.getLabelsMap()) : Optional.empty();
+  }
+
+  /** Like {@link #of(Annotations)}, for a client that has not loaded protobuf. */
+  public static Optional<Sidecar> of(Map<String, String> labels) {
+    String owner = labels.getOrDefault(OWNER_LABEL, "");
     if (owner.isEmpty()) {
       return Optional.empty();
     }
-    String listed = service.getLabelsOrDefault(SHARES_LABEL, Namespace.NETWORK.text());
+    String listed = labels.getOrDefault(SHARES_LABEL, Namespace.NETWORK.text());
     Set<Namespace> shares = EnumSet.allOf(Namespace.class);
     shares.removeIf(namespace ->
         Stream.of(listed.split(",", -1)).map(String::strip).noneMatch(namespace.text()::equals));

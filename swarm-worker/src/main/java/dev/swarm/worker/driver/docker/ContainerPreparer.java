@@ -131,7 +131,8 @@ final class ContainerPreparer {
           step,
           attachments -> {
             if (earlier.isEmpty()) {
-              return containers.create(step, resolvConf.addTo(mounts, task, attachments), attachments);
+              return containers.create(
+                  step, resolvConf.addTo(mounts, task, attachments), attachments);
             }
             containers.connectMissing(step, earlier.get().id(), attachments);
             return earlier.get().id();
@@ -142,7 +143,11 @@ final class ContainerPreparer {
   private void createOrAdopt(Task task, List<FileMount> mounts, TaskHandle taskHandle) {
     try {
       taskHandle.containerId =
-          networks.joining(task, attachments -> containers.create(task, resolvConf.addTo(mounts, task, attachments), attachments));
+          networks.joining(
+              task,
+              attachments ->
+                  containers.create(
+                      task, resolvConf.addTo(mounts, task, attachments), attachments));
       taskHandle.fresh = true;
     } catch (ApiException e) {
       // A name conflict can mean that the container was created before a daemon restart.

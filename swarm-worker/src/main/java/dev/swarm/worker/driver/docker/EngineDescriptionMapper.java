@@ -110,7 +110,7 @@ final class EngineDescriptionMapper {
     plugins.add(SecretVariables.PLUGIN);
     plugins.add(ProjectLabels.PLUGIN);
     plugins.add(LifecycleHooks.PLUGIN);
-    plugins.add(ContainerOption.HOST_PLUGIN);
+    plugins.add(ContainerOption.hostPlugin());
     known.path("Volume").forEach(name -> plugins.add(plugin("Volume", name.asText())));
     known.path("Log").forEach(name -> plugins.add(plugin("Log", name.asText())));
     for (JsonNode name : known.path("Network")) {

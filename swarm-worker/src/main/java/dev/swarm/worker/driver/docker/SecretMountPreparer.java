@@ -53,7 +53,8 @@ record SecretMountPreparer(EngineApi api, SecretFiles secrets, ExternalCommand c
 
   /** Writes a file beside the task's {@code written} secrets and configs. */
   FileMount writeAnother(Task task, List<FileMount> written, String target, String text) {
-    return secrets.writeText(task.getId(), written.size(), target, text, rootIds(api.settings().info()));
+    return secrets.writeText(
+        task.getId(), written.size(), target, text, rootIds(api.settings().info()));
   }
 
   private static RootIds rootIds(JsonNode info) {
