@@ -3,8 +3,10 @@ package dev.swarm.cli.e2e.differential;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.swarm.core.model.spec.MultipleWriters;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -317,6 +319,13 @@ final class GeneratedProject {
     return mount;
   }
 
+  /** Swarm refuses to add a second writer of a host path without the user's consent. */
+  private boolean replicasShareAHostPath(String name) {
+    return services.containsKey(name)
+        && replicas(name) > 1
+        && mounts(name).stream().anyMatch(mount -> mount.endsWith(":/host"));
+  }
+
   private int replicas(String name) {
     return (int) service(name).getOrDefault("scale", 1);
   }
@@ -433,7 +442,10 @@ final class GeneratedProject {
             Map.of(
                 "constraints",
                 node.map(host -> List.of("node.hostname==" + host)).orElse(List.of())));
-    all.values().forEach(service -> service.put("deploy", deploy));
+    Map<String, Object> consenting = new HashMap<>(deploy);
+    consenting.put("labels", Map.of(MultipleWriters.LABEL, "true"));
+    all.forEach((name, service) ->
+        service.put("deploy", replicasShareAHostPath(name) ? consenting : deploy));
     try {
       return JsonMapper.builder()
           .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
