@@ -1,5 +1,7 @@
 import type { ComponentChildren } from "preact";
 import { useState } from "preact/hooks";
+import { get } from "./api";
+import { useFetched } from "./fetched";
 import { Facts, Link } from "./parts";
 import { mayOperate, swarm } from "./swarm";
 import type { Reference, Service } from "./types";
@@ -9,7 +11,10 @@ import { bytes, cpus, isProcess, mode, portText, program, replicas, stackOf } fr
 export function Spec({ service }: { service: Service }) {
   const [raw, setRaw] = useState(false);
   const [revealed, setRevealed] = useState(false);
-  const shown = revealed ? service : masked(service);
+  const { value: whole, error } = useFetched(`${revealed} ${service.Version.Index}`, async () =>
+    revealed ? (await get<Service[]>("services", { filters: { id: [service.ID] } }))[0] : undefined,
+  );
+  const shown = whole ?? service;
   return (
     <>
       <p class="tools">
@@ -18,11 +23,14 @@ export function Spec({ service }: { service: Service }) {
         </button>
         {mayOperate(stackOf(service.Spec.Labels)) && (
           <button aria-pressed={revealed} onClick={() => setRevealed(!revealed)}>
-            Show the variables' values
+            Show values
           </button>
         )}
       </p>
-      {raw ? (
+      {error && <p class="refusal">Cannot load the values: {error}</p>}
+      {!revealed && !service.ValuesHidden ? (
+        <p class="dim">This daemon's version cannot hide the spec's values, so the spec appears only with them.</p>
+      ) : raw ? (
         <pre class="json" tabIndex={0}>
           {JSON.stringify(shown.Spec, null, 2)}
         </pre>
@@ -31,15 +39,6 @@ export function Spec({ service }: { service: Service }) {
       )}
     </>
   );
-}
-
-/** Any variable may hold a password, whatever its name. */
-function masked(service: Service): Service {
-  const copy = structuredClone(service);
-  for (const each of [copy.Spec.TaskTemplate.ContainerSpec, copy.Spec.TaskTemplate.ProcessSpec]) {
-    if (each?.Env) each.Env = each.Env.map((variable) => variable.replace(/=.+/s, "=••••••"));
-  }
-  return copy;
 }
 
 const lines = (texts?: (string | undefined)[] | null): ComponentChildren =>
@@ -67,6 +66,7 @@ function readable({ Spec: spec, PreviousSpec: previous }: Service): [string, Com
     ["Arguments", isProcess(spec) ? undefined : lines(container?.Args)],
     ["Mode", wanted === undefined ? mode(spec) : `${mode(spec)}, ${wanted}`],
     ["Environment", lines(program_?.Env)],
+    ["Labels", lines(Object.entries(spec.Labels ?? {}).map(([key, value]) => `${key}=${value}`))],
     ["Reservations per task", room(task.Resources?.Reservations)],
     ["Limits per task", room(task.Resources?.Limits)],
     ["Placement", lines(task.Placement?.Constraints)],

@@ -18,6 +18,9 @@ import type {
  * says what to read again. Nothing is asked for while nothing happens.
  */
 
+/** No page can show a password that it has not received. An update must therefore read its service again. */
+const NO_VALUES = { hideValues: true };
+
 const CHANGES_MAX = 60;
 const HISTORY_SECONDS = 15 * 60;
 
@@ -184,7 +187,7 @@ async function readStale(): Promise<void> {
   try {
     if (stale.tasks.size > EVERYTHING_FROM) {
       stale.tasks.clear();
-      replaceTasks(await get<TaskReply[]>("tasks"));
+      replaceTasks(await get<TaskReply[]>("tasks", NO_VALUES));
     }
     while (stale.tasks.size + stale.nodes.size + stale.services.size + stale.lists.size > 0) {
       await Promise.all([
@@ -221,7 +224,7 @@ async function readChanged<T>(
   const ids = [...changed].slice(0, IDS_MAX);
   if (ids.length === 0) return;
   ids.forEach((id) => changed.delete(id));
-  put(ids, await get<T[]>(kind, { filters: { id: ids } }));
+  put(ids, await get<T[]>(kind, { ...NO_VALUES, filters: { id: ids } }));
 }
 
 async function readLists(kinds: ("networks" | "secrets" | "configs")[]): Promise<void> {
@@ -282,8 +285,8 @@ async function readEverything(): Promise<void> {
     get<Info>("info"),
     readCaller(),
     get<Node[]>("nodes"),
-    get<Service[]>("services"),
-    get<TaskReply[]>("tasks"),
+    get<Service[]>("services", NO_VALUES),
+    get<TaskReply[]>("tasks", NO_VALUES),
     readLists(["networks", "secrets", "configs"]),
   ]);
   swarm.info = info;

@@ -78,6 +78,7 @@ export interface ServiceSpec {
 
 export interface Service extends Meta {
   Spec: ServiceSpec;
+  ValuesHidden?: boolean;
   PreviousSpec?: ServiceSpec;
   Endpoint?: { Ports?: Port[]; VirtualIPs?: { NetworkID: string; Addr?: string }[] };
   UpdateStatus?: {

@@ -72,6 +72,6 @@ public final class ChangedFieldsReport {
   private static boolean isHidden(FieldChange change) {
     return Stream.of(change.before(), change.after())
         .map(value -> value.isArray() ? value.path(0) : value)
-        .anyMatch(value -> HiddenValues.isPlaceholder(value.asText()));
+        .anyMatch(value -> HiddenValues.hasPlaceholder(value.asText()));
   }
 }

@@ -14,18 +14,23 @@ import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.NetworkAttachmentConfig;
 import docker.swarmkit.v1.Service;
 import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.Task;
+import docker.swarmkit.v1.TaskSpec;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Removes the free text of services from plans and previews, which end up in CI logs. Any variable
- * may be a password, whatever its name, and a Compose file can substitute it into any free text.
- * The names remain, and the specs before and after a change still differ in the same fields.
+ * Removes the free text of services from plans, previews and the dashboard, which end up in CI logs
+ * and on shared screens. Any variable may be a password, whatever its name, and a Compose file can
+ * substitute it into any free text. A text is therefore hidden unless its field is known to hold a
+ * name or a setting. The specs before and after a change still differ in the same fields.
  */
 public final class HiddenValues {
   /** Stands for a value. */
@@ -37,10 +42,32 @@ public final class HiddenValues {
   /** The start of {@code NAME: value} in a list, where all of it counts as the variable's name. */
   private static final Pattern YAML_PAIR = Pattern.compile("[^=\\s]*\\s");
 
+  /** The text fields that hold names, paths and settings. A new field is hidden until listed. */
+  private static final Set<String> SHOWN_FIELDS =
+      Set.of(
+          """
+          name image hostname dir user groups stop_signal hosts capability_add capability_drop
+          file registry config role type level source target subpath options uid gid
+          secret_id secret_name config_id config_name container_id resource_id
+          nameservers search aliases addresses host_ip
+          kind value constraints spread_descriptor architecture os\
+          """
+              .split("\\s+"));
+
+  /** The parts of an address that can hold a credential: the user information and the query. */
+  private static final Pattern CREDENTIALS =
+      Pattern.compile("(?<=//)[^/\\s]+(?=@)|(?<=\\?)\\S+=.*");
+
+  /** A command's first word if it is a plain program, and not a whole command line. */
+  private static final Pattern PROGRAM = Pattern.compile("[\\w./-]+");
+
   /** The values of the spec before the change, by their paths. */
   private final Map<String, Object> old = new HashMap<>();
 
   private boolean isAfter;
+
+  /** A process has no image, so only its program tells a reader what it is. */
+  private boolean showsPrograms;
 
   private HiddenValues() {}
 
@@ -72,9 +99,41 @@ public final class HiddenValues {
     return result.build();
   }
 
-  /** Whether the text stands for a value. */
-  public static boolean isPlaceholder(String text) {
-    return text.equals(HIDDEN) || text.equals(CHANGED);
+  /** Returns the service for display. Its spec must not be sent back in an update. */
+  public static Service in(Service service) {
+    Service.Builder result = service.toBuilder();
+    result.setSpec((ServiceSpec) forDisplay(service.getSpec()));
+    if (service.hasPreviousSpec()) {
+      result.setPreviousSpec((ServiceSpec) forDisplay(service.getPreviousSpec()));
+    }
+    return result.build();
+  }
+
+  /** Returns the tasks for display. An error can quote a task's values too. */
+  public static List<Task> inTasks(List<Task> tasks) {
+    Map<TaskSpec, TaskSpec> specs = new HashMap<>();
+    List<Task> result = new ArrayList<>();
+    for (Task task : tasks) {
+      Task.Builder shown = task.toBuilder().clearServiceAnnotations().clearLogDriver();
+      shown.setSpec(specs.computeIfAbsent(task.getSpec(), spec -> (TaskSpec) forDisplay(spec)));
+      String error = task.getStatus().getErr();
+      if (!error.isEmpty()) {
+        shown.getStatusBuilder().setErr(QuotedValues.mask(error, task.getSpec()));
+      }
+      result.add(shown.build());
+    }
+    return result;
+  }
+
+  private static Message forDisplay(Message spec) {
+    HiddenValues values = new HiddenValues();
+    values.showsPrograms = true;
+    return values.message("", spec);
+  }
+
+  /** Whether the text stands for a value, or for a part of one. */
+  public static boolean hasPlaceholder(String text) {
+    return text.contains(HIDDEN) || text.contains(CHANGED);
   }
 
   private ServiceSpec before(ServiceSpec spec) {
@@ -106,20 +165,42 @@ public final class HiddenValues {
 
   private Object field(String path, FieldDescriptor field, Object value) {
     if (!(value instanceof List<?> items)) {
-      return value instanceof Message inner ? message(path, inner) : value;
+      return item(path, field, value);
     }
     return switch (field.getName()) {
-      case "command", "args", "test" -> List.of(placeholder(path, List.copyOf(items)));
+      case "command", "args", "test" -> command(path, field, items);
       case "env" -> items.stream().map(entry -> variable(path, (String) entry)).toList();
       default -> items.stream().map(item -> item(path, field, item)).toList();
     };
   }
 
-  private Object item(String path, FieldDescriptor field, Object item) {
-    if (!(item instanceof Message inner)) {
-      return item;
+  private List<String> command(String path, FieldDescriptor field, List<?> words) {
+    String program = words.getFirst().toString();
+    boolean isProcess = field.getContainingType().equals(ProcessSpec.getDescriptor());
+    if (showsPrograms && isProcess && PROGRAM.matcher(program).matches()) {
+      return words.size() == 1 ? List.of(program) : List.of(program, HIDDEN);
     }
-    return field.isMapField() ? entry(path, field, inner) : message(path, inner);
+    return List.of(placeholder(path, List.copyOf(words)));
+  }
+
+  private Object item(String path, FieldDescriptor field, Object item) {
+    return switch (item) {
+      case Message inner when field.isMapField() -> entry(path, field, inner);
+      case Message inner -> message(path, inner);
+      case String text when SHOWN_FIELDS.contains(field.getName()) ->
+          withoutCredentials(path, text);
+      case String text -> placeholder(path, text);
+      default -> item;
+    };
+  }
+
+  private String withoutCredentials(String path, String text) {
+    Matcher credentials = CREDENTIALS.matcher(text);
+    if (!credentials.find()) {
+      return text;
+    }
+    String address = credentials.replaceAll("");
+    return credentials.replaceAll(placeholder(path + "[" + address + "]", text));
   }
 
   private String variable(String path, String entry) {
@@ -137,16 +218,20 @@ public final class HiddenValues {
   private Message entry(String path, FieldDescriptor map, Message entry) {
     String key = entry.getField(map.getMessageType().findFieldByName("key")).toString();
     FieldDescriptor value = map.getMessageType().findFieldByName("value");
-    if (map.getName().equals("sysctls") || (map.getName().equals("labels") && isSetting(key))) {
-      return entry;
-    }
+    String own = path + "[" + key + "]";
+    String text = entry.getField(value).toString();
+    boolean isShown =
+        map.getName().equals("sysctls") || (map.getName().equals("labels") && isSetting(key));
     return entry.toBuilder()
-        .setField(value, placeholder(path + "[" + key + "]", entry.getField(value)))
+        .setField(value, isShown ? withoutCredentials(own, text) : placeholder(own, text))
         .build();
   }
 
-  /** Whether Swarm itself reads or writes the label. */
+  /** Whether Swarm itself reads or writes the label, and its value is not free text. */
   private static boolean isSetting(String label) {
+    if (label.startsWith(RouteOption.HEADER.label())) {
+      return false;
+    }
     return label.startsWith("com.docker.stack.")
         || label.startsWith("swarm.compose.")
         || Stream.of(LabelScope.values()).anyMatch(scope -> scope.accepts(label));
@@ -161,7 +246,7 @@ public final class HiddenValues {
     return payload.toBuilder().setValue(hidden).build();
   }
 
-  private static Optional<ProcessSpec> process(Any payload) {
+  static Optional<ProcessSpec> process(Any payload) {
     try {
       return payload.is(ProcessSpec.class)
           ? Optional.of(payload.unpack(ProcessSpec.class))

@@ -35,6 +35,11 @@ public final class QuotedValues {
         .filter(options -> options.contains("="))
         .forEach(options -> masks.put(options, HiddenValues.HIDDEN));
     List<String> variables = new ArrayList<>(container.getEnvList());
+    HiddenValues.process(task.getGeneric().getPayload())
+        .ifPresent(process -> {
+          addArguments(process.getCommandList(), masks);
+          variables.addAll(process.getEnvList());
+        });
     for (LifecycleHook hook : LifecycleHooks.allIn(container)) {
       addArguments(hook.command(), masks);
       variables.addAll(hook.environment());

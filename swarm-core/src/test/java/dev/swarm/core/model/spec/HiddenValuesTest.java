@@ -10,7 +10,9 @@ import com.google.protobuf.StringValue;
 import dev.swarm.testing.ComposeFixture;
 import dev.swarm.v1.Preview;
 import dev.swarm.v1.StackPlan;
+import docker.swarmkit.v1.Service;
 import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.Task;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -38,6 +40,11 @@ class HiddenValuesTest {
     Preview shown = HiddenValues.in(preview.build());
     assertFalse(shown.toString().contains("hunter"), shown::toString);
     assertEquals(changed.getAfter(), shown.getServices(0).getService().getSpec());
+
+    Service service = Service.newBuilder().setSpec(after).setPreviousSpec(before).build();
+    Task task = Task.newBuilder().setSpec(after.getTask()).build();
+    String displayed = HiddenValues.in(service) + " " + HiddenValues.inTasks(List.of(task));
+    assertFalse(displayed.contains("hunter"), displayed);
   }
 
   @ParameterizedTest
@@ -45,7 +52,12 @@ class HiddenValuesTest {
       strings = {
         "environment: {SMTP_PW: VALUE}",
         "environment: ['SMTP_PW: VALUE']",
+        "environment: {HOOK: 'https://hooks.example.com/VALUE'}",
         "command: serve -p VALUE",
+        "command: redis-server --requirepass VALUE",
+        "deploy: {labels: {dev.swarm.domain.header.X-Key: VALUE}}",
+        "deploy: {labels: {dev.swarm.domain.forward-auth: 'auth:80/check?key=VALUE'}}",
+        "runtime: process\ncommand: ['KEY=VALUE']",
         "entrypoint: [serve, VALUE]",
         "healthcheck: {test: ping VALUE}",
         "labels: {a: VALUE}",
@@ -105,5 +117,44 @@ class HiddenValuesTest {
         after.getTask().getContainer().getEnvList());
     assertEquals("nginx", after.getTask().getContainer().getImage());
     assertTrue(after.getAnnotations().getLabelsMap().containsValue("a.example.com"));
+  }
+
+  @Test
+  void credentialsOfARegistryAndOfAnAddressAreHidden() {
+    assertOnlyTheChangeShows(withRegistryAuth("hunter1"), withRegistryAuth("hunter2"));
+    assertOnlyTheChangeShows(withShare("hunter1"), withShare("hunter2"));
+  }
+
+  private static ServiceSpec withRegistryAuth(String auth) {
+    ServiceSpec.Builder spec = ServiceSpec.newBuilder();
+    spec.getTaskBuilder().getContainerBuilder().getPullOptionsBuilder().setRegistryAuth(auth);
+    return spec.build();
+  }
+
+  private static ServiceSpec withShare(String password) {
+    ServiceSpec.Builder spec = ServiceSpec.newBuilder();
+    spec.getTaskBuilder()
+        .getContainerBuilder()
+        .addMountsBuilder()
+        .setSource("//ann:" + password + "@nas/share");
+    return spec.build();
+  }
+
+  @Test
+  void displayedProcessKeepsItsProgramAndItsErrorQuotesNoValue() throws IOException {
+    ServiceSpec spec =
+        ComposeFixture.web(
+            "runtime: process\ncommand: [serve, -p, hunter1]\nenvironment: {DB_PW: hunter2}");
+    Task.Builder task = Task.newBuilder().setSpec(spec.getTask());
+    task.getStatusBuilder().setErr("rejected hunter1 and hunter2");
+
+    Task shown = HiddenValues.inTasks(List.of(task.build())).getFirst();
+
+    assertEquals("rejected (hidden) and ${DB_PW}", shown.getStatus().getErr());
+    assertEquals(
+        List.of("serve", "(hidden)"),
+        HiddenValues.process(shown.getSpec().getGeneric().getPayload())
+            .orElseThrow()
+            .getCommandList());
   }
 }

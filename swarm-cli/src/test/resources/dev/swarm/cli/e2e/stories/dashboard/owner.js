@@ -242,11 +242,11 @@ async function scalingIsRefusedAsTheCommandIs() {
 
 async function secretsAreHidden() {
   await open('service', 'shop_db', 'spec');
-  await shows('DB_PASSWORD=••••••');
+  await shows('DB_PASSWORD=(hidden)');
   await press(button(main(), 'JSON'));
-  await shows('"DB_PASSWORD=••••••"');
+  await shows('"DB_PASSWORD=(hidden)"');
   assert.doesNotMatch(await main().textContent(), /hunter/);
-  await press(button(main(), "Show the variables' values"));
+  await press(button(main(), 'Show values'));
   await shows('DB_PASSWORD=hunter1');
 
   await go('secrets');

@@ -74,6 +74,9 @@ async function main() {
   console.log('logs stream');
 
   await open('hostile');
+  await main_.getByText('x=(hidden)').waitFor();
+  await main_.getByRole('link', { name: 'Spec' }).click();
+  await main_.getByRole('button', { name: 'Show values' }).click();
   await main_.getByText(`x=${hostile}`).waitFor();
   await main_.getByRole('link', { name: 'Logs' }).click();
   await main_.getByRole('log').getByText(hostile).waitFor();

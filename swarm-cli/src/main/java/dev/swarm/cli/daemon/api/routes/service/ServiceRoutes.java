@@ -14,6 +14,7 @@ import dev.swarm.cli.json.ServiceJsonMappings;
 import dev.swarm.core.api.IdSource;
 import dev.swarm.core.base.docker.ImageReference;
 import dev.swarm.core.model.spec.EmbeddedService;
+import dev.swarm.core.model.spec.HiddenValues;
 import dev.swarm.core.model.spec.ServiceMode;
 import dev.swarm.v1.Preview;
 import dev.swarm.v1.PreviewedOperation;
@@ -82,7 +83,15 @@ public final class ServiceRoutes {
             .filter(service -> modes.isEmpty() || modes.contains(mode(service)))
             .toList();
     Map<String, ServiceStatus> statuses = withStatus ? statuses(services) : Map.of();
-    apiExchange.replyList(services, service -> withStatus(service, statuses.get(service.getId())));
+    boolean hidesValues = apiExchange.strictFlag("hideValues");
+    apiExchange.replyList(
+        services,
+        service -> {
+          ServiceStatus status = statuses.get(service.getId());
+          return hidesValues
+              ? withStatus(HiddenValues.in(service), status).put("ValuesHidden", true)
+              : withStatus(service, status);
+        });
   }
 
   private static String mode(Service service) {

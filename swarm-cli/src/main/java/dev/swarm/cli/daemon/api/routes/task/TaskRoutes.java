@@ -5,6 +5,7 @@ import dev.swarm.cli.daemon.api.http.QueryFilters;
 import dev.swarm.cli.daemon.api.routes.backend.LeaderGrpcClient;
 import dev.swarm.cli.json.TaskJsonMappings;
 import dev.swarm.cli.json.TaskListJsonWriter;
+import dev.swarm.core.model.spec.HiddenValues;
 import docker.swarmkit.v1.ListTasksRequest;
 import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.TaskState;
@@ -46,7 +47,8 @@ public final class TaskRoutes {
     }
     var request = ListTasksRequest.newBuilder().setFilters(wanted).build();
     List<Task> tasks = swarm.control().listTasks(request).getTasksList();
-    apiExchange.replyJson(out -> TaskListJsonWriter.write(tasks, out));
+    List<Task> shown = apiExchange.strictFlag("hideValues") ? HiddenValues.inTasks(tasks) : tasks;
+    apiExchange.replyJson(out -> TaskListJsonWriter.write(shown, out));
   }
 
   public void inspect(ApiExchange apiExchange) throws IOException {
