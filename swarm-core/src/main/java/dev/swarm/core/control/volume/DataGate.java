@@ -1,6 +1,7 @@
 package dev.swarm.core.control.volume;
 
 import dev.swarm.core.data.volume.PathHomes;
+import dev.swarm.core.data.volume.VolumeConflict;
 import dev.swarm.core.data.volume.VolumeRule;
 import dev.swarm.core.data.volume.VolumeRule.Home;
 import dev.swarm.core.data.volume.Volumes;
@@ -166,6 +167,11 @@ public final class DataGate {
     for (NodeVolume copy : Volumes.on(before, node.id())) {
       if (removed && copy.isLatest() && !copy.services().isEmpty()) {
         leaves(node, copy.name(), copy.services().getLast());
+      } else if (removed && VolumeConflict.isFoundOn(before, copy.name(), node.id())) {
+        String text =
+            "a conflicting copy of volume %s, which may have writes that no other copy has, leaves the swarm with node %s."
+                .formatted(copy.name(), node.name());
+        losses.add(new Loss(copy.name(), false, text));
       }
     }
     // A task may have started to write before its node could report that.

@@ -112,7 +112,10 @@ public final class VolumeChanges {
   }
 
   static Change leftBehind(NodeVolume copy) {
-    return put(copy.resolved().withState(State.LEFT_BEHIND));
+    // The mark of a missing copy is the expected one. It must not vouch for writes that are gone.
+    boolean lost = copy.state() == State.MISSING && copy.mark().getSent() == 0;
+    VolumeMark mark = lost ? copy.mark().toBuilder().clearGeneration().build() : copy.mark();
+    return put(copy.resolved().withMark(mark).withState(State.LEFT_BEHIND));
   }
 
   /** Forgets the failed moves from a node, so that a new drain tries them again. */

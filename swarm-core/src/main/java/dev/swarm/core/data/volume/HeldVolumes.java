@@ -33,10 +33,15 @@ public final class HeldVolumes {
   }
 
   private static boolean changesCopy(Changed<NodeVolume> copy) {
-    return !copy.before().map(NodeVolume::services).equals(copy.after().map(NodeVolume::services))
-        || !copy.before()
-            .map(HeldVolumes::wasMoved)
-            .equals(copy.after().map(HeldVolumes::wasMoved));
+    return !copy.before().map(Facts::of).equals(copy.after().map(Facts::of));
+  }
+
+  /** The parts of a record that decide whether a copy is held. A writer's restart changes none. */
+  private record Facts(List<String> services, NodeVolume.State state, long branch, long sent) {
+    static Facts of(NodeVolume copy) {
+      return new Facts(
+          copy.services(), copy.state(), copy.mark().getBranch(), copy.mark().getSent());
+    }
   }
 
   /** A template can give another name if only the service's labels change. */
@@ -55,7 +60,8 @@ public final class HeldVolumes {
     Set<String> kept = keptAnonymousVolumes(snapshot);
     Map<NodeId, SortedSet<String>> held = new TreeMap<>();
     for (NodeVolume copy : snapshot.table(StoredKinds.VOLUMES).values()) {
-      if ((Volumes.isMounted(snapshot, copy) || kept.contains(copy.name())) && !wasMoved(copy)) {
+      if ((Volumes.isMounted(snapshot, copy) || kept.contains(copy.name()))
+          && !wasMoved(snapshot, copy)) {
         held.computeIfAbsent(copy.node(), _ -> new TreeSet<>()).add(copy.name());
       }
     }
@@ -70,7 +76,9 @@ public final class HeldVolumes {
   }
 
   /** Any other copy that was left behind may have writes that the current copy lacks. */
-  private static boolean wasMoved(NodeVolume copy) {
-    return copy.state() == NodeVolume.State.LEFT_BEHIND && copy.mark().getSent() != 0;
+  private static boolean wasMoved(Snapshot snapshot, NodeVolume copy) {
+    return copy.state() == NodeVolume.State.LEFT_BEHIND
+        && copy.mark().getSent() != 0
+        && !UniqueWrites.mayBeIn(snapshot, copy);
   }
 }

@@ -134,6 +134,7 @@ public final class MoveObstacles {
         .flatMap(current ->
             Volumes.find(snapshot, name, destination)
                 .filter(old -> VolumeMarks.mayOverwrite(current, old)))
+        .filter(old -> !UniqueWrites.mayBeIn(snapshot, old))
         .map(NodeVolume::mark);
   }
 }

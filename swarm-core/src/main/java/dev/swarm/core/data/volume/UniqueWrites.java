@@ -10,7 +10,10 @@ import dev.swarm.v1.VolumeMark;
 import java.util.Comparator;
 import java.util.Optional;
 
-/** Decides whether a copy that looks like a leftover may have writes that no other copy has. */
+/**
+ * Decides whether a copy is in a conflict, or looks like a leftover but may have writes that no
+ * other copy has. Such a copy is not overwritten or pruned, and its removal needs force.
+ */
 public final class UniqueWrites {
   private UniqueWrites() {}
 
@@ -21,13 +24,16 @@ public final class UniqueWrites {
     return switch (copy.state()) {
       case FOUND -> isContested(snapshot, copy);
       case LEFT_BEHIND -> !wasMoved(snapshot, copy);
-      // Of two current copies of the same data, the tasks use only one.
-      case CURRENT ->
-          Volumes.writers(snapshot, copy).isEmpty()
-              && Volumes.isGuarded(snapshot, copy)
-              && VolumeConflict.latestLike(snapshot, copy).isPresent();
+      case CURRENT -> VolumeConflict.involves(snapshot, copy) || isUnusedTwin(snapshot, copy);
       case INCOMPLETE, MISSING -> false;
     };
+  }
+
+  /** Of two current copies of the same data, the tasks use only one. */
+  private static boolean isUnusedTwin(Snapshot snapshot, NodeVolume current) {
+    return Volumes.writers(snapshot, current).isEmpty()
+        && Volumes.isGuarded(snapshot, current)
+        && VolumeConflict.latestLike(snapshot, current).isPresent();
   }
 
   /** Whether only the operator can make a found copy the current one. */

@@ -91,6 +91,13 @@ public record VolumeConflict(NodeVolume first, NodeVolume found) {
         .anyMatch(copy::equals);
   }
 
+  /** Whether the node has a copy that tasks do not use, and that conflicts with another. */
+  public static boolean isFoundOn(Snapshot snapshot, String name, NodeId node) {
+    return Volumes.find(snapshot, name, node)
+        .filter(copy -> copy.state() == State.FOUND && involves(snapshot, copy))
+        .isPresent();
+  }
+
   public String volume() {
     return first.name();
   }

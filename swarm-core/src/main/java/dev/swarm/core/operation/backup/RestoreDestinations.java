@@ -5,6 +5,7 @@ import static dev.swarm.core.operation.backup.RestoreRequests.cannotRestore;
 import dev.swarm.core.control.node.NodeQueries;
 import dev.swarm.core.data.volume.MoveObstacles;
 import dev.swarm.core.data.volume.UnfinishedInstalls;
+import dev.swarm.core.data.volume.VolumeConflict;
 import dev.swarm.core.data.volume.Volumes;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -93,6 +94,11 @@ final class RestoreDestinations {
             .isPresent()) {
       return Optional.of(
           "node %s has its own current copy of volume %s; choose another node, or use --as"
+              .formatted(node.name(), name));
+    }
+    if (!home.equals(node.id()) && VolumeConflict.isFoundOn(state, name, node.id())) {
+      return Optional.of(
+          "node %1$s has a conflicting copy of volume %2$s, which may have the newest writes; choose a copy with 'swarm volume resolve --keep NODE %2$s', or restore on another node"
               .formatted(node.name(), name));
     }
     if (!home.equals(node.id())

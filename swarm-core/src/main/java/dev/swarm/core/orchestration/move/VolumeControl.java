@@ -226,16 +226,19 @@ public record VolumeControl(String name, NodeId node) {
 
   /** The operator has yet to choose between this copy and another. */
   private Optional<String> mayBeNewest(Snapshot snapshot) {
-    return Stream.concat(
-            VolumeConflict.of(snapshot, name).stream()
-                .flatMap(VolumeConflict::copies)
-                .filter(copy -> copy.node().equals(node)),
-            Volumes.named(snapshot, name).stream().filter(copy -> copy.dataLeftOn().equals(node)))
-        .filter(copy -> Volumes.isMounted(snapshot, copy))
-        .findFirst()
-        .map(copy ->
-            "it may have writes that no other copy has; choose a copy with 'swarm volume resolve --keep NODE %s', or use --force to delete it"
-                .formatted(name));
+    boolean conflicts =
+        Volumes.find(snapshot, name, node)
+            .filter(copy -> VolumeConflict.involves(snapshot, copy))
+            .isPresent();
+    boolean missed =
+        Volumes.named(snapshot, name).stream()
+            .anyMatch(copy -> copy.dataLeftOn().equals(node) && Volumes.isMounted(snapshot, copy));
+    if (!conflicts && !missed) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "it may have writes that no other copy has; choose a copy with 'swarm volume resolve --keep NODE %s', or use --force to delete it"
+            .formatted(name));
   }
 
   private Optional<String> hasUniqueWrites(Snapshot snapshot) {

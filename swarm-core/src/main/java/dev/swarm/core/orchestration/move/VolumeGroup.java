@@ -6,6 +6,7 @@ import dev.swarm.core.data.volume.ExternalVolumes;
 import dev.swarm.core.data.volume.HostPathLimits;
 import dev.swarm.core.data.volume.HostPathRule;
 import dev.swarm.core.data.volume.MoveObstacles;
+import dev.swarm.core.data.volume.VolumeConflict;
 import dev.swarm.core.data.volume.VolumeRule;
 import dev.swarm.core.data.volume.Volumes;
 import dev.swarm.core.model.Cause;
@@ -196,10 +197,16 @@ public final class VolumeGroup {
         candidates(now).stream()
             .flatMap(id -> snapshot.nodes().find(id).stream())
             .filter(node -> node.isActive() && node.isReady() && canRestore(node))
+            .sorted(Comparator.comparing(this::hasConflictingCopy))
             .toList();
     return Stream.concat(usable.stream().filter(node -> misfit(node).isEmpty()), usable.stream())
         .map(Node::id)
         .findFirst();
+  }
+
+  /** A restore refuses such a node. */
+  private boolean hasConflictingCopy(Node node) {
+    return volumes.stream().anyMatch(name -> VolumeConflict.isFoundOn(snapshot, name, node.id()));
   }
 
   private Optional<String> destinationObstacle(NodeId destination) {

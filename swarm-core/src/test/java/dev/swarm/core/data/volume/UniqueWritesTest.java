@@ -4,14 +4,24 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.core.control.node.NodeControl;
+import dev.swarm.core.control.service.ServiceControl;
+import dev.swarm.core.control.volume.DataGate;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
+import dev.swarm.core.orchestration.drain.DrainControl;
 import dev.swarm.core.orchestration.move.VolumeControl;
 import dev.swarm.core.orchestration.move.VolumeReport;
 import dev.swarm.core.store.Change;
+import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
+import dev.swarm.v1.DrainNodeRequest;
 import dev.swarm.v1.VolumeCopy;
+import dev.swarm.v1.VolumeMark;
+import docker.swarmkit.v1.RemoveServiceRequest;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class UniqueWritesTest extends MarkedVolumeScenario {
@@ -92,5 +102,61 @@ class UniqueWritesTest extends MarkedVolumeScenario {
     cluster.apply(
         new Change.Put<>(StoredKinds.VOLUMES, NodeVolume.of("data", c).withMark(RECEIVED)));
     assertGuarded(c);
+  }
+
+  @Test
+  void neitherCopyOfAConflictIsRemovableWithoutItsService() {
+    report(b, WRITTEN);
+    accept(
+        ServiceControl.remove(
+            RemoveServiceRequest.newBuilder().setServiceId(service("db").id().value()).build()));
+    cluster.settle();
+    cluster.run();
+
+    assertGuarded(a);
+    assertGuarded(b);
+  }
+
+  @Test
+  void drainLeavesAConflictOpenAndTheRemovalOfItsNodeNamesIt() {
+    report(b, WRITTEN);
+    accept(
+        DrainControl.start(
+            DrainNodeRequest.newBuilder().setNodeId(b.value()).setMoveVolumes(true).build()));
+    assertContains("volume data has conflicting copies", health());
+
+    Snapshot state = cluster.snapshot();
+    List<Change> removal = NodeControl.removal(cluster.node(b), state, cluster.now());
+    assertContains(
+        "a conflicting copy of volume data",
+        DataGate.warnings(state, removal, cluster.node(b), cluster.now()).toString());
+  }
+
+  @Test
+  void sourceOfAMoveIsHeldAgainIfTheDestinationLosesTheData() {
+    move(a, b);
+    report(a, SENT);
+    report(b, RECEIVED);
+    report(b, Map.of());
+
+    assertEquals(Set.of("data"), HeldVolumes.byNode(cluster.snapshot()).get(a));
+  }
+
+  @Test
+  void moveOfAnOlderCopyDoesNotOverwriteTheLastCopyOfLaterWrites() {
+    move(a, b);
+    report(a, SENT);
+    report(b, RECEIVED);
+    move(b, c);
+    VolumeMark sentOn = VolumeMarks.sent(RECEIVED, 30);
+    report(b, sentOn);
+    report(c, VolumeMarks.received(sentOn));
+    report(c, Map.of());
+    accept(VolumeControl.resolve("data", a));
+
+    assertGuarded(b);
+    assertContains(
+        "which may have writes of its own",
+        MoveObstacles.ofDestination(cluster.snapshot(), List.of("data"), a, b).orElseThrow());
   }
 }
