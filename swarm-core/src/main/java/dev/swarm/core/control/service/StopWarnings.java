@@ -1,5 +1,7 @@
 package dev.swarm.core.control.service;
 
+import dev.swarm.v1.Canary;
+import dev.swarm.core.store.UpdateRules;
 import dev.swarm.core.control.service.SpecChange.Origin;
 import dev.swarm.core.control.task.TaskViews;
 import dev.swarm.core.data.volume.AnonymousVolumeRule;
@@ -26,7 +28,7 @@ final class StopWarnings {
   static List<String> of(SpecChange change, Service old) {
     return Stream.of(
             ofIdleRollback(change, old),
-            ofFailedUpdate(change, old),
+            ofUnfinishedUpdate(change, old),
             ofRunningDeploy(change, old),
             ofDownNode(change, old),
             ofAnonymousVolumes(change, old))
@@ -58,8 +60,21 @@ final class StopWarnings {
         : Optional.empty();
   }
 
-  private static Optional<String> ofFailedUpdate(SpecChange change, Service old) {
-    return (stops(change, old) || onlyRestarts(change, old)) && reliesOnEarlierTasks(change, old)
+  private static Optional<String> ofUnfinishedUpdate(SpecChange change, Service old) {
+    if (!stops(change, old) && !onlyRestarts(change, old)) {
+      return Optional.empty();
+    }
+    // An update whose canaries wait is paused too, although nothing has failed.
+    if (awaitsPromotion(old)) {
+      String outcome =
+          stops(change, old)
+              ? "the next start runs both versions again"
+              : "this restarts only the canaries";
+      return Optional.of(
+          "a canary awaits promotion in service %s, so %s: promote it or roll it back first"
+              .formatted(old.name(), outcome));
+    }
+    return reliesOnEarlierTasks(change, old)
         ? Optional.of(
             "the last update of service %s failed, and this ends the tasks that still run its earlier version: roll it back first"
                 .formatted(old.name()))
@@ -98,6 +113,11 @@ final class StopWarnings {
             .spec()
             .getTask()
             .equals(before.toBuilder().setForceUpdate(before.getForceUpdate() + 1).build());
+  }
+
+  private static boolean awaitsPromotion(Service service) {
+    return service.stable().isPresent()
+        && UpdateRules.status(service).getCanary().getPhase() != Canary.Phase.FAILED;
   }
 
   private static boolean reliesOnEarlierTasks(SpecChange change, Service service) {

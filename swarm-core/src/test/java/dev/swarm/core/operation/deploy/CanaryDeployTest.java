@@ -1,5 +1,6 @@
 package dev.swarm.core.operation.deploy;
 
+import static dev.swarm.core.stage.ServiceSpecFixtures.with;
 import static dev.swarm.core.operation.deploy.DeployFixture.BROKEN;
 import static dev.swarm.core.operation.deploy.DeployFixture.STACK;
 import static dev.swarm.core.operation.deploy.DeployFixture.STUCK;
@@ -13,6 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.function.Consumer;
 import dev.swarm.core.auth.Principal;
 import dev.swarm.core.auth.Role;
 import dev.swarm.core.auth.permission.Permissions;
@@ -71,6 +73,57 @@ class CanaryDeployTest {
             "service shop_front is not in a Compose project, so a stop deletes its anonymous"
                 + " volumes, including those of its image's VOLUME instructions"),
         stack.cluster.submit(stopped.build()).lines().toList());
+  }
+
+  private String edit(Consumer<ServiceSpec.Builder> change) {
+    return stack.cluster.submit(with(stack.service("shop_web").spec(), change));
+  }
+
+  @Test
+  void restartWarnsThatACanaryAwaitsPromotion() {
+    stack.deploy(stack.request(web("v1")));
+    List<TaskId> old = tasks();
+    awaitUser(stack.request(web("v2")));
+
+    String warnings = edit(StoppedServices::start);
+    stack.run(TIMEOUT);
+
+    assertEquals(
+        "a canary awaits promotion in service shop_web, so this restarts only the canaries:"
+            + " promote it or roll it back first",
+        warnings);
+    assertTrue(tasks().containsAll(old));
+  }
+
+  @Test
+  void stopWarnsThatACanaryAwaitsPromotion() {
+    stack.deploy(stack.request(web("v1")));
+    awaitUser(stack.request(web("v2")));
+
+    String warnings = edit(StoppedServices::stop);
+    stack.run(TIMEOUT);
+    edit(StoppedServices::start);
+    stack.run(TIMEOUT);
+
+    assertEquals(
+        "a canary awaits promotion in service shop_web, so the next start runs both versions"
+            + " again: promote it or roll it back first",
+        warnings.lines().findFirst().orElseThrow());
+    assertEquals(
+        List.of("v1:latest", "v2:latest"),
+        stack.cluster.liveTasks(stack.service("shop_web").id()).stream()
+            .map(task -> task.template().spec().getContainer().getImage())
+            .sorted()
+            .toList());
+  }
+
+  @Test
+  void restartAfterAFailedCanaryWarnsOfTheFailure() {
+    stack.deploy(stack.request(web("v1")));
+    stack.start(stack.request(web(BROKEN)));
+    stack.finish(State.FAILED);
+
+    assertTrue(edit(StoppedServices::start).startsWith("the last update of service shop_web failed"));
   }
 
   @Test
