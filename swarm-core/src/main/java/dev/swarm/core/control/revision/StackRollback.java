@@ -1,5 +1,6 @@
 package dev.swarm.core.control.revision;
 
+import java.util.OptionalLong;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.revision.RollbackTarget.Step;
 import dev.swarm.core.control.service.PortHandover;
@@ -91,13 +92,14 @@ final class StackRollback {
   private void recordBaseline() {
     RevisionRecorder.interrupt(staged, stack, ServiceRollout.Outcome.ABORTED);
     StackRevision newest = RevisionRecorder.revisions(staged.snapshot(), stack).getLast();
-    var _ =
+    OptionalLong baseline =
         RevisionRecorder.record(
             staged,
             StackRevision.newBuilder()
                 .setStack(stack)
                 .setInterruption(newest.getInterruption())
                 .setStatus(newest.getStatus() == Status.FAILED ? Status.FAILED : Status.SUBMITTED));
+    reply.setBaseline(baseline.orElse(0));
     RevisionRecorder.interrupt(staged, stack, ServiceRollout.Outcome.ABORTED);
   }
 

@@ -156,6 +156,12 @@ public final class DeployCancellation {
 
   /** Only a deploy that may roll back records a baseline of which every version has completed. */
   private long target(Deployment deploy) throws RejectedException {
+    if (DeployReport.isRollback(deploy) && hasFailed(deploy.getBaseline())) {
+      // An earlier revision would not undo the rollback, and could even be its own target.
+      throw refusal(
+          "it is a rollback from revision %d, which did not complete; cancel it without --rollback"
+              .formatted(deploy.getBaseline()));
+    }
     return cluster.history().stream()
         .filter(each -> each.getNumber() <= deploy.getBaseline())
         .filter(each ->
@@ -164,6 +170,12 @@ public final class DeployCancellation {
         .max()
         .orElseThrow(() ->
             refusal("it has no completed revision to return to; cancel it without --rollback"));
+  }
+
+  private boolean hasFailed(long revision) {
+    return cluster.history().stream()
+        .anyMatch(
+            each -> each.getNumber() == revision && each.getStatus() == StackRevision.Status.FAILED);
   }
 
   private RejectedException refusal(String why) {

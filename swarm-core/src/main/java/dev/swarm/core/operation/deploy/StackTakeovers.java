@@ -71,6 +71,7 @@ public final class StackTakeovers {
     Deployment deploy =
         DeployRun.awaiting(stack, restored, Durations.toJava(request.getTimeout())).toBuilder()
             .setId(id)
+            .setBaseline(restored.getBaseline())
             .setStartVersion(context.index())
             .setStartedAt(Durations.toWire(context.now()))
             .setTimedFrom(Durations.toWire(context.now()))
