@@ -23,6 +23,7 @@ import dev.swarm.core.model.spec.LabelScope;
 import dev.swarm.core.model.spec.LeaveVolumes;
 import dev.swarm.core.model.wire.ToWire;
 import dev.swarm.core.store.Change;
+import dev.swarm.core.store.NodeNames;
 import dev.swarm.core.store.ReplacementPolicy;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.TaskLimit;
@@ -152,9 +153,7 @@ public final class NodeControl {
                 "attempting to demote the last manager of the swarm: promote another node first"));
       }
       if (!keepsQuorum(old, voters, draft)) {
-        return Optional.of(
-            Refuse.precondition(
-                "can't remove member from the raft: this would result in a loss of quorum"));
+        return Optional.of(refusalOfQuorumLoss(old, voters, draft));
       }
     }
     if (before == NodeRole.WORKER && after == NodeRole.MANAGER) {
@@ -187,6 +186,26 @@ public final class NodeControl {
         .filter(node -> node.role() == NodeRole.MANAGER && RoleDecisions.differs(node))
         .forEach(node -> leaving.add(node.id()));
     return voters.canDoWithoutAll(leaving);
+  }
+
+  /** Starts with Docker Engine's text, which clients match on. */
+  private static Rejection refusalOfQuorumLoss(Node demoted, Voters voters, Snapshot draft) {
+    String refusal = "can't remove member from the raft: this would result in a loss of quorum";
+    List<String> down =
+        draft.nodes().stream()
+            .map(Node::id)
+            .filter(id -> !id.equals(demoted.id()) && voters.votes(id) && !voters.isReachable(id))
+            .map(id -> NodeNames.distinct(draft, id))
+            .sorted()
+            .toList();
+    if (down.isEmpty()) {
+      return Refuse.precondition(refusal);
+    }
+    String cause =
+        down.size() == 1
+            ? "manager %s is unreachable: start or demote it first"
+            : "managers %s are unreachable: start or demote them first";
+    return Refuse.precondition(refusal + ", because " + cause.formatted(String.join(", ", down)));
   }
 
   /** Whether no other voting manager would remain. Nodes still being promoted do not count. */

@@ -30,6 +30,11 @@ public interface Voters {
 
   boolean votes(NodeId node);
 
+  /** Whether {@code node} votes, and responds to the leader. */
+  default boolean isReachable(NodeId node) {
+    return votes(node);
+  }
+
   /** Whether the remaining reachable managers would have a quorum without {@code node}. */
   boolean canDoWithout(NodeId node);
 

@@ -1,6 +1,5 @@
 package dev.swarm.core.control.revision;
 
-import java.util.OptionalLong;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.revision.RollbackTarget.Step;
 import dev.swarm.core.control.service.PortHandover;
@@ -26,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /** Stages the changes that return a stack to a revision, and records the result as a new one. */

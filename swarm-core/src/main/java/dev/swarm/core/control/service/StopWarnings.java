@@ -1,7 +1,5 @@
 package dev.swarm.core.control.service;
 
-import dev.swarm.v1.Canary;
-import dev.swarm.core.store.UpdateRules;
 import dev.swarm.core.control.service.SpecChange.Origin;
 import dev.swarm.core.control.task.TaskViews;
 import dev.swarm.core.data.volume.AnonymousVolumeRule;
@@ -13,6 +11,8 @@ import dev.swarm.core.model.spec.ProjectLabels;
 import dev.swarm.core.model.spec.StackLabel;
 import dev.swarm.core.model.spec.StoppedServices;
 import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.store.UpdateRules;
+import dev.swarm.v1.Canary;
 import dev.swarm.v1.DeployStep;
 import dev.swarm.v1.Deployment;
 import docker.swarmkit.v1.TaskSpec;

@@ -174,8 +174,8 @@ public final class DeployCancellation {
 
   private boolean hasFailed(long revision) {
     return cluster.history().stream()
-        .anyMatch(
-            each -> each.getNumber() == revision && each.getStatus() == StackRevision.Status.FAILED);
+        .anyMatch(each ->
+            each.getNumber() == revision && each.getStatus() == StackRevision.Status.FAILED);
   }
 
   private RejectedException refusal(String why) {

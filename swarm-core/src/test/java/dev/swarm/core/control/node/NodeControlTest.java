@@ -38,6 +38,7 @@ class NodeControlTest {
   private final class FakeVoters implements Voters {
     private final boolean any;
     private Set<NodeId> needed = Set.of();
+    private Set<NodeId> down = Set.of();
     private int spare = Integer.MAX_VALUE;
 
     private FakeVoters(boolean any) {
@@ -52,6 +53,11 @@ class NodeControlTest {
     @Override
     public boolean votes(NodeId node) {
       return NodeControlTest.this.node(node).role() == NodeRole.MANAGER;
+    }
+
+    @Override
+    public boolean isReachable(NodeId node) {
+      return votes(node) && !down.contains(node);
     }
 
     @Override
@@ -118,6 +124,21 @@ class NodeControlTest {
     voters.needed = Set.of();
     controlApiFixture.accept(NodeControl.update(demote, voters));
     assertEquals(NodeRole.WORKER, node(first).spec().getDesiredRole());
+  }
+
+  @Test
+  void refusalForTheQuorumNamesTheUnreachableManagers() {
+    NodeId first = controlApiFixture.node("m1", Node.State.READY, NodeRole.MANAGER);
+    controlApiFixture.node("m2", Node.State.READY, NodeRole.MANAGER);
+    voters.down = Set.of(controlApiFixture.node("m3", Node.State.DOWN, NodeRole.MANAGER));
+    voters.needed = Set.of(first);
+
+    UpdateNodeRequest demote = update(first, s -> s.setDesiredRole(NodeRole.WORKER));
+
+    assertEquals(
+        "can't remove member from the raft: this would result in a loss of quorum, because manager"
+            + " host-m3 is unreachable: start or demote it first",
+        controlApiFixture.reject(NodeControl.update(demote, voters)).message());
   }
 
   @Test

@@ -1,6 +1,5 @@
 package dev.swarm.core.operation.deploy;
 
-import static dev.swarm.core.stage.ServiceSpecFixtures.with;
 import static dev.swarm.core.operation.deploy.DeployFixture.BROKEN;
 import static dev.swarm.core.operation.deploy.DeployFixture.STACK;
 import static dev.swarm.core.operation.deploy.DeployFixture.STUCK;
@@ -10,11 +9,11 @@ import static dev.swarm.core.operation.deploy.DeployFixture.after;
 import static dev.swarm.core.operation.deploy.DeployFixture.secret;
 import static dev.swarm.core.operation.deploy.DeployFixture.spec;
 import static dev.swarm.core.stage.ServiceSpecFixtures.label;
+import static dev.swarm.core.stage.ServiceSpecFixtures.with;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.util.function.Consumer;
 import dev.swarm.core.auth.Principal;
 import dev.swarm.core.auth.Role;
 import dev.swarm.core.auth.permission.Permissions;
@@ -36,6 +35,7 @@ import docker.swarmkit.v1.RemoveSecretRequest;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 class CanaryDeployTest {
@@ -123,7 +123,8 @@ class CanaryDeployTest {
     stack.start(stack.request(web(BROKEN)));
     stack.finish(State.FAILED);
 
-    assertTrue(edit(StoppedServices::start).startsWith("the last update of service shop_web failed"));
+    assertTrue(
+        edit(StoppedServices::start).startsWith("the last update of service shop_web failed"));
   }
 
   @Test

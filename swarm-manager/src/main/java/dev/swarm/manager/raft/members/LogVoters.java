@@ -59,6 +59,7 @@ public final class LogVoters implements Voters {
     return answering > left.size() / 2;
   }
 
+  @Override
   public boolean isReachable(NodeId node) {
     return votes(node) && log.reachable(node.value());
   }
