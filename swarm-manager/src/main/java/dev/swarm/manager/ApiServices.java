@@ -40,6 +40,8 @@ import dev.swarm.manager.report.stats.StatsService;
 import dev.swarm.manager.rpc.access.SocketReadsService;
 import dev.swarm.manager.rpc.access.UsersService;
 import dev.swarm.manager.rpc.api.ApplicationsService;
+import dev.swarm.manager.rpc.api.ConfirmationsService;
+import dev.swarm.manager.rpc.api.ConfirmedCalls;
 import dev.swarm.manager.rpc.api.ControlService;
 import dev.swarm.manager.rpc.api.ControlSettings;
 import dev.swarm.manager.rpc.api.DeploysService;
@@ -56,6 +58,7 @@ import dev.swarm.manager.rpc.api.WhatIfService;
 import dev.swarm.v1.AlertsGrpc;
 import dev.swarm.v1.ApplicationsGrpc;
 import dev.swarm.v1.BackupsGrpc;
+import dev.swarm.v1.ConfirmationsGrpc;
 import dev.swarm.v1.DeploysGrpc;
 import dev.swarm.v1.DrainsGrpc;
 import dev.swarm.v1.EventsGrpc;
@@ -117,6 +120,7 @@ record ApiServices(
     IdSource ids = context.ids();
     ExecutorService blocking = context.blocking();
     WhatIfService whatIf = new WhatIfService(control::backlog, voters::status, clock, portCalls);
+    PreviewsService previews = new PreviewsService(whatIf, settings.voters(), clock);
     List<GrpcService> services = new ArrayList<>();
     Collections.addAll(
         services,
@@ -260,12 +264,17 @@ record ApiServices(
             .allowAudited(DEPLOYER, "RecordRevision", "FinishRevision", "RemoveRevisions"),
         GrpcService.of(WhatIfGrpc.SERVICE_NAME, () -> whatIf, MANAGER, OF_PEOPLE)
             .allow(VIEWER, "Predict"),
+        GrpcService.of(PreviewsGrpc.SERVICE_NAME, () -> previews, MANAGER, OF_PEOPLE)
+            .allow(DEPLOYER, "GetPreview"),
         GrpcService.of(
-                PreviewsGrpc.SERVICE_NAME,
-                () -> new PreviewsService(whatIf, settings.voters(), clock),
+                ConfirmationsGrpc.SERVICE_NAME,
+                () ->
+                    new ConfirmationsService(
+                        control, HostPathAgents.of(dispatcher.requests())::ask),
                 MANAGER,
                 OF_PEOPLE)
-            .allow(DEPLOYER, "GetPreview"),
+            .allow(DEPLOYER, "GetReceipt")
+            .allowAudited(DEPLOYER, "ChangeStack"),
         GrpcService.of(
                 DeploysGrpc.SERVICE_NAME,
                 () ->
@@ -328,6 +337,8 @@ record ApiServices(
             .allow(ADMIN, "GetUserAccess", "ListUsers")
             .allowAudited(
                 ADMIN, "SetUserAccess", "CreateUser", "UpdateUser", "RenewUser", "RemoveUser"));
+    ConfirmedCalls confirmed = new ConfirmedCalls(whatIf, previews);
+    services.replaceAll(service -> service.intercept(confirmed));
     Map<String, Supplier<ServerServiceDefinition>> byName =
         services.stream().collect(Collectors.toMap(GrpcService::name, GrpcService::definition));
     SocketReadsService socketReads = new SocketReadsService(byName, control::snapshot, blocking);

@@ -7,6 +7,8 @@ import dev.swarm.manager.rpc.access.MethodAccess;
 import dev.swarm.manager.rpc.tls.Access;
 import io.grpc.BindableService;
 import io.grpc.MethodDescriptor;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import java.util.HashMap;
 import java.util.List;
@@ -94,6 +96,13 @@ record GrpcService(
   /** Like {@link #allow}, for methods that change something or disclose secret data. */
   GrpcService allowAudited(Role role, String... methods) {
     return allow(new MethodAccess(role, true), methods);
+  }
+
+  /** Runs {@code interceptor} just before the handlers, when the call has been authorized. */
+  GrpcService intercept(ServerInterceptor interceptor) {
+    Supplier<ServerServiceDefinition> intercepted =
+        () -> ServerInterceptors.intercept(definition.get(), interceptor);
+    return new GrpcService(name, intercepted, access, users, limits, routing, nonBlockingNames);
   }
 
   GrpcService onAnyManager() {

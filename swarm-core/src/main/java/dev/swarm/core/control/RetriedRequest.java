@@ -12,6 +12,7 @@ import dev.swarm.core.store.plan.Verdict;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
@@ -19,22 +20,31 @@ import java.util.function.Predicate;
  * the request also stores a {@link RequestReceipt}.
  *
  * @param id equal for all attempts; empty if the client does not retry
+ * @param basis present if the request confirms a preview
  */
-public record RetriedRequest(String id) {
+public record RetriedRequest(String id, Optional<PreviewBasis> basis) {
   static final int RECEIPTS_MAX = 10_000;
   private static final int ID_CHARS_MAX = 64;
   private static final String APPLIED =
       "the request was applied, but its response was lost: inspect the current state before you"
           + " repeat the request";
 
+  public RetriedRequest(String id) {
+    this(id, Optional.empty());
+  }
+
   /**
    * Returns a handler that changes nothing for a repeated request. A repetition that would create
    * an object or change a service's spec is rejected as STALE, and one with an outdated version as
-   * ALREADY_EXISTS. Any other gets the handler's answer.
+   * ALREADY_EXISTS. Any other gets the handler's answer. A confirmed request is rejected if it has
+   * an {@link #obstacle}.
    */
   public <R> Decision<R> once(Decision<R> decision) {
     if (id.isEmpty()) {
       return decision;
+    }
+    if (basis.isPresent()) {
+      return (draft, context) -> confirmed(decision.decide(draft, context), draft);
     }
     return Refuse.unless(
         Checks.range(id.length(), 1, ID_CHARS_MAX, "the length of the request ID"),
@@ -63,7 +73,45 @@ public record RetriedRequest(String id) {
     };
   }
 
-  private boolean wasApplied(Snapshot state) {
+  /**
+   * For a handler that records what a node has already done, and that therefore must not be
+   * rejected for a change of the state. Check the {@link #obstacle} before the node acts.
+   */
+  public <R> Decision<R> afterNodeActed(Decision<R> decision) {
+    return (draft, context) ->
+        new RetriedRequest(id, basis.map(_ -> new PreviewBasis(draft)))
+            .once(decision)
+            .decide(draft, context);
+  }
+
+  /** Returns why a confirmed request must not make {@code changes} to {@code state}. */
+  public Optional<Rejection> obstacle(Snapshot state, List<Change> changes) {
+    if (basis.isEmpty()) {
+      return Checks.OK;
+    }
+    if (wasApplied(state)) {
+      return Optional.of(Refuse.exists(APPLIED));
+    }
+    return basis.get().holdsIn(state, changes)
+        ? Checks.OK
+        : Optional.of(
+            new Rejection(
+                Rejection.Kind.UNAVAILABLE,
+                "the swarm changed while the leader checked the request, so nothing was done; try"
+                    + " again"));
+  }
+
+  /** Stores a receipt even without changes, so that a late repetition cannot act on a new state. */
+  private <R> Verdict<R> confirmed(Verdict<R> verdict, Snapshot draft) {
+    if (!(verdict instanceof Verdict.Accepted<R> accepted)) {
+      return verdict;
+    }
+    return obstacle(draft, accepted.changes())
+        .map(Verdict::<R>reject)
+        .orElseGet(() -> addReceipt(accepted, draft));
+  }
+
+  public boolean wasApplied(Snapshot state) {
     return state.table(StoredKinds.REQUEST_RECEIPTS).contains(id);
   }
 
@@ -106,9 +154,12 @@ public record RetriedRequest(String id) {
   }
 
   private <R> Verdict<R> withReceipt(Verdict<R> verdict, Snapshot draft) {
-    if (!(verdict instanceof Verdict.Accepted<R> accepted) || accepted.changes().isEmpty()) {
-      return verdict;
-    }
+    return verdict instanceof Verdict.Accepted<R> accepted && !accepted.changes().isEmpty()
+        ? addReceipt(accepted, draft)
+        : verdict;
+  }
+
+  private <R> Verdict<R> addReceipt(Verdict.Accepted<R> accepted, Snapshot draft) {
     List<Change> changes = new ArrayList<>(accepted.changes());
     changes.add(new Change.Put<>(StoredKinds.REQUEST_RECEIPTS, new RequestReceipt(id, Meta.NONE)));
     var receipts = draft.table(StoredKinds.REQUEST_RECEIPTS);

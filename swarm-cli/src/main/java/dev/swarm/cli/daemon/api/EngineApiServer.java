@@ -11,6 +11,8 @@ import dev.swarm.cli.daemon.api.proxy.AdvertisedApiVersions;
 import dev.swarm.cli.daemon.api.proxy.LocalEngineClient;
 import dev.swarm.cli.daemon.api.proxy.MissingEngineErrorHandler;
 import dev.swarm.cli.daemon.api.routes.RouteTable;
+import dev.swarm.cli.daemon.api.routes.backend.ConfirmedRoutes;
+import dev.swarm.cli.daemon.api.routes.backend.LeaderGrpcClient;
 import dev.swarm.cli.daemon.api.routes.backend.LocalSwarmOperations;
 import dev.swarm.cli.daemon.api.routes.event.SwarmEventConverter;
 import dev.swarm.cli.daemon.api.routes.event.SwarmEventWatcher;
@@ -194,31 +196,34 @@ public final class EngineApiServer implements AutoCloseable {
             users,
             (address, tls) -> tcpConnector(server, address, Optional.of(tls)),
             clock);
+    ConfirmedRoutes confirmed = new ConfirmedRoutes(new LeaderGrpcClient(node, leader));
     List<Route> routes =
-        RouteTable.of(
-            advertisedApiVersions,
-            engine,
-            node,
-            leader,
-            ids,
-            events,
-            clock,
-            listenAddresses.exposedAddresses(),
-            userPort,
-            serving);
+        confirmed.of(
+            RouteTable.of(
+                advertisedApiVersions,
+                engine,
+                node,
+                leader,
+                ids,
+                events,
+                clock,
+                listenAddresses.exposedAddresses(),
+                userPort,
+                serving));
     // Without the engine, no route can reveal its containers, events or proxy credentials.
     List<Route> restrictedRoutes =
-        RouteTable.of(
-            advertisedApiVersions,
-            Optional.empty(),
-            node,
-            leader,
-            ids,
-            events,
-            clock,
-            List.of(),
-            userPort,
-            serving);
+        confirmed.of(
+            RouteTable.of(
+                advertisedApiVersions,
+                Optional.empty(),
+                node,
+                leader,
+                ids,
+                events,
+                clock,
+                List.of(),
+                userPort,
+                serving));
     List<Route> dockerRoutes = withoutExtensions(routes);
     List<Route> restrictedDockerRoutes = withoutExtensions(restrictedRoutes);
     BiFunction<Connector, Principal, List<Route>> served =

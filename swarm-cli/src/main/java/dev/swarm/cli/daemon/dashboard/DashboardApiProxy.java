@@ -6,12 +6,15 @@ import dev.swarm.cli.connection.StreamingHttpExchange;
 import dev.swarm.cli.daemon.api.http.ApiErrorException;
 import dev.swarm.cli.daemon.api.http.ClientDisconnectDetector;
 import dev.swarm.cli.daemon.api.http.JsonErrorHandler;
+import dev.swarm.cli.daemon.api.routes.backend.ConfirmedRoutes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedSelectorException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpStatus;
@@ -84,7 +87,11 @@ final class DashboardApiProxy {
     DashboardSession session = DashboardSession.of(request);
     try (StreamingHttpExchange exchange =
         StreamingHttpExchange.begin(
-            daemon, request.getMethod(), target(path, request), session.headers(), body(request))) {
+            daemon,
+            request.getMethod(),
+            target(path, request),
+            headers(request, session),
+            body(request))) {
       if (exchange.reply().status() == HttpStatus.UNAUTHORIZED_401) {
         session.signOut().run(); // The user was removed, or the credential has expired.
       }
@@ -101,6 +108,15 @@ final class DashboardApiProxy {
             response, new ApiErrorException(502, String.valueOf(e.getMessage())), callback);
       }
     }
+  }
+
+  private static Map<String, String> headers(Request request, DashboardSession session) {
+    Map<String, String> headers = new HashMap<>(session.headers());
+    String confirmation = request.getHeaders().get(ConfirmedRoutes.HEADER);
+    if (confirmation != null) {
+      headers.put(ConfirmedRoutes.HEADER, confirmation);
+    }
+    return headers;
   }
 
   private static RequestTarget target(String path, Request request) {

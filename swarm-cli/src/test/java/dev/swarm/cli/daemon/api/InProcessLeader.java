@@ -27,11 +27,15 @@ import dev.swarm.manager.operation.proxy.NetworkProxyHost;
 import dev.swarm.manager.operation.proxy.ProxyService;
 import dev.swarm.manager.raft.MemoryLog;
 import dev.swarm.manager.report.alert.AlertsService;
+import dev.swarm.manager.rpc.api.ConfirmationsService;
+import dev.swarm.manager.rpc.api.ConfirmedCalls;
 import dev.swarm.manager.rpc.api.ControlService;
 import dev.swarm.manager.rpc.api.ControlSettings;
 import dev.swarm.manager.rpc.api.DeploysService;
 import dev.swarm.manager.rpc.api.DrainService;
 import dev.swarm.manager.rpc.api.EventsService;
+import dev.swarm.manager.rpc.api.JobsService;
+import dev.swarm.manager.rpc.api.PathInspection;
 import dev.swarm.manager.rpc.api.PreviewsService;
 import dev.swarm.manager.rpc.api.Replies;
 import dev.swarm.manager.rpc.api.RevisionsService;
@@ -107,6 +111,8 @@ final class InProcessLeader implements AutoCloseable {
         .join();
     WhatIfService whatIf =
         new WhatIfService(control::backlog, _ -> Optional.empty(), clock, Runnable::run);
+    PreviewsService previews =
+        new PreviewsService(whatIf, new SoleVoter(bootstrap.node().id()), clock);
     server =
         InProcessServerBuilder.forName(name)
             .directExecutor()
@@ -134,7 +140,10 @@ final class InProcessLeader implements AutoCloseable {
                     new RandomIds(new SecureRandom()),
                     Runnable::run))
             .addService(whatIf)
-            .addService(new PreviewsService(whatIf, new SoleVoter(bootstrap.node().id()), clock))
+            .addService(previews)
+            .addService(new ConfirmationsService(control, PathInspection.NONE))
+            .addService(new JobsService(control, Runnable::run))
+            .intercept(new ConfirmedCalls(whatIf, previews))
             .addService(new NoVolumes())
             .addService(
                 new ProxyService(

@@ -77,15 +77,14 @@ public final class BackupsService extends BackupsGrpc.BackupsImplBase {
 
   @Override
   public void runBackup(RunBackupRequest request, StreamObserver<BackupOperation> observer) {
-    Replies.answer(requests.submit(control().run(request)), observer);
+    Replies.answer(requests.submit(RequestIds.current().once(control().run(request))), observer);
   }
 
   @Override
   public void restoreVolume(
       RestoreVolumeRequest request, StreamObserver<BackupOperation> observer) {
-    Replies.answer(
-        requests.submit(BackupDates.byClock(clock.now(), control().restoreVolume(request))),
-        observer);
+    var restore = BackupDates.byClock(clock.now(), control().restoreVolume(request));
+    Replies.answer(requests.submit(RequestIds.current().once(restore)), observer);
   }
 
   @Override

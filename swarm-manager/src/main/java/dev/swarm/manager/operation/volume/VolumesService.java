@@ -17,6 +17,7 @@ import dev.swarm.core.store.plan.Decision;
 import dev.swarm.core.store.plan.Rejection;
 import dev.swarm.core.store.plan.Rejection.RejectedException;
 import dev.swarm.core.store.plan.Requests;
+import dev.swarm.core.store.plan.Verdict;
 import dev.swarm.manager.rpc.api.Replies;
 import dev.swarm.manager.rpc.stream.DuplexCalls;
 import dev.swarm.manager.rpc.tls.Caller;
@@ -40,6 +41,7 @@ import io.grpc.Context;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -117,6 +119,7 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
     if (refusal.isPresent()) {
       throw new RejectedException(refusal.get());
     }
+    requireStillConfirmed();
     if (reachable) {
       try {
         broker
@@ -128,7 +131,7 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
         throw new RejectedException(copy.refusal(snapshot, "remove", TransferBroker.explain(e)));
       }
     }
-    submit(copy.removed());
+    submitAfterNodeActed(copy.removed());
     return RemoveVolumeResponse.newBuilder().setNodeName(snapshot.nodeName(copy.node())).build();
   }
 
@@ -155,11 +158,15 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
             && (!PathConflicts.isResolvable(snapshot, name, keep)
                 || FileSystemWait.all(snapshot).stream()
                     .anyMatch(wait -> wait.isEndedBy(name, keep)));
-    Optional<String> released =
-        asksNodes
-            ? new FileSystemRelease(broker.agents(), snapshot, name).release(keep)
-            : Optional.empty();
-    return released.orElseGet(() -> submit(PathConflicts.resolve(name, keep)));
+    if (asksNodes) {
+      requireStillConfirmed();
+      Optional<String> released =
+          new FileSystemRelease(broker.agents(), snapshot, name).release(keep);
+      if (released.isPresent()) {
+        return submitAfterNodeActed((_, _) -> Verdict.accept(List.of(), _ -> released.get()));
+      }
+    }
+    return submit(PathConflicts.resolve(name, keep));
   }
 
   @Override
@@ -281,6 +288,15 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
 
   private <R> R submit(Decision<R> decision) {
     return state.submit(RequestIds.current().once(decision)).toCompletableFuture().join();
+  }
+
+  /** A node's action cannot be undone, so a confirmed request is checked just before it. */
+  private void requireStillConfirmed() throws RejectedException {
+    Refuse.ifPresent(RequestIds.current().obstacle(finder.read(), List.of()));
+  }
+
+  private <R> R submitAfterNodeActed(Decision<R> decision) {
+    return state.submit(RequestIds.current().afterNodeActed(decision)).toCompletableFuture().join();
   }
 
   private <R> void answer(StreamObserver<R> out, Handler<R> handler) {

@@ -5,6 +5,7 @@ import com.google.protobuf.Message;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.v1.ChangeStackRequest;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.StackService;
 import docker.swarmkit.v1.UpdateClusterRequest;
@@ -28,6 +29,15 @@ final class AuditedChange {
   private AuditedChange() {}
 
   static String of(Message request, Snapshot state) {
+    if (request instanceof ChangeStackRequest change) {
+      return change.getOperationsList().stream()
+          .map(operation ->
+              operation.hasUpdateService()
+                  ? of(operation.getUpdateService(), state)
+                  : of(operation, state))
+          .distinct()
+          .collect(Collectors.joining(" "));
+    }
     Stream<String> changes =
         request instanceof DeployRequest deploy
             ? Stream.concat(

@@ -3,11 +3,16 @@ package dev.swarm.manager.rpc.api;
 import dev.swarm.core.api.Clock;
 import dev.swarm.core.auth.permission.Permissions;
 import dev.swarm.core.control.node.Voters;
+import dev.swarm.core.loop.Backlog;
+import dev.swarm.core.report.preview.Confirmation;
 import dev.swarm.core.report.preview.RequestPreview;
+import dev.swarm.core.store.plan.Rejection.RejectedException;
 import dev.swarm.v1.Preview;
 import dev.swarm.v1.PreviewRequest;
 import dev.swarm.v1.PreviewsGrpc;
 import io.grpc.stub.StreamObserver;
+import java.util.UUID;
+import java.util.function.BooleanSupplier;
 
 /** Implements the Previews gRPC service. Previews share the queue of the what-if simulations. */
 public final class PreviewsService extends PreviewsGrpc.PreviewsImplBase {
@@ -25,9 +30,20 @@ public final class PreviewsService extends PreviewsGrpc.PreviewsImplBase {
   public void getPreview(PreviewRequest request, StreamObserver<Preview> observer) {
     Permissions caller = Replies.caller();
     Replies.answer(
-        whatIf.simulate((backlog, timedOut) ->
-            new RequestPreview(backlog.snapshot(), caller, voters, clock.now(), timedOut)
-                .of(request)),
+        whatIf.simulate(
+            (backlog, timedOut) -> withConfirmation(preview(request, caller, backlog, timedOut))),
         observer);
+  }
+
+  Preview preview(
+      PreviewRequest request, Permissions caller, Backlog backlog, BooleanSupplier timedOut)
+      throws RejectedException {
+    return new RequestPreview(backlog.snapshot(), caller, voters, clock.now(), timedOut)
+        .of(request);
+  }
+
+  private static Preview withConfirmation(Preview preview) {
+    Confirmation confirmation = Confirmation.of(UUID.randomUUID().toString(), preview);
+    return preview.toBuilder().setConfirmation(confirmation.text()).build();
   }
 }

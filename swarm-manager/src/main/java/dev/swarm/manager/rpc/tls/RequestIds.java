@@ -17,7 +17,8 @@ import java.util.UUID;
 public final class RequestIds implements ServerInterceptor {
   private static final Metadata.Key<String> HEADER =
       Metadata.Key.of("swarm-request-id", Metadata.ASCII_STRING_MARSHALLER);
-  private static final Context.Key<String> KEY = Context.keyWithDefault(HEADER.name(), "");
+  private static final Context.Key<RetriedRequest> KEY =
+      Context.keyWithDefault(HEADER.name(), new RetriedRequest(""));
 
   /** Returns an interceptor that marks all its calls as attempts of one new request. */
   public static ClientInterceptor next() {
@@ -28,7 +29,12 @@ public final class RequestIds implements ServerInterceptor {
 
   /** Returns the request of the current call. An asynchronous stage has no current call. */
   public static RetriedRequest current() {
-    return new RetriedRequest(KEY.get());
+    return KEY.get();
+  }
+
+  /** Returns a child of a call's context, in which {@code request} is the current one. */
+  public static Context with(Context call, RetriedRequest request) {
+    return call.withValue(KEY, request);
   }
 
   @Override
@@ -37,6 +43,7 @@ public final class RequestIds implements ServerInterceptor {
     String id = headers.get(HEADER);
     return id == null
         ? next.startCall(call, headers)
-        : Contexts.interceptCall(Context.current().withValue(KEY, id), call, headers, next);
+        : Contexts.interceptCall(
+            with(Context.current(), new RetriedRequest(id)), call, headers, next);
   }
 }

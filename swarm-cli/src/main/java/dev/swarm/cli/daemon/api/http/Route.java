@@ -66,6 +66,10 @@ public record Route(
     return new Route(method, pattern, role, minor, isExtension, action);
   }
 
+  public Route withAction(Action other) {
+    return new Route(method, pattern, role, sinceMinor, isExtension, other);
+  }
+
   Optional<Map<String, String>> match(String requestMethod, List<String> path) {
     int surplus = path.size() - pattern.size();
     if (!method.equals(requestMethod) || surplus < 0) {

@@ -2,6 +2,7 @@ package dev.swarm.cli.daemon.api.routes.backend;
 
 import dev.swarm.cli.daemon.api.http.ApiCaller;
 import dev.swarm.cli.daemon.api.http.ApiErrorException;
+import dev.swarm.manager.rpc.api.ConfirmedCalls;
 import docker.swarmkit.v1.Cluster;
 import docker.swarmkit.v1.ControlGrpc;
 import docker.swarmkit.v1.ControlGrpc.ControlBlockingStub;
@@ -20,6 +21,8 @@ import docker.swarmkit.v1.Node;
 import docker.swarmkit.v1.Service;
 import docker.swarmkit.v1.Task;
 import io.grpc.Channel;
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientInterceptors;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.AbstractStub;
@@ -74,9 +77,11 @@ public final class LeaderGrpcClient {
    */
   public Supplier<Channel> channels() {
     ApiCaller caller = ApiCaller.current();
+    List<ClientInterceptor> confirmation =
+        ConfirmedRoutes.current().map(ConfirmedCalls::with).stream().toList();
     return () -> {
       node.requireManager();
-      return new CallerChannel(leader.get(), caller);
+      return ClientInterceptors.intercept(new CallerChannel(leader.get(), caller), confirmation);
     };
   }
 

@@ -43,6 +43,7 @@ public final class PreviewReply {
     reply.set("Restarts", Json.strings(preview.getRestartsList()));
     reply.set("Warnings", Json.strings(preview.getWarningsList()));
     reply.set("Notes", Json.strings(preview.getNotesList()));
+    reply.put("Confirmation", preview.getConfirmation());
     exchange.reply(200, reply);
   }
 

@@ -4,6 +4,7 @@ import dev.swarm.cli.connection.Json;
 import dev.swarm.cli.daemon.api.http.ApiErrorException;
 import dev.swarm.cli.daemon.api.http.ApiExchange;
 import dev.swarm.cli.daemon.api.http.Route;
+import dev.swarm.cli.daemon.api.routes.backend.ConfirmedRoutes;
 import dev.swarm.cli.daemon.api.routes.backend.LeaderGrpcClient;
 import dev.swarm.cli.daemon.api.routes.backend.LeaderRoutes;
 import dev.swarm.cli.daemon.api.routes.backend.PreviewReply;
@@ -14,6 +15,8 @@ import dev.swarm.compose.project.ProjectSwitch.Step;
 import dev.swarm.core.model.spec.StackLabel;
 import dev.swarm.node.client.Services;
 import dev.swarm.node.client.SwarmClient;
+import dev.swarm.v1.ChangeStackRequest;
+import dev.swarm.v1.ConfirmationsGrpc;
 import dev.swarm.v1.PreviewedOperation;
 import dev.swarm.v1.RestartServiceRequest;
 import dev.swarm.v1.TaskMovesGrpc;
@@ -41,20 +44,38 @@ public final class ProjectRoutes extends LeaderRoutes<TaskMovesBlockingStub> {
   public Route.Action run(Command command) {
     return exchange -> {
       List<Step> steps = steps(exchange, command);
-      Services services = SwarmClient.of(swarm.channels()).services();
-      List<String> warnings = new ArrayList<>();
-      for (Step step : steps) {
-        switch (step) {
-          case Edit(Service service, var change) ->
-              warnings.addAll(
-                  services.update(service.getId(), builder -> builder.spec(change)).warnings());
-          case StartExited(Service service) -> {
-            var _ = leader().restartService(startExited(service));
-          }
-        }
-      }
+      List<String> warnings =
+          ConfirmedRoutes.current().isPresent()
+              ? runTogether(stackName(exchange), steps)
+              : runOneByOne(steps);
       exchange.reply(200, Json.object().set("Warnings", Json.strings(warnings)));
     };
+  }
+
+  /** A confirmation covers one request to the leader. */
+  private List<String> runTogether(String stack, List<Step> steps) {
+    ChangeStackRequest.Builder request = ChangeStackRequest.newBuilder().setStack(stack);
+    steps.forEach(step -> request.addOperations(operation(step)));
+    return swarm
+        .stub(ConfirmationsGrpc::newBlockingStub)
+        .changeStack(request.build())
+        .getWarningsList();
+  }
+
+  private List<String> runOneByOne(List<Step> steps) {
+    Services services = SwarmClient.of(swarm.channels()).services();
+    List<String> warnings = new ArrayList<>();
+    for (Step step : steps) {
+      switch (step) {
+        case Edit(Service service, var change) ->
+            warnings.addAll(
+                services.update(service.getId(), builder -> builder.spec(change)).warnings());
+        case StartExited(Service service) -> {
+          var _ = leader().restartService(startExited(service));
+        }
+      }
+    }
+    return warnings;
   }
 
   public Route.Action preview(Command command) {
