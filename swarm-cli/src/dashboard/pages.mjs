@@ -53,6 +53,15 @@ export const pages = {
 dashboard</code>, or restart that command, and open the link that it prints.</p>`,
     ),
   ),
+  "ended.html": page(
+    "Swarm: sign in",
+    card(
+      "Your session has ended",
+      `<p>If your credential has expired, an administrator can replace it with <code>swarm user renew NAME</code>.
+<a href="/sign-in">Other ways to sign in</a></p>`,
+      "Sign in",
+    ),
+  ),
   "sign-in.html": page("Swarm: sign in", card("Swarm", form)),
   "users.html": page("Swarm: sign in", card("Swarm", "", "Sign in")),
   "wrong.html": page(

@@ -1,7 +1,7 @@
 import { ask } from "./dialog";
 import { accessLogOf } from "./log-sources";
 import { Logs } from "./logs";
-import { Empty, Facts, Link, ServiceName, State } from "./parts";
+import { Empty, Facts, Link, Missing, ServiceName, State } from "./parts";
 import {
   type Backend,
   type Domain,
@@ -162,6 +162,7 @@ function renewal(domain: Domain, proxy: ProxyStatus): string {
 export function DomainPage({ name }: { name: string }) {
   const { value, error } = useProxy();
   const domain = value?.Domains?.find((one) => one.Name === name);
+  if (value && !domain) return <Missing kind="domain" name={name} list="domains" />;
   return (
     <>
       <header class="head">
@@ -174,7 +175,6 @@ export function DomainPage({ name }: { name: string }) {
         {domain && value?.Settings && <DomainButtons of={domain} />}
       </header>
       <ProxyNotices of={value} error={error} />
-      {value && !domain && <Empty title="No service has this domain." />}
       {value && domain && (
         <>
           {domain.Error && <p class="refusal">{domain.Error}</p>}

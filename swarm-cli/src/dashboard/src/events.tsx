@@ -53,9 +53,6 @@ function details({ Message, Count, FirstTime, TaskID, Node }: HistoryEvent): str
 export function Events() {
   const { value: events, error } = useHistory();
   const [text, setText] = useState("");
-  const found = (events ?? []).filter((event) =>
-    [event.Kind, event.Object, event.User, details(event)].some((field) => field.includes(text)),
-  );
   return (
     <>
       <header class="head">
@@ -67,10 +64,8 @@ export function Events() {
           {error}
         </p>
       )}
-      {events && found.length === 0 && (
-        <Empty title={events.length === 0 ? "No events in the last week." : "No matching events."} />
-      )}
-      {found.length > 0 && (
+      {events?.length === 0 && <Empty title="No events in the last week." />}
+      {events && (
         <Table
           label="Events"
           layout="event-row"
@@ -81,7 +76,8 @@ export function Events() {
             ["User", (event) => event.User],
             ["Details", details],
           ]}
-          of={found}
+          of={events}
+          filter={{ text }}
           heights={[32, 76]}
           id={(event) => event.ID}
           row={(event) => (

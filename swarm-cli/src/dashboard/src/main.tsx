@@ -12,6 +12,7 @@ import { Overview } from "./overview";
 import { Empty, useRoute, useSwarm } from "./parts";
 import { Problems } from "./problems";
 import { useSilence } from "./pulse";
+import { restorePage } from "./route";
 import { ServicePage, Services } from "./services";
 import { StackPage, Stacks } from "./stacks";
 import { connect } from "./swarm";
@@ -31,7 +32,11 @@ const VIEWS: [string, string][] = [
   ["events", "Events"],
 ];
 
+/** The views whose objects have pages of their own. */
+const WITH_OBJECTS = ["services", "nodes", "stacks", "domains"];
+
 function View({ route: [view = "", id, tab] }: { route: string[] }) {
+  if (id && !WITH_OBJECTS.includes(view)) return <Empty title="Page not found." />;
   switch (view) {
     case "":
       return <Overview />;
@@ -144,6 +149,7 @@ function App() {
   );
 }
 
+restorePage();
 const root = document.getElementById("app")!;
 root.replaceChildren();
 render(<App />, root);

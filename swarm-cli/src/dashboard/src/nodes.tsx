@@ -1,7 +1,8 @@
 import { useState } from "preact/hooks";
 import { setAvailability, setRole } from "./actions";
+import { labelTexts } from "./filter";
 import { UsageGraphs } from "./graphs";
-import { Empty, Facts, Labels, Link, Meter, Search, useClock, useSwarm } from "./parts";
+import { Empty, Facts, Labels, Link, Meter, Missing, Search, useClock, useSwarm } from "./parts";
 import { Table } from "./table";
 import { TaskTable } from "./tasks";
 import { mayAct, nodeName, swarm } from "./swarm";
@@ -70,49 +71,50 @@ function Room({ node, usage }: { node: Node; usage?: Sample | string }) {
 const amount = (of: Sample | string | undefined, resource: "NanoCPUs" | "MemoryBytes"): number =>
   typeof of === "object" ? (of.Usage?.[resource] ?? 0) : 0;
 
+const keywords = ({ Spec, Status }: Node): string[] => [
+  Spec.Role,
+  Spec.Availability,
+  Status.State,
+  Status.Addr ?? "",
+  ...labelTexts(Spec.Labels),
+];
+
 export function Nodes() {
   const { nodes } = useSwarm();
   const usage = useNodeUsage();
   const [text, setText] = useState("");
-  const found = [...nodes.values()]
-    .filter((node) =>
-      JSON.stringify([node.Spec, node.Description?.Hostname, node.Status]).includes(text),
-    )
-    .sort((a, b) => alphabetic(nodeName(a.ID), nodeName(b.ID)));
+  const sorted = [...nodes.values()].sort((a, b) => alphabetic(nodeName(a.ID), nodeName(b.ID)));
   return (
     <>
       <header class="head">
         <h1>Nodes</h1>
         <Search label="Filter by name, label or state" value={text} set={setText} />
       </header>
-      {found.length === 0 ? (
-        <Empty title="No matching nodes." />
-      ) : (
-        <Table
-          label="Nodes"
-          layout="node-row"
-          columns={[
-            ["Name", (node) => nodeName(node.ID)],
-            ["Tasks", (node) => used(swarm.tasksOn.get(node.ID) ?? []).running],
-            ["CPU", (node) => amount(usage(node.ID), "NanoCPUs")],
-            ["Memory", (node) => amount(usage(node.ID), "MemoryBytes")],
-          ]}
-          of={found}
-          heights={[64, 120]}
-          id={(node) => node.ID}
-          row={(node) => (
-            <div class="row node-row">
-              <span class="node-name">
-                <Link to={`nodes/${node.ID}`}>{nodeName(node.ID)}</Link> <NodeTag node={node} />
-              </span>
-              <span class="dim">
-                {count(used(swarm.tasksOn.get(node.ID) ?? []).running, "task")}
-              </span>
-              <Room node={node} usage={usage(node.ID)} />
-            </div>
-          )}
-        />
-      )}
+      <Table
+        label="Nodes"
+        layout="node-row"
+        columns={[
+          ["Name", (node) => nodeName(node.ID)],
+          ["Tasks", (node) => used(swarm.tasksOn.get(node.ID) ?? []).running],
+          ["CPU", (node) => amount(usage(node.ID), "NanoCPUs")],
+          ["Memory", (node) => amount(usage(node.ID), "MemoryBytes")],
+        ]}
+        of={sorted}
+        filter={{ text, keywords }}
+        heights={[64, 120]}
+        id={(node) => node.ID}
+        row={(node) => (
+          <div class="row node-row">
+            <span class="node-name">
+              <Link to={`nodes/${node.ID}`}>{nodeName(node.ID)}</Link> <NodeTag node={node} />
+            </span>
+            <span class="dim">
+              {count(used(swarm.tasksOn.get(node.ID) ?? []).running, "task")}
+            </span>
+            <Room node={node} usage={usage(node.ID)} />
+          </div>
+        )}
+      />
     </>
   );
 }
@@ -122,7 +124,7 @@ export function NodePage({ id }: { id: string }) {
   const usage = useNodeUsage(id);
   useClock();
   const node = nodes.get(id);
-  if (!node) return <Empty title="This node is no longer part of the swarm." />;
+  if (!node) return <Missing kind="node" name={id} list="nodes" />;
   const name = nodeName(id);
   const tasks = [...(tasksOn.get(id) ?? [])].sort(
     (a, b) => Number(isOver(a)) - Number(isOver(b)) || b.since - a.since,

@@ -1,5 +1,6 @@
 import type { ComponentChildren, JSX } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
+import { parseRoute } from "./route";
 import { listen, nodeName, serviceNamed, swarm, type Swarm } from "./swarm";
 import type { Task } from "./types";
 import { ago, isOver, isWanted, look, type Look } from "./words";
@@ -23,12 +24,7 @@ export function useClock(everyMs = 5000): void {
 }
 
 export function useRoute(): string[] {
-  const read = (): string[] =>
-    location.hash
-      .replace(/^#\/?/, "")
-      .split("/")
-      .filter((part) => part !== "")
-      .map(decodeURIComponent);
+  const read = (): string[] => parseRoute(location.hash);
   const [route, setRoute] = useState(read);
   useEffect(() => {
     const changed = (): void => setRoute(read());
@@ -101,6 +97,15 @@ export function Empty(props: { title: string; children?: ComponentChildren }) {
       <p>{props.title}</p>
       {props.children && <p class="dim">{props.children}</p>}
     </div>
+  );
+}
+
+/** The page for an address that names no object. */
+export function Missing(props: { kind: string; name: string; list: string }) {
+  return (
+    <Empty title={`There is no ${props.kind} "${props.name}".`}>
+      It may have been removed. <Link to={props.list}>Show all {props.kind}s</Link>
+    </Empty>
   );
 }
 

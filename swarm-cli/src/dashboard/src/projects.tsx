@@ -1,7 +1,8 @@
 import { get } from "./api";
 import { type Domain, Site } from "./sites";
 import { type Fetched, useFetched } from "./fetched";
-import { Link, State } from "./parts";
+import { matching } from "./filter";
+import { Empty, Link, State } from "./parts";
 import { swarm } from "./swarm";
 import type { Service } from "./types";
 import { ago, alphabetic, byName, count, type Look, stackOf } from "./words";
@@ -84,12 +85,13 @@ export function BackupAge({ of }: { of: Project }) {
   );
 }
 
-export function ProjectCards({ of }: { of: Project[] }) {
+export function ProjectCards({ of, text = "" }: { of: Project[]; text?: string }) {
+  const card = (project: Project) => <Card key={project.Name} of={project} />;
+  const found = matching(of, card, { text, keywords: ({ Sites = [] }) => Sites.map((site) => site.Name) });
+  if (of.length > 0 && found.length === 0) return <Empty title="No matching projects." />;
   return (
     <ul class="projects" aria-label="Projects">
-      {of.map((project) => (
-        <Card key={project.Name} of={project} />
-      ))}
+      {found.map(card)}
     </ul>
   );
 }

@@ -3,7 +3,8 @@ import { force, removeService, restart, rollback, scale, updateImage } from "./a
 import { UsageGraphs } from "./graphs";
 import { logOfService } from "./log-sources";
 import { Logs } from "./logs";
-import { Empty, type Fact, Facts, Labels, Link, Search, Tabs, useClock, useSwarm } from "./parts";
+import { labelTexts } from "./filter";
+import { Empty, type Fact, Facts, Labels, Link, Missing, Search, Tabs, useClock, useSwarm } from "./parts";
 import { ServiceProgress } from "./progress";
 import { isScheduled, Runs, RunSummary } from "./runs";
 import { belongsToProxy } from "./sites";
@@ -109,7 +110,7 @@ function ServiceRow({ service }: { service: Service }) {
   );
 }
 
-export function ServiceTable({ of }: { of: Service[] }) {
+export function ServiceTable({ of, text = "" }: { of: Service[]; text?: string }) {
   return (
     <Table
       label="Services"
@@ -121,6 +122,7 @@ export function ServiceTable({ of }: { of: Service[] }) {
         ["Ports", (service) => service.Endpoint?.Ports?.[0]?.PublishedPort ?? 0],
       ]}
       of={of}
+      filter={{ text, keywords: ({ Spec }) => [program(Spec), ...labelTexts(Spec.Labels)] }}
       heights={[44, 62]}
       id={(service) => service.ID}
       row={(service) => <ServiceRow service={service} />}
@@ -131,11 +133,6 @@ export function ServiceTable({ of }: { of: Service[] }) {
 export function Services() {
   const { services } = useSwarm();
   const [text, setText] = useState("");
-  const found = [...services.values()]
-    .filter((service) =>
-      JSON.stringify([service.Spec.Name, service.Spec.Labels, program(service.Spec)]).includes(text),
-    )
-    .sort(byName);
   return (
     <>
       <header class="head">
@@ -146,10 +143,8 @@ export function Services() {
         <Empty title="There are no services yet.">
           Create one: <code>swarm service create --name web --publish 80:80 nginx</code>
         </Empty>
-      ) : found.length === 0 ? (
-        <Empty title="No matching services." />
       ) : (
-        <ServiceTable of={found} />
+        <ServiceTable of={[...services.values()].sort(byName)} text={text} />
       )}
     </>
   );
@@ -160,7 +155,7 @@ export function ServicePage({ id, tab = "tasks" }: { id: string; tab?: string })
   const usage = useServiceUsage(id);
   useClock();
   const service = services.get(id);
-  if (!service) return <Empty title="This service no longer exists." />;
+  if (!service) return <Missing kind="service" name={id} list="services" />;
   const spec = service.Spec;
   const status = service.UpdateStatus;
   const stack = stackOf(spec.Labels);

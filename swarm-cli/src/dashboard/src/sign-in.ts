@@ -3,6 +3,8 @@
  * challenge, which is valid once and only for this dashboard's origin.
  */
 
+import { rememberPage } from "./route";
+
 const FILE_BYTES_MAX = 64 * 1024;
 
 /** The DER bytes that precede a P-256 private key, and a certificate's P-256 public key. */
@@ -66,6 +68,9 @@ async function signIn(file: File): Promise<void> {
   await post("/sign-in/credential", { certificate, challenge, signature });
   location.replace("/");
 }
+
+rememberPage();
+addEventListener("hashchange", rememberPage);
 
 const input = document.getElementById("credential") as HTMLInputElement;
 const error = document.getElementById("credential-error")!;

@@ -3,7 +3,7 @@ import { restoreProject } from "./backups";
 import { ask } from "./dialog";
 import { logOfProject } from "./log-sources";
 import { Logs } from "./logs";
-import { Empty, Facts, Search, Tabs, useSwarm } from "./parts";
+import { Empty, Facts, Missing, Search, Tabs, useSwarm } from "./parts";
 import { LastDeploy } from "./progress";
 import { BackupAge, type Project, ProjectCards, ProjectState, servicesOf, useProjects } from "./projects";
 import { Revisions, rollBack } from "./revisions";
@@ -30,9 +30,6 @@ export function Stacks() {
   useSwarm();
   const { value: projects, error } = useProjects();
   const [text, setText] = useState("");
-  const found = projects.filter(({ Name, Sites = [] }) =>
-    [Name, ...Sites.map((site) => site.Name)].some((name) => name.includes(text)),
-  );
   return (
     <>
       <header class="head">
@@ -41,8 +38,7 @@ export function Stacks() {
       </header>
       {error !== undefined && <p class="notice">Cannot summarize the projects: {error}</p>}
       {projects.length === 0 && <NoProjects />}
-      {projects.length > 0 && found.length === 0 && <Empty title="No matching projects." />}
-      <ProjectCards of={found} />
+      <ProjectCards of={projects} text={text} />
     </>
   );
 }
@@ -90,14 +86,15 @@ function Summary({ of }: { of: Project }) {
 
 export function StackPage({ stack, tab = "services" }: { stack: string; tab?: string }) {
   useSwarm();
-  const project = useProjects().value.find(({ Name }) => Name === stack) ?? { Name: stack };
+  const project = useProjects().value.find(({ Name }) => Name === stack);
+  if (!project) return <Missing kind="project" name={stack} list="stacks" />;
   const services = servicesOf(stack);
   return (
     <>
       <header class="head">
         <h1>{stack}</h1>
         <ProjectState of={project} />
-        {mayOperate(stack) && services.length > 0 && <Actions of={project} />}
+        {mayOperate(stack) && <Actions of={project} />}
       </header>
       <Summary of={project} />
       <Tabs
@@ -108,7 +105,6 @@ export function StackPage({ stack, tab = "services" }: { stack: string; tab?: st
       />
       {tab !== "logs" ? (
         <>
-          {services.length === 0 && <Empty title="This project has no services." />}
           <ServiceTable of={services} />
           <h2 class="next">Revisions</h2>
           <Revisions stack={stack} />

@@ -1,6 +1,7 @@
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
-import { Rows } from "./parts";
+import { type Filter, matching } from "./filter";
+import { Empty, Rows } from "./parts";
 import { alphabetic } from "./words";
 
 /** A column's heading, and the value that sorts it. */
@@ -13,6 +14,7 @@ interface Props<T> {
   columns: Column<T>[];
   /** In the order to show until the user chooses a column. */
   of: T[];
+  filter?: Filter<T>;
   /** If all rows have one height, only the visible rows are drawn. */
   heights?: [wide: number, narrow: number];
   id: (item: T) => string;
@@ -23,16 +25,18 @@ const compare = (a: string | number, b: string | number): number =>
   typeof a === "number" && typeof b === "number" ? a - b : alphabetic(String(a), String(b));
 
 /** A list with column headings. A click on a heading sorts by it, and a second click reverses that. */
-export function Table<T>({ label, layout, columns, of, heights, id, row }: Props<T>) {
+export function Table<T>({ label, layout, columns, of, filter, heights, id, row }: Props<T>) {
   const [order, setOrder] = useState({ column: -1, sign: 1 });
+  const found = matching(of, row, filter);
   const value = columns[order.column]?.[1];
   const sorted = value
-    ? of
+    ? found
         .map((item) => ({ item, key: value(item) }))
         .sort((a, b) => order.sign * compare(a.key, b.key))
         .map(({ item }) => item)
-    : of;
+    : found;
   if (of.length === 0) return null;
+  if (found.length === 0) return <Empty title={`No matching ${label.toLowerCase()}.`} />;
   return (
     <div class="table">
       <div class={`row headings ${layout}`} role="group" aria-label={`Sort ${label}`}>

@@ -1,5 +1,6 @@
 package dev.swarm.cli.daemon.dashboard;
 
+import java.util.stream.Stream;
 import dev.swarm.cli.daemon.api.http.ApiClientIdentity;
 import dev.swarm.cli.daemon.api.http.ApiErrorException;
 import dev.swarm.cli.daemon.api.http.DashboardClient;
@@ -31,6 +32,12 @@ final class LoginHandler extends Handler.Wrapper {
    * The page that redirects the browser after sign-in; an HTTP redirect may omit the new cookie.
    */
   private static final String FORWARD = "forward.html";
+
+  /**
+   * Starts the ID of a session that began with a credential file. The cookie outlasts the session,
+   * and then shows which sign-in page the browser needs.
+   */
+  private static final String USER_SESSION = "user-";
 
   private static final int FORM_BYTES_MAX = Math.max(4 * PasswordAuth.LENGTH_MAX, 8 << 10);
 
@@ -108,6 +115,8 @@ final class LoginHandler extends Handler.Wrapper {
           callback);
     } else if (StaticFileHandler.isPublic(path) && request.getMethod().equals("GET")) {
       files.send(path.substring(1), 200, response, callback);
+    } else if (path.equals("/") && cookies(request).anyMatch(id -> id.startsWith(USER_SESSION))) {
+      files.send("ended.html", 200, response, callback);
     } else {
       files.send(signInPage(), 200, response, callback);
     }
@@ -127,8 +136,8 @@ final class LoginHandler extends Handler.Wrapper {
     // The security filter has checked that a POST has this dashboard's origin.
     String origin = String.valueOf(request.getHeaders().get(HttpHeader.ORIGIN));
     try {
-      startSession(
-          credentials.verify(form(request), origin, browser(request)), request, response, callback);
+      Map<String, String> user = credentials.verify(form(request), origin, browser(request));
+      enter(loginSessions.begin(USER_SESSION, user), request, response, callback);
     } catch (ApiErrorException e) {
       SignInAudit.DASHBOARD.failed(browser(request).address(), e.message());
       JsonErrorHandler.send(response, e, callback);
@@ -178,13 +187,13 @@ final class LoginHandler extends Handler.Wrapper {
   private void startAdminSession(Request request, Response response, Callback callback) {
     DashboardClient browser = browser(request);
     SignInAudit.DASHBOARD.succeeded(browser.name(), browser.address());
-    startSession(Map.of(), request, response, callback);
+    enter(loginSessions.begin(Map.of()), request, response, callback);
   }
 
-  private void startSession(
-      Map<String, String> headers, Request request, Response response, Callback callback) {
+  private void enter(
+      String session, Request request, Response response, Callback callback) {
     HttpCookie cookie =
-        HttpCookie.build(cookieName(request), loginSessions.begin(headers))
+        HttpCookie.build(cookieName(request), session)
             .path("/")
             .httpOnly(true)
             .secure(request.isSecure())
@@ -194,11 +203,15 @@ final class LoginHandler extends Handler.Wrapper {
     files.send(FORWARD, 200, response, callback);
   }
 
-  private Optional<DashboardSession> session(Request request) {
+  private static Stream<String> cookies(Request request) {
     String name = cookieName(request);
     return Request.getCookies(request).stream()
         .filter(cookie -> cookie.getName().equals(name))
-        .map(HttpCookie::getValue)
+        .map(HttpCookie::getValue);
+  }
+
+  private Optional<DashboardSession> session(Request request) {
+    return cookies(request)
         .flatMap(id ->
             loginSessions
                 .use(id)

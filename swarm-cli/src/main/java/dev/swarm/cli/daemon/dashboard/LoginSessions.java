@@ -39,8 +39,13 @@ final class LoginSessions {
   }
 
   /** Starts a session whose API requests carry {@code headers}; none for an administrator. */
-  synchronized String begin(Map<String, String> headers) {
-    String session = ids.next();
+  String begin(Map<String, String> headers) {
+    return begin("", headers);
+  }
+
+  /** Like {@link #begin(Map)}, for a session whose ID starts with {@code prefix}. */
+  synchronized String begin(String prefix, Map<String, String> headers) {
+    String session = prefix + ids.next();
     sessions.put(session, new Session(headers, clock.nanoTime()));
     return session;
   }

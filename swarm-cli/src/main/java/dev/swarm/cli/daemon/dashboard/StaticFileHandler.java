@@ -27,6 +27,7 @@ final class StaticFileHandler {
           "dashboard.css",
           "sign-in.js",
           "icon.svg",
+          "ended.html",
           "link.html",
           "forward.html",
           "sign-in.html",

@@ -66,6 +66,47 @@ async function offersNoAction(page, stack) {
   assert.deepStrictEqual(await actions.allTextContents(), []);
 }
 
+async function filtersMatchTheRows(page) {
+  const cases = [
+    ['Nodes', 'LEADER zone=east', 1],
+    ['Services', 'Scheduled', 2],
+    ['Projects', 'SHOP', 1],
+  ];
+  for (const [list, text, rows] of cases) {
+    await open(page, list);
+    const items = page.getByRole('list', { name: list }).getByRole('listitem');
+    await page.getByRole('searchbox').fill('no such text');
+    await page.getByText(`No matching ${list.toLowerCase()}.`).waitFor();
+    await page.getByRole('searchbox').fill(text);
+    await items.first().waitFor();
+    assert.strictEqual(await items.count(), rows, list);
+  }
+}
+
+async function unknownObjectsHaveNoPage(page) {
+  const cases = [
+    ['stacks/nosuch', 'There is no project "nosuch".'],
+    ['services/nosuch', 'There is no service "nosuch".'],
+    ['domains/nosuch', 'There is no domain "nosuch".'],
+    ['nodes/100%', 'There is no node "100%".'],
+    ['volumes/nosuch', 'Page not found.'],
+  ];
+  for (const [route, text] of cases) {
+    await page.goto(`${home}#/${route}`);
+    await page.getByText(text).waitFor();
+    assert.strictEqual(await page.getByRole('heading', { level: 1 }).count(), 0, route);
+  }
+}
+
+async function newCredentialReturnsToThePage(page) {
+  await open(page, 'Projects', 'shop');
+  swarm('user', 'rm', 'a-viewer');
+  await page.getByRole('heading', { name: 'Your session has ended' }).waitFor();
+  swarm('user', 'create', 'b-viewer', '--role', 'viewer', '-o', `${files}/next.pem`);
+  await page.getByLabel('Sign in with the file').setInputFiles(`${files}/next.pem`);
+  await page.getByRole('heading', { name: 'shop', exact: true, level: 1 }).waitFor();
+}
+
 async function viewer(page) {
   await page.getByText('shop_web: canaries wait for promotion').waitFor();
   assert.strictEqual(await page.getByText(/update (paused|updating)/).count(), 0);
@@ -77,6 +118,9 @@ async function viewer(page) {
   await button(page, 'Name').click();
   await button(page, 'Name ↑').click();
   await first.getByRole('link', { name: 'shop_web' }).waitFor();
+  await filtersMatchTheRows(page);
+  await unknownObjectsHaveNoPage(page);
+  await newCredentialReturnsToThePage(page);
 }
 
 async function deployer(page) {
@@ -114,6 +158,7 @@ async function main() {
     deploy(stack, 1, 1);
     deploy(stack, 2, 2);
   }
+  swarm('node', 'update', '--label-add', 'zone=East', swarm('node', 'ls', '--quiet').trim());
   const browser = await launch();
   for (const [role, ...flags] of [[viewer], [deployer, '--stack', 'sh*'], [admin]]) {
     const page = await signIn(browser, role.name, ...flags);
