@@ -34,8 +34,32 @@ public final class Nearest {
 
   /** Whether {@code written} differs from {@code meant} by at most two letters. */
   public static boolean isTypo(String written, String meant) {
-    return Math.abs(written.length() - meant.length()) <= TYPO_LETTERS_MAX
-        && typos(written, meant) <= TYPO_LETTERS_MAX;
+    return isWithin(written, meant, TYPO_LETTERS_MAX);
+  }
+
+  /** Whether the edit distance is at most {@code typosMax}. Quick for words that are not alike. */
+  public static boolean isWithin(String written, String meant, int typosMax) {
+    return Math.abs(written.length() - meant.length()) <= typosMax
+        && surplusLetters(written, meant) <= typosMax
+        && typos(written, meant) <= typosMax;
+  }
+
+  /** Counts the letters that have no counterpart in {@code meant}. Each needs an edit. */
+  private static int surplusLetters(String written, String meant) {
+    boolean[] matched = new boolean[meant.length()];
+    int surplus = 0;
+    for (int i = 0; i < written.length(); i++) {
+      int at = meant.indexOf(written.charAt(i));
+      while (at >= 0 && matched[at]) {
+        at = meant.indexOf(written.charAt(i), at + 1);
+      }
+      if (at < 0) {
+        surplus++;
+      } else {
+        matched[at] = true;
+      }
+    }
+    return surplus;
   }
 
   /**

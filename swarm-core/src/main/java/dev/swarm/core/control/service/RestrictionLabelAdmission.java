@@ -45,8 +45,7 @@ final class RestrictionLabelAdmission {
     boolean isMeantBy(String key) {
       String lower = key.toLowerCase(Locale.ROOT);
       return (lower.startsWith("dev.swarm.") && lower.contains(word))
-          || (Math.abs(lower.length() - label.length()) <= TYPOS_MAX
-              && Nearest.typos(lower, label) <= TYPOS_MAX);
+          || Nearest.isWithin(lower, label, TYPOS_MAX);
     }
   }
 
