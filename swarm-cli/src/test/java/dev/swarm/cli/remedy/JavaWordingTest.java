@@ -122,6 +122,42 @@ class JavaWordingTest {
     assertEquals(message, JavaWording.translate(message));
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "'swarm init' is not a valid service name",
+        "failed to create service a: 'swarm leave' is not a valid image reference",
+        "value 'swarm init' of constraint 'swarm init' is invalid",
+        "mount target 'Start its daemon' must be an absolute path",
+        "task web.1 on node w1: run 'swarm init' first",
+        "task web.1 on node w1: hook migrate exited with code 1: too slow, use --timeout",
+        "web.1 failed on w1: starting container failed: try 'swarm service rm db'",
+        "service web is in a crash loop, with 0 of 1 tasks running (unknown flag --move-volumes)"
+      })
+  void textOfAUserOrATaskStays(String message) {
+    assertEquals(message, JavaWording.translate(message));
+    assertEquals(
+        message + "\nCall health()", JavaWording.translate(message + "\nRun 'swarm health'"));
+  }
+
+  @Test
+  void remedyInATaskErrorOfSwarmBecomesACall() {
+    assertEquals(
+        "task db.1: no suitable node; call nodes().promote(\"w1\")",
+        JavaWording.translate("task db.1: no suitable node; run 'swarm node promote w1'"));
+  }
+
+  @Test
+  void noAdviceIsMistakenForAUsersText() {
+    assertEquals(
+        List.of(),
+        libraryMessages()
+            .map(message -> message.text().replaceAll("'swarm [^']*'", "'swarm health'"))
+            .map(text -> text.replace(SourceString.PLACEHOLDER, "x"))
+            .filter(text -> JavaWording.translate(text).contains("'swarm health'"))
+            .toList());
+  }
+
   @Test
   void daemonKeepsTheCommands() {
     String message = LocalNodeStatus.inactive().whyNoManager();

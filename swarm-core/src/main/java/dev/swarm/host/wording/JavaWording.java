@@ -1,6 +1,7 @@
 package dev.swarm.host.wording;
 
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -44,6 +45,11 @@ public final class JavaWording {
           """,
           Pattern.COMMENTS);
 
+  /** Loads the table at its first use. */
+  private static final class Table {
+    static final WordingTable INSTANCE = new WordingTable("java-wording.txt");
+  }
+
   private JavaWording() {}
 
   /** Returns the message for this process: unchanged in the daemon, and otherwise translated. */
@@ -55,13 +61,16 @@ public final class JavaWording {
     return messages.stream().map(JavaWording::of).toList();
   }
 
-  /** A command or flag that has no Java equivalent stays. */
+  /** A command or flag that has no Java equivalent stays, as does a user's text. */
   public static String translate(String message) {
-    if (!CANDIDATE.matcher(message).find()) {
-      return message;
-    }
-    WordingTable table = WordingTable.INSTANCE;
-    String text = table.replacePhrases(message);
+    return CANDIDATE.matcher(message).find()
+        ? UserText.around(message, JavaWording::translateOwnWords)
+        : message;
+  }
+
+  private static String translateOwnWords(String words) {
+    WordingTable table = Table.INSTANCE;
+    String text = table.replacePhrases(words, UnaryOperator.identity());
     text = COMMAND.matcher(text).replaceAll(match -> Matcher.quoteReplacement(call(match, table)));
     return FLAG.matcher(text)
         .replaceAll(match -> Matcher.quoteReplacement(table.flag(match.group())));

@@ -11,29 +11,28 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** The Java equivalents of commands, flags and phrases, from {@code java-wording.txt}. */
+/** One client's equivalents of commands, flags and phrases, from a resource. */
 final class WordingTable {
   private static final Pattern ARGUMENT = Pattern.compile("\\$(\\d|[a-z-]+)");
 
   /** These flags only change what a command prints, or when it returns. */
   private static final List<String> OUTPUT_FLAGS = List.of("all", "no-trunc", "tasks", "wait");
 
-  static final WordingTable INSTANCE = new WordingTable();
-
   private final Map<String, String> phrases = new LinkedHashMap<>();
   private final Map<String, String> flags = new LinkedHashMap<>();
   private final Map<QuotedCommand, String> calls = new LinkedHashMap<>();
 
-  private WordingTable() {
-    for (String line : lines()) {
+  WordingTable(String resource) {
+    for (String line : lines(resource)) {
       String[] entry = line.split(" +=> ", 2);
       if (entry[0].startsWith("swarm ")) {
         calls.put(QuotedCommand.parse(entry[0].substring("swarm ".length())), entry[1]);
-      } else if (entry[0].startsWith("--")) {
+      } else if (entry[0].matches("--\\S+")) {
         flags.put(entry[0], entry[1]);
       } else {
         phrases.put(entry[0], entry[1]);
@@ -41,9 +40,9 @@ final class WordingTable {
     }
   }
 
-  private static List<String> lines() {
+  private static List<String> lines(String resource) {
     try (InputStream in =
-        Objects.requireNonNull(WordingTable.class.getResourceAsStream("java-wording.txt"))) {
+        Objects.requireNonNull(WordingTable.class.getResourceAsStream(resource))) {
       return new String(in.readAllBytes(), UTF_8)
           .lines()
           .filter(line -> !line.isBlank() && !line.startsWith("#"))
@@ -53,10 +52,11 @@ final class WordingTable {
     }
   }
 
-  String replacePhrases(String message) {
+  /** Replaces each phrase with its equivalent, which {@code complete} fills in first. */
+  String replacePhrases(String message, UnaryOperator<String> complete) {
     String text = message;
     for (Map.Entry<String, String> phrase : phrases.entrySet()) {
-      text = text.replace(phrase.getKey(), phrase.getValue());
+      text = text.replace(phrase.getKey(), complete.apply(phrase.getValue()));
     }
     return text;
   }

@@ -1,6 +1,5 @@
 package dev.swarm.cli.daemon.dashboard;
 
-import java.util.stream.Stream;
 import dev.swarm.cli.daemon.api.http.ApiClientIdentity;
 import dev.swarm.cli.daemon.api.http.ApiErrorException;
 import dev.swarm.cli.daemon.api.http.DashboardClient;
@@ -10,6 +9,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.eclipse.jetty.http.HttpCookie;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.Content;
@@ -190,8 +190,7 @@ final class LoginHandler extends Handler.Wrapper {
     enter(loginSessions.begin(Map.of()), request, response, callback);
   }
 
-  private void enter(
-      String session, Request request, Response response, Callback callback) {
+  private void enter(String session, Request request, Response response, Callback callback) {
     HttpCookie cookie =
         HttpCookie.build(cookieName(request), session)
             .path("/")

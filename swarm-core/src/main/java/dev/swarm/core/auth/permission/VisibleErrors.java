@@ -26,9 +26,13 @@ public final class VisibleErrors {
 
   private static final String HIDDEN_REST = "{hidden}";
 
+  private static final String REMEDY = "(See|Run|run) 'swarm.*";
+
   /** The text around an error in a manager's message: a task's name or state, or a remedy. */
   private static final String CONTEXT =
-      "(task|canary) [\\w.-]+( on node [\\w.-]+)?(?=: )|(See|Run|run) 'swarm.*|(the task is )?("
+      "(task|canary) [\\w.-]+( on node [\\w.-]+)?(?=: )|"
+          + REMEDY
+          + "|(the task is )?("
           + Stream.of(TaskState.values())
               .map(state -> state.name().toLowerCase(Locale.ROOT))
               .collect(Collectors.joining("|"))
@@ -80,6 +84,13 @@ public final class VisibleErrors {
   /** An engine would give a pushed image's content to an image that names its whole digest. */
   static String withShortDigests(String text) {
     return DIGEST.matcher(text).replaceAll("$1");
+  }
+
+  /** Returns the length of the part of a task's error that Swarm wrote. The rest is a quote. */
+  public static int lengthOfOwnPhrases(String error) {
+    Matcher known = KNOWN.matcher(error);
+    // Swarm's errors give the cause before a remedy.
+    return known.lookingAt() && !error.matches(REMEDY) ? known.end() : 0;
   }
 
   public static String ofTask(String error) {
