@@ -1,48 +1,18 @@
-import { get, type Request } from "./api";
 import { ask, type Question } from "./dialog";
-import { DrainPrediction } from "./prediction";
+import { edit, editNode, scaled } from "./edits";
 import { accessField, accessQuery } from "./rollback-access";
-import { swarm } from "./swarm";
-import type { Node, Service, ServiceSpec } from "./types";
-import { count, imageOf, isWanted, replicas } from "./words";
+import { nodeName, swarm } from "./swarm";
+import type { Node, Service } from "./types";
+import { alphabetic, imageOf, replicas } from "./words";
 
-/** What people can change here. Each change is made to the object as it is by then. */
-
-async function latest<T>(kind: string, id: string): Promise<T> {
-  const [found] = await get<T[]>(kind, { filters: { id: [id] } });
-  if (!found) throw new Error("The object no longer exists.");
-  return found;
-}
-
-export async function edit(
-  id: string,
-  change: (spec: ServiceSpec) => void,
-  query: Record<string, string> = {},
-): Promise<Request> {
-  const service = await latest<Service>("services", id);
-  change(service.Spec);
-  return { path: `services/${id}/update`, query: { version: service.Version.Index, ...query }, body: service.Spec };
-}
+/** What people can change here. */
 
 export function scale(service: Service): void {
-  const now = replicas(service.Spec) ?? 0;
   ask({
     title: `Scale ${service.Spec.Name}`,
-    field: {
-      label: "Replicas",
-      numeric: true,
-      value: String(now),
-      hint: (value) => {
-        const less = now - Number(value);
-        return less > 0 ? `${count(less, "task")} will be stopped.` : "";
-      },
-    },
+    field: { label: "Replicas", numeric: true, value: String(replicas(service.Spec) ?? 0) },
     button: "Scale",
-    request: (value) =>
-      edit(service.ID, (spec) => {
-        if (!/^\d+$/.test(value)) throw new Error("Replicas must be a whole number.");
-        spec.Mode = { Replicated: { Replicas: Number(value) } };
-      }),
+    request: (value) => scaled(service.ID, value),
   });
 }
 
@@ -95,10 +65,9 @@ export function rollback(service: Service): void {
 }
 
 export function removeService(service: Service): void {
-  const tasks = (swarm.tasksOf.get(service.ID) ?? []).filter(isWanted).length;
   ask({
     title: `Remove ${service.Spec.Name}?`,
-    body: <p>This stops {count(tasks, "task")} and removes the service. This cannot be undone.</p>,
+    body: <p>This cannot be undone.</p>,
     button: "Remove",
     destroys: true,
     request: () => ({ method: "DELETE", path: `services/${service.ID}` }),
@@ -106,12 +75,6 @@ export function removeService(service: Service): void {
       location.hash = "#/services";
     },
   });
-}
-
-async function editNode(id: string, change: (spec: Node["Spec"]) => void): Promise<Request> {
-  const node = await latest<Node>("nodes", id);
-  change(node.Spec);
-  return { path: `nodes/${id}/update`, query: { version: node.Version.Index }, body: node.Spec };
 }
 
 /** From this feature level, a change of the availability moves local volumes. */
@@ -134,11 +97,6 @@ function drainedVolumes(): Question["field"] {
           ["default", "Leave them behind"],
           ["move", "Move them with their tasks"],
         ],
-    hint: (volumes) =>
-      ({
-        leave: "Tasks start on other nodes without their volumes and host paths.",
-        move: "Named volumes move instead, as the Volumes page will show. Bind mounts stay behind.",
-      })[volumes] ?? "",
   };
 }
 
@@ -150,7 +108,7 @@ export function setAvailability(node: Node, name: string, availability: string):
   };
   ask({
     title: titles[availability]!,
-    body: <Consequence node={node} availability={availability} />,
+    body: <p>{availability === "active" ? "The node accepts new tasks again." : "The node gets no new tasks."}</p>,
     field: availability === "drain" ? drainedVolumes() : undefined,
     button: { drain: "Drain", pause: "Pause", active: "Activate" }[availability]!,
     destroys: availability === "drain",
@@ -166,32 +124,37 @@ export function setAvailability(node: Node, name: string, availability: string):
   });
 }
 
-function Consequence({ node, availability }: { node: Node; availability: string }) {
-  const tasks = (swarm.tasksOn.get(node.ID) ?? []).filter(isWanted);
-  if (availability === "pause") {
-    return <p>The node gets no new tasks and keeps its {count(tasks.length, "task")}.</p>;
-  }
-  if (availability === "active") {
-    return <p>The node accepts new tasks again. Tasks on other nodes are not moved.</p>;
-  }
-  return <DrainPrediction node={node.ID} />;
+/** The swarm does not know which managers serve a dashboard, but `swarm dashboard` works on each. */
+function LostPage({ node }: { node: Node }) {
+  const others = [...swarm.nodes.values()]
+    .filter((each) => each.ID !== node.ID && each.ManagerStatus?.Reachability === "reachable")
+    .map((each) => nodeName(each.ID))
+    .sort(alphabetic);
+  return (
+    <p class="notice">
+      <b>Warning:</b> This page is connected to this manager, and will stop working.
+      {others.length > 0 && (
+        <>
+          {" "}
+          Open the dashboard of another manager ({others.join(", ")}), or run <code>swarm dashboard</code> there.
+        </>
+      )}
+    </p>
+  );
 }
 
 export function setRole(node: Node, name: string, role: "manager" | "worker"): void {
-  const managers = [...swarm.nodes.values()].filter((each) => each.Spec.Role === "manager").length;
-  const after = managers + (role === "manager" ? 1 : -1);
-  const spare = Math.floor((after - 1) / 2);
   ask({
     title: role === "manager" ? `Promote ${name}?` : `Demote ${name}?`,
-    body: (
-      <p>
-        {role === "manager"
-          ? "The node will store the swarm's state, including secrets. "
-          : "The node keeps its tasks; its copy of the swarm's state is deleted. "}
-        The swarm will have {count(after, "manager")}
-        {spare > 0 ? ` and tolerate the loss of ${spare}.` : " and no fault tolerance."}
-      </p>
-    ),
+    body:
+      role === "manager" ? (
+        <p>The node will store the swarm's state, including secrets.</p>
+      ) : (
+        <>
+          <p>The node's copy of the swarm's state is deleted.</p>
+          {node.ID === swarm.info.Swarm?.NodeID && <LostPage node={node} />}
+        </>
+      ),
     button: role === "manager" ? "Promote" : "Demote",
     destroys: role === "worker",
     request: () =>

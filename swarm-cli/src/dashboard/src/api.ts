@@ -23,17 +23,19 @@ function url(path: string, query: Query = {}): string {
   return `/api/${path}${parameters.length > 0 ? `?${parameters.join("&")}` : ""}`;
 }
 
+const unreachable = (): ApiError => new ApiError(0, "Cannot reach the dashboard server. Is it still running?");
+
 async function send(method: string, target: string, init: RequestInit = {}): Promise<Response> {
   let reply: Response;
   try {
     reply = await fetch(target, {
       method,
-      headers: { "X-Swarm-Dashboard": "1", "Content-Type": "application/json" },
       ...init,
+      headers: { "X-Swarm-Dashboard": "1", "Content-Type": "application/json", ...init.headers },
     });
   } catch (failure) {
     if (init.signal?.aborted) throw failure;
-    throw new ApiError(0, "Cannot reach the dashboard server. Is it still running?");
+    throw unreachable();
   }
   if (reply.status === 401) {
     location.reload();
@@ -45,7 +47,7 @@ async function send(method: string, target: string, init: RequestInit = {}): Pro
 }
 
 async function reason(reply: Response): Promise<string> {
-  const text = await reply.text();
+  const text = await reply.text().catch(() => "");
   try {
     return (JSON.parse(text) as { message?: string }).message ?? text;
   } catch {
@@ -65,34 +67,49 @@ export interface Request {
   body?: unknown;
 }
 
-/** Returns the response's JSON, if it has any. */
-export async function submit({ method, path, query, body }: Request): Promise<unknown> {
-  const text = await (await send(method ?? "POST", url(path, query), { body: JSON.stringify(body) })).text();
+/** Returns the response's JSON, if it has any. `confirmation` comes from the request's plan. */
+export async function submit(
+  { method, path, query, body }: Request,
+  signal?: AbortSignal,
+  confirmation?: string,
+): Promise<unknown> {
+  const headers = confirmation ? { "Swarm-Confirmation": confirmation } : undefined;
+  const reply = await send(method ?? "POST", url(path, query), { body: JSON.stringify(body), headers, signal });
+  const text = await reply.text().catch(() => Promise.reject(unreachable()));
   return text ? JSON.parse(text) : undefined;
-}
-
-export async function postForReply<T>(path: string, body: unknown): Promise<T> {
-  return (await send("POST", url(path), { body: JSON.stringify(body) })).json() as Promise<T>;
 }
 
 export async function signOut(): Promise<void> {
   await send("POST", "/sign-out");
 }
 
-/**
- * Does {@code attempt} again while the swarm has no leader, or when somebody else changed the
- * object since the attempt read it.
- */
-export async function persist<T>(attempt: () => Promise<T>): Promise<T> {
+const isOutdated = (failure: unknown): boolean => failure instanceof ApiError && /out of sequence/.test(failure.message);
+
+/** Whether a request failed without the leader's answer, as it does during an election. */
+export const mayBeApplied = (failure: unknown): boolean =>
+  failure instanceof ApiError &&
+  ([0, 502, 503, 504].includes(failure.status) || /outcome of the request is unknown/.test(failure.message));
+
+/** Whether another attempt may succeed, if it reads the object again. */
+export const isTransient = (failure: unknown): boolean => mayBeApplied(failure) || isOutdated(failure);
+
+export async function pause(millis: number, signal?: AbortSignal): Promise<void> {
+  await new Promise((resolve) => setTimeout(resolve, millis));
+  signal?.throwIfAborted();
+}
+
+/** Repeats `attempt` for about the length of a few elections, while `mayRepeat` accepts its failure. */
+export async function persist<T>(
+  attempt: () => Promise<T>,
+  mayRepeat: (failure: unknown) => boolean,
+  signal?: AbortSignal,
+): Promise<T> {
   for (let left = LEADERLESS_RETRIES; ; left--) {
     try {
       return await attempt();
     } catch (failure) {
-      const passing =
-        failure instanceof ApiError &&
-        (failure.status === 503 || /out of sequence/.test(failure.message));
-      if (!passing || left === 0) throw failure;
-      await new Promise((resolve) => setTimeout(resolve, LEADERLESS_PAUSE_MS));
+      if (!mayRepeat(failure) || left === 0) throw failure;
+      await pause(LEADERLESS_PAUSE_MS, signal);
     }
   }
 }

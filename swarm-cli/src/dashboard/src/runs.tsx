@@ -1,4 +1,4 @@
-import { edit } from "./actions";
+import { edit } from "./edits";
 import { get } from "./api";
 import { ask } from "./dialog";
 import { useFetched } from "./fetched";

@@ -59,10 +59,6 @@ export function resolve(volume: string, other?: Choice, done?: () => void): void
       label: "Data to keep",
       value: "",
       choices,
-      hint: (keep) =>
-        keep
-          ? "The tasks restart on that node, without the data that they have written elsewhere."
-          : "The tasks keep running, and the warnings about their earlier data end.",
     },
     button: "Resolve",
     request: (KeepNode) => ({ path: `${path(volume)}/resolve`, body: { KeepNode } }),

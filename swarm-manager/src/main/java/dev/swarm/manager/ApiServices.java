@@ -274,7 +274,7 @@ record ApiServices(
                 MANAGER,
                 OF_PEOPLE)
             .allow(DEPLOYER, "GetReceipt")
-            .allowAudited(DEPLOYER, "ChangeStack"),
+            .allowAudited(DEPLOYER, "WithdrawConfirmation", "ChangeStack"),
         GrpcService.of(
                 DeploysGrpc.SERVICE_NAME,
                 () ->

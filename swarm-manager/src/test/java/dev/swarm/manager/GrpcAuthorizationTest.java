@@ -130,7 +130,7 @@ class GrpcAuthorizationTest {
           PushedImages/BeginPush PushedImages/WriteLayer PushedImages/FinishPush
           PushedImages/RemovePushedImage Volumes/ExportVolume Volumes/SyncVolume
           Exec/SetStopTimeout Previews/GetPreview Control/RemoveVolume Volumes/RemoveVolume
-          Confirmations/GetReceipt Confirmations/ChangeStack
+          Confirmations/GetReceipt Confirmations/WithdrawConfirmation Confirmations/ChangeStack
           """);
 
   private static final Set<String> FOR_ADMINS =

@@ -29,6 +29,11 @@ public record RetriedRequest(String id, Optional<PreviewBasis> basis) {
       "the request was applied, but its response was lost: inspect the current state before you"
           + " repeat the request";
 
+  /** Receipts whose IDs have these suffixes record a confirmed request's other states. */
+  private static final String WITHDRAWN = "/withdrawn";
+
+  private static final String BEGUN = "/begun";
+
   public RetriedRequest(String id) {
     this(id, Optional.empty());
   }
@@ -74,8 +79,34 @@ public record RetriedRequest(String id, Optional<PreviewBasis> basis) {
   }
 
   /**
+   * Returns a handler that has every later attempt of a confirmed request rejected. It answers
+   * whether it came too late.
+   */
+  public Decision<Boolean> withdraw() {
+    return (draft, _) ->
+        wasApplied(draft) || hasReceipt(draft, id + BEGUN)
+            ? Verdict.accept(List.of(), _ -> true)
+            : Verdict.accept(receipt(id + WITHDRAWN, draft), _ -> false);
+  }
+
+  /**
+   * Returns the handler to run before a node does something that cannot be undone. It rejects a
+   * confirmed request that has an obstacle, and otherwise prevents its withdrawal.
+   */
+  public Decision<Boolean> beforeNodeActs() {
+    return (draft, _) -> {
+      if (basis.isEmpty()) {
+        return Verdict.accept(List.of(), _ -> true);
+      }
+      return obstacle(draft, List.of())
+          .map(Verdict::<Boolean>reject)
+          .orElseGet(() -> Verdict.accept(receipt(id + BEGUN, draft), _ -> true));
+    };
+  }
+
+  /**
    * For a handler that records what a node has already done, and that therefore must not be
-   * rejected for a change of the state. Check the {@link #obstacle} before the node acts.
+   * rejected for a change of the state. See {@link #beforeNodeActs}.
    */
   public <R> Decision<R> afterNodeActed(Decision<R> decision) {
     return (draft, context) ->
@@ -85,14 +116,15 @@ public record RetriedRequest(String id, Optional<PreviewBasis> basis) {
   }
 
   /** Returns why a confirmed request must not make {@code changes} to {@code state}. */
-  public Optional<Rejection> obstacle(Snapshot state, List<Change> changes) {
-    if (basis.isEmpty()) {
-      return Checks.OK;
-    }
+  private Optional<Rejection> obstacle(Snapshot state, List<Change> changes) {
     if (wasApplied(state)) {
       return Optional.of(Refuse.exists(APPLIED));
     }
-    return basis.get().holdsIn(state, changes)
+    if (hasReceipt(state, id + WITHDRAWN)) {
+      return Optional.of(
+          Refuse.precondition("the confirmation was withdrawn, so nothing was done"));
+    }
+    return basis.orElseThrow().holdsIn(state, changes)
         ? Checks.OK
         : Optional.of(
             new Rejection(
@@ -112,7 +144,11 @@ public record RetriedRequest(String id, Optional<PreviewBasis> basis) {
   }
 
   public boolean wasApplied(Snapshot state) {
-    return state.table(StoredKinds.REQUEST_RECEIPTS).contains(id);
+    return hasReceipt(state, id);
+  }
+
+  private static boolean hasReceipt(Snapshot state, String receiptId) {
+    return state.table(StoredKinds.REQUEST_RECEIPTS).contains(receiptId);
   }
 
   private static <R> Verdict<R> repeat(
@@ -161,7 +197,15 @@ public record RetriedRequest(String id, Optional<PreviewBasis> basis) {
 
   private <R> Verdict<R> addReceipt(Verdict.Accepted<R> accepted, Snapshot draft) {
     List<Change> changes = new ArrayList<>(accepted.changes());
-    changes.add(new Change.Put<>(StoredKinds.REQUEST_RECEIPTS, new RequestReceipt(id, Meta.NONE)));
+    changes.addAll(receipt(id, draft));
+    return Verdict.accept(changes, accepted.reply());
+  }
+
+  /** Returns the changes that store a receipt, and make room for it. */
+  private static List<Change> receipt(String receiptId, Snapshot draft) {
+    List<Change> changes = new ArrayList<>();
+    changes.add(
+        new Change.Put<>(StoredKinds.REQUEST_RECEIPTS, new RequestReceipt(receiptId, Meta.NONE)));
     var receipts = draft.table(StoredKinds.REQUEST_RECEIPTS);
     if (receipts.size() >= RECEIPTS_MAX) {
       receipts.stream()
@@ -172,6 +216,6 @@ public record RetriedRequest(String id, Optional<PreviewBasis> basis) {
           .forEach(
               oldest -> changes.add(new Change.Remove(StoredKinds.REQUEST_RECEIPTS, oldest.id())));
     }
-    return Verdict.accept(changes, accepted.reply());
+    return changes;
   }
 }

@@ -52,7 +52,7 @@ final class DashboardApiProxy {
           AllowedRoute.of("GET", "(services|tasks)/ID/logs|services/ID/(progress|runs)"),
           AllowedRoute.of("GET", "volumes|stacks|stacks/NAME/(revisions|deploy|logs)"),
           AllowedRoute.of("GET", "swarm/(backups|events|health|proxy|stats|volumes|whoami)"),
-          AllowedRoute.of("POST", "swarm/whatif"),
+          AllowedRoute.of("POST", "swarm/confirmations/withdraw"),
           AllowedRoute.of("POST", OR_PREVIEW + "swarm/volumes/NAME/(move|cancel-move|resolve)"),
           AllowedRoute.of(
               "POST", OR_PREVIEW + "services/ID/(update|restart|promote|pause|resume|runs)"),

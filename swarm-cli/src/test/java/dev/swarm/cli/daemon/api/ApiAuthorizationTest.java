@@ -169,6 +169,7 @@ class ApiAuthorizationTest {
           POST /preview/services/{id}/pause
           POST /preview/services/{id}/resume
           POST /preview/services/{id}/runs
+          POST /swarm/confirmations/withdraw
           POST /preview/stacks/{id}/promote
           POST /preview/stacks/{id}/cancel
           POST /preview/swarm/volumes/{name}/move

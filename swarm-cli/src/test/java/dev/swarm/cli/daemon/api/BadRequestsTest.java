@@ -62,6 +62,7 @@ class BadRequestsTest {
       POST /preview/services/{id}/promote | /preview/services/nope/promote | | 404 | service nope not found
       POST /preview/services/{id}/pause | /preview/services/nope/pause | | 404 | service nope not found
       POST /preview/services/{id}/resume | /preview/services/nope/resume | | 404 | service nope not found
+      POST /swarm/confirmations/withdraw | /swarm/confirmations/withdraw | {"Confirmation":"yes"} | 400 | the confirmation is malformed
       POST /preview/services/{id}/runs | /preview/services/nope/runs | | 404 | service nope not found
       POST /preview/stacks/{id}/promote | /preview/stacks/nope/promote | | 404 | nothing found in stack: nope
       POST /preview/stacks/{id}/cancel | /preview/stacks/shop/cancel?rollback=maybe | | 400 | invalid value for rollback

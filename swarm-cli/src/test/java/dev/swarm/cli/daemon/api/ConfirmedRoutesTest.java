@@ -153,6 +153,23 @@ class ConfirmedRoutesTest {
     assertFalse(running.equals(service("shop_web").path("Spec")));
   }
 
+  private boolean withdrawalIsTooLate(String confirmation) throws IOException {
+    String body = "{\"Confirmation\":\"%s\"}".formatted(confirmation);
+    return ok(client.post("/swarm/confirmations/withdraw", body)).get("AlreadyApplied").asBoolean();
+  }
+
+  @Test
+  void withdrawalStopsADelayedRequestOrSaysThatItWasApplied() throws IOException {
+    String delayed = preview("DELETE", "/services/shop_web", "");
+    assertFalse(withdrawalIsTooLate(delayed));
+    assertEquals(400, confirm("DELETE", "/services/shop_web", "", delayed).status());
+    assertEquals(200, client.get("/services/shop_web").status());
+
+    String applied = preview("DELETE", "/services/shop_web", "");
+    assertEquals(200, confirm("DELETE", "/services/shop_web", "", applied).status());
+    assertTrue(withdrawalIsTooLate(applied));
+  }
+
   @Test
   void malformedConfirmationOrOneWithoutAPreviewIsRejected() throws IOException {
     assertEquals(400, confirm("DELETE", "/services/shop_web", "", "yes").status());

@@ -13,12 +13,12 @@ import dev.swarm.v1.ApplyDataRequest;
 import dev.swarm.v1.BeginPushRequest;
 import dev.swarm.v1.CancelDeployRequest;
 import dev.swarm.v1.ChangeStackRequest;
+import dev.swarm.v1.ConfirmationReference;
 import dev.swarm.v1.DataKind;
 import dev.swarm.v1.DeployRequest;
 import dev.swarm.v1.ExecInput;
 import dev.swarm.v1.FinishPushRequest;
 import dev.swarm.v1.FinishRevisionRequest;
-import dev.swarm.v1.GetReceiptRequest;
 import dev.swarm.v1.MaintenancePageRequest;
 import dev.swarm.v1.PreviewRequest;
 import dev.swarm.v1.PromoteStackRequest;
@@ -119,7 +119,7 @@ record RequestRules(Scope scope) {
           throw scope.denial("forget a cluster volume without deleting its data");
       // Only a deploy's step gets here, because the method is for administrators.
       case CreateVolumeRequest it -> new ClusterVolumeRules(scope).requireDeclarable(it.getSpec());
-      case GetReceiptRequest it -> {} // Only its client knows a confirmation.
+      case ConfirmationReference it -> {} // Only its client knows a confirmation.
       case ChangeStackRequest it -> scope.requireStack(it.getStack());
       case PreviewRequest it -> {} // The preview admits each of its operations.
       case SubscribeLogsRequest it -> logs(it.getSelector());

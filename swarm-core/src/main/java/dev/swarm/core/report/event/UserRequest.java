@@ -17,9 +17,17 @@ import java.util.regex.Pattern;
  */
 public record UserRequest(
     String user, String method, String object, String details, boolean adminOnly) {
-  /** Clients make these calls during a deploy, which has events of its own. */
+  /**
+   * Clients make these calls during a deploy, which has events of its own, or to change nothing.
+   */
   private static final Set<String> BOOKKEEPING =
-      Set.of("Deploy", "RecordRevision", "FinishRevision", "RemoveRevisions", "UpdateProject");
+      Set.of(
+          "Deploy",
+          "RecordRevision",
+          "FinishRevision",
+          "RemoveRevisions",
+          "UpdateProject",
+          "WithdrawConfirmation");
 
   /** The methods about a service whose names do not end in "Service". */
   private static final Set<String> ABOUT_SERVICES =

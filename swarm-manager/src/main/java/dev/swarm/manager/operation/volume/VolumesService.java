@@ -291,8 +291,8 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
   }
 
   /** A node's action cannot be undone, so a confirmed request is checked just before it. */
-  private void requireStillConfirmed() throws RejectedException {
-    Refuse.ifPresent(RequestIds.current().obstacle(finder.read(), List.of()));
+  private void requireStillConfirmed() {
+    state.submit(RequestIds.current().beforeNodeActs()).toCompletableFuture().join();
   }
 
   private <R> R submitAfterNodeActed(Decision<R> decision) {

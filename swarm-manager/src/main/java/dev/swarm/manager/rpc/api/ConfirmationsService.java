@@ -3,12 +3,13 @@ package dev.swarm.manager.rpc.api;
 import dev.swarm.core.control.RetriedRequest;
 import dev.swarm.core.report.preview.Confirmation;
 import dev.swarm.core.report.preview.StackChange;
+import dev.swarm.core.store.plan.Rejection.RejectedException;
 import dev.swarm.core.store.plan.Requests;
 import dev.swarm.v1.ChangeStackRequest;
 import dev.swarm.v1.ChangeStackResponse;
+import dev.swarm.v1.ConfirmationReceipt;
+import dev.swarm.v1.ConfirmationReference;
 import dev.swarm.v1.ConfirmationsGrpc;
-import dev.swarm.v1.GetReceiptRequest;
-import dev.swarm.v1.GetReceiptResponse;
 import dev.swarm.v1.PreviewedOperation;
 import docker.swarmkit.v1.ServiceSpec;
 import io.grpc.stub.StreamObserver;
@@ -25,15 +26,34 @@ public final class ConfirmationsService extends ConfirmationsGrpc.ConfirmationsI
   }
 
   @Override
-  public void getReceipt(GetReceiptRequest request, StreamObserver<GetReceiptResponse> observer) {
+  public void getReceipt(
+      ConfirmationReference request, StreamObserver<ConfirmationReceipt> observer) {
     Replies.answer(
         new LinearizableReader(requests, Runnable::run)
             .read(state -> {
               String id = Confirmation.parse(request.getConfirmation()).requestId();
-              boolean applied = new RetriedRequest(id).wasApplied(state);
-              return GetReceiptResponse.newBuilder().setApplied(applied).build();
+              return receipt(new RetriedRequest(id).wasApplied(state));
             }),
         observer);
+  }
+
+  @Override
+  public void withdrawConfirmation(
+      ConfirmationReference request, StreamObserver<ConfirmationReceipt> observer) {
+    try {
+      String id = Confirmation.parse(request.getConfirmation()).requestId();
+      Replies.answer(
+          requests
+              .submit(new RetriedRequest(id).withdraw())
+              .thenApply(ConfirmationsService::receipt),
+          observer);
+    } catch (RejectedException e) {
+      observer.onError(Replies.status(e).asRuntimeException());
+    }
+  }
+
+  private static ConfirmationReceipt receipt(boolean applied) {
+    return ConfirmationReceipt.newBuilder().setApplied(applied).build();
   }
 
   @Override

@@ -7,6 +7,7 @@ import static dev.swarm.core.auth.Role.VIEWER;
 import dev.swarm.cli.daemon.api.http.Route;
 import dev.swarm.cli.daemon.api.proxy.AdvertisedApiVersions;
 import dev.swarm.cli.daemon.api.proxy.LocalEngineClient;
+import dev.swarm.cli.daemon.api.routes.backend.ConfirmedRoutes;
 import dev.swarm.cli.daemon.api.routes.backend.LeaderGrpcClient;
 import dev.swarm.cli.daemon.api.routes.backend.LocalSwarmOperations;
 import dev.swarm.cli.daemon.api.routes.cluster.AdoptionRoutes;
@@ -147,6 +148,11 @@ public final class RouteTable {
         Route.extension("POST", "/swarm/maintenance/resume", ADMIN, maintenance::resume),
         Route.extension("POST", "/swarm/maintenance/abort", ADMIN, maintenance::abort),
         Route.extension("POST", "/swarm/whatif", VIEWER, new WhatIfRoute(client)::predict),
+        Route.extension(
+            "POST",
+            "/swarm/confirmations/withdraw",
+            DEPLOYER,
+            new ConfirmedRoutes(client)::withdraw),
         Route.extension("GET", "/swarm/join-tokens", ADMIN, invitations::list),
         Route.extension("POST", "/swarm/join-tokens", ADMIN, invitations::create),
         Route.extension("DELETE", "/swarm/join-tokens/{id}", ADMIN, invitations::remove),

@@ -5,9 +5,10 @@ import dev.swarm.cli.connection.Json;
 import dev.swarm.cli.daemon.api.http.ApiErrorException;
 import dev.swarm.cli.daemon.api.http.ApiExchange;
 import dev.swarm.cli.daemon.api.http.Route;
+import dev.swarm.cli.json.RecordJson;
 import dev.swarm.core.report.preview.Confirmation;
+import dev.swarm.v1.ConfirmationReference;
 import dev.swarm.v1.ConfirmationsGrpc;
-import dev.swarm.v1.GetReceiptRequest;
 import io.grpc.Context;
 import io.grpc.Status;
 import java.io.IOException;
@@ -22,6 +23,8 @@ public record ConfirmedRoutes(LeaderGrpcClient swarm) {
 
   private static final Context.Key<String> KEY = Context.key("swarm-confirmation");
 
+  public record Withdrawal(String confirmation) {}
+
   /** Returns the confirmation of the request that this thread serves. */
   public static Optional<String> current() {
     return Optional.ofNullable(KEY.get());
@@ -33,6 +36,21 @@ public record ConfirmedRoutes(LeaderGrpcClient swarm) {
     return routes.stream()
         .map(route -> confirmable(route, all.contains(route.method() + "/preview" + route.path())))
         .toList();
+  }
+
+  /** Serves the route with which a client cancels a confirmed request that it has sent. */
+  public void withdraw(ApiExchange exchange) throws IOException {
+    Withdrawal withdrawal = RecordJson.read(Withdrawal.class, exchange.body());
+    boolean applied =
+        swarm
+            .stub(ConfirmationsGrpc::newBlockingStub)
+            .withdrawConfirmation(reference(withdrawal.confirmation()))
+            .getApplied();
+    exchange.reply(200, Json.object().put("AlreadyApplied", applied));
+  }
+
+  private static ConfirmationReference reference(String confirmation) {
+    return ConfirmationReference.newBuilder().setConfirmation(confirmation).build();
   }
 
   private Route confirmable(Route route, boolean hasPreview) {
@@ -86,7 +104,7 @@ public record ConfirmedRoutes(LeaderGrpcClient swarm) {
   private boolean wasApplied(String confirmation) {
     return swarm
         .stub(ConfirmationsGrpc::newBlockingStub)
-        .getReceipt(GetReceiptRequest.newBuilder().setConfirmation(confirmation).build())
+        .getReceipt(reference(confirmation))
         .getApplied();
   }
 
