@@ -61,6 +61,7 @@ final class GrpcServers implements AutoCloseable {
    *
    * @param calls authorizes calls, and ends those that lose permission
    * @param edge limits incoming connections and messages
+   * @param lineage checks the calls on the TCP port before their authorization
    * @throws IOException with a user-facing message if the port is in use
    */
   static GrpcServers open(
@@ -72,7 +73,8 @@ final class GrpcServers implements AutoCloseable {
       OpenCalls calls,
       Supplier<Snapshot> state,
       Edge edge,
-      P521NodeDetector p521Nodes)
+      P521NodeDetector p521Nodes,
+      ServerInterceptor lineage)
       throws IOException {
     GrpcServers opened = new GrpcServers(edge, calls, state);
     try {
@@ -103,6 +105,7 @@ final class GrpcServers implements AutoCloseable {
                 .collect(Collectors.toUnmodifiableSet()));
         edge.holdConnections(port);
         port.intercept(new DenialAuditor(AuditLog.SHARED));
+        port.intercept(lineage);
         try {
           opened.start(port, services, options, gate);
         } catch (IOException e) {

@@ -5,6 +5,7 @@ import dev.swarm.core.api.Clock;
 import dev.swarm.core.api.EventLoop;
 import dev.swarm.core.base.io.AgentLink;
 import dev.swarm.core.base.io.ReplicatedLog.Peer;
+import dev.swarm.core.control.node.LogLineage;
 import dev.swarm.core.control.node.NodeAdmission;
 import dev.swarm.core.health.Diagnosis;
 import dev.swarm.core.health.HealthReport;
@@ -261,6 +262,11 @@ public final class Manager implements AutoCloseable {
   /** Returns the end of the Raft log; empty if it is in memory, stopped or still being copied. */
   public Optional<LogPosition> logPosition() {
     return parts.log.position();
+  }
+
+  /** Returns which history of the swarm this manager's Raft log belongs to, if it has a log. */
+  public Optional<LogLineage> lineage() {
+    return parts.lineage.own();
   }
 
   /** Returns the Raft voters, whose reachability only the leader knows. */

@@ -80,6 +80,7 @@ final class ManagerComponents {
   final LeaderChannel leader;
   final LeaderGate gate;
   final LeadershipHandler leadershipHandler;
+  final LineageGuard lineage;
   final LeadershipConfirmer confirmer;
   final MembershipFeature membership;
   final UnlockKeySync keySync;
@@ -164,6 +165,7 @@ final class ManagerComponents {
             this::tokensRaised,
             onFatalError);
     control.listen(leadershipHandler);
+    lineage = new LineageGuard(options, log, control::snapshot);
     confirmer = new LeadershipConfirmer(log.log()::leadership, control, clock);
 
     context =

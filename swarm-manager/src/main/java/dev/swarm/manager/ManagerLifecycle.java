@@ -85,6 +85,13 @@ final class ManagerLifecycle {
     parts.log.ended().whenComplete(this::logEnded);
     parts.log.onUnreachableCandidate(parts::relocate);
     membershipCheck.start();
+    if (parts.log.isShared()) {
+      var _ =
+          parts
+              .leadershipHandler
+              .ready()
+              .thenRunAsync(parts.lineage::store, parts.threads.blocking);
+    }
     if (parts.measured.isOn()) {
       var _ = parts.leadershipHandler.ready().thenRun(parts.checkups.monitor()::start);
     }

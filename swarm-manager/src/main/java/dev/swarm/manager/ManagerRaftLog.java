@@ -7,6 +7,8 @@ import dev.swarm.core.report.health.LogPosition;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.codec.ImageWriter;
 import dev.swarm.host.SystemClock;
+import dev.swarm.host.grpc.LineageFiles;
+import dev.swarm.host.grpc.LineageSender;
 import dev.swarm.manager.ca.ClusterBootstrap;
 import dev.swarm.manager.raft.MemoryLog;
 import dev.swarm.manager.raft.RaftOptions;
@@ -99,13 +101,17 @@ final class ManagerRaftLog implements AutoCloseable {
     String clusterId = options.identity().current().clusterId();
     Path entries = entries(directory);
     MovedManagers moved = new MovedManagers();
+    LineageFiles lineage = new LineageFiles(directory);
     ManagerJoin join =
         new ManagerJoin(
             self,
             () -> moved.before(options.managers().get()),
-            to -> channels.open(moved.addressOf(to)),
+            to -> channels.open(moved.addressOf(to), new LineageSender(lineage::read)),
             new SystemClock());
     if (options.comesBack() && join.wasRemoved()) {
+      if (Files.exists(lineage.replaced())) {
+        throw new ReplacedLogException();
+      }
       RatisLog.delete(entries);
     }
     boolean exists = RatisLog.exists(entries, clusterId);

@@ -99,7 +99,8 @@ final class RpcAssembly {
         calls,
         parts.control::snapshot,
         edge,
-        p521Nodes);
+        p521Nodes,
+        parts.lineage);
   }
 
   private ControlSettings controlSettings() {

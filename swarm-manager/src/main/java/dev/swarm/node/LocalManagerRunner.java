@@ -3,6 +3,7 @@ package dev.swarm.node;
 import dev.swarm.core.api.Cancellable;
 import dev.swarm.core.api.Clock;
 import dev.swarm.core.base.io.AgentLink;
+import dev.swarm.core.control.node.LogLineage;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.TaskState;
@@ -12,6 +13,7 @@ import dev.swarm.core.store.Snapshot;
 import dev.swarm.host.wording.JavaWording;
 import dev.swarm.manager.Manager;
 import dev.swarm.manager.ManagerOptions;
+import dev.swarm.manager.ReplacedLogException;
 import dev.swarm.manager.metrics.Measures;
 import dev.swarm.manager.raft.members.ManagerJoin;
 import dev.swarm.manager.raft.storage.UnlockKey;
@@ -299,6 +301,11 @@ final class LocalManagerRunner implements ManagerRole {
   }
 
   @Override
+  public Optional<LogLineage> lineage() {
+    return running().flatMap(Manager::lineage);
+  }
+
+  @Override
   public boolean isReady() {
     return running().filter(Manager::isReady).isPresent();
   }
@@ -401,6 +408,9 @@ final class LocalManagerRunner implements ManagerRole {
         Manager started = startManager(options);
         LOG.info("this node is now a manager");
         return started;
+      } catch (ReplacedLogException _) {
+        discardLog();
+        return start(false);
       } catch (IOException e) {
         if (e instanceof ManagerJoin.RefusedException) {
           node.renewCertificate().run(); // the certificate may predate a demotion
@@ -427,10 +437,14 @@ final class LocalManagerRunner implements ManagerRole {
 
     @Override
     public void clear() throws IOException {
+      discardLog();
+      LOG.info("this node is now a worker");
+    }
+
+    private void discardLog() throws IOException {
       reserve.release(); // waits for a fill, whose files would keep the directory
       node.files().deleteManager();
       lastLog = Optional.empty();
-      LOG.info("this node is now a worker");
     }
 
     @Override

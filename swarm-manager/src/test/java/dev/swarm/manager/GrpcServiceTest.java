@@ -24,6 +24,7 @@ import dev.swarm.manager.rpc.tls.Access;
 import dev.swarm.manager.rpc.tls.Authority;
 import dev.swarm.manager.rpc.tls.OpenCalls;
 import dev.swarm.manager.rpc.tls.P521NodeDetector;
+import dev.swarm.manager.rpc.tls.RequestIds;
 import dev.swarm.v1.ManagerCheckupGrpc;
 import dev.swarm.v1.RaftGrpc;
 import dev.swarm.v1.TellFeatureLevelRequest;
@@ -173,7 +174,8 @@ class GrpcServiceTest {
             new OpenCalls(authority, pool),
             () -> Snapshot.EMPTY,
             new Edge(new NodeAddresses(), pool, new SystemClock(), new RemoteLog(), none),
-            new P521NodeDetector())) {
+            new P521NodeDetector(),
+            new RequestIds())) {
       servers.acceptConnections();
       var _ = check(swarm.channel(machine.identity, machine));
       return handledBy;

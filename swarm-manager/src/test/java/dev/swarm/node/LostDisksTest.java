@@ -239,7 +239,8 @@ class LostDisksTest {
     start(1);
 
     assertNewCustomerIsKept(swarm);
-    assertFalse(Files.exists(quarantine(0)));
+    assertFalse(Files.exists(quarantine(0).resolve(swarm)));
+    assertTrue(Files.isDirectory(quarantine(0).resolve("former-manager/manager/raft")));
   }
 
   /** Leaves copy 2 as the only manager, with a service that the late disks lack. */

@@ -11,6 +11,7 @@ import dev.swarm.host.grpc.GrpcProviders;
 import dev.swarm.host.tls.BulkConnections;
 import dev.swarm.host.tls.NativeClientSslContext;
 import dev.swarm.host.tls.TolerantSslContext;
+import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.buffer.ByteBufAllocator;
@@ -24,6 +25,7 @@ import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -49,6 +51,7 @@ public final class DispatcherChannels implements AutoCloseable {
       new PooledByteBufAllocator(true, 1, 1, 8192, 6, 0, 0, false);
   private final Executor callbacks;
   private final Clock clock;
+  private final List<ClientInterceptor> interceptors;
   private final Set<ManagedChannel> opened = ConcurrentHashMap.newKeySet();
   private volatile boolean closed;
 
@@ -58,7 +61,8 @@ public final class DispatcherChannels implements AutoCloseable {
    * @param callbacks a thread pool for replies and DNS lookups; not the caller's event loop
    * @param clock the time for validating managers' certificates
    */
-  public DispatcherChannels(Executor callbacks, Clock clock) {
+  public DispatcherChannels(Executor callbacks, Clock clock, ClientInterceptor... interceptors) {
+    this.interceptors = List.of(interceptors);
     this.callbacks = callbacks;
     this.clock = clock;
   }
@@ -111,7 +115,7 @@ public final class DispatcherChannels implements AutoCloseable {
   }
 
   private ManagedChannel build(NettyChannelBuilder builder) {
-    ManagedChannel channel = builder.build();
+    ManagedChannel channel = builder.intercept(interceptors).build();
     opened.removeIf(ManagedChannel::isTerminated);
     opened.add(channel);
     if (closed) {

@@ -1,5 +1,6 @@
 package dev.swarm.worker.identity;
 
+import dev.swarm.core.control.node.LogLineage;
 import dev.swarm.core.pki.NodeIdentity;
 import docker.swarmkit.v1.NodeRole;
 import java.io.IOException;
@@ -86,7 +87,18 @@ public final class MembershipFiles implements AutoCloseable {
     }
   }
 
-  /** Deletes the Raft log and its keys after a demotion. */
+  /**
+   * Records whether a demotion must keep the Raft log. Call it before storing a new certificate.
+   *
+   * @param issuer how the log of that certificate's issuer relates to this node's, if known
+   */
+  public synchronized void recordIssuer(Optional<LogLineage.Relation> issuer) throws IOException {
+    if (!closed && issuer.isPresent()) {
+      new ReplacedLog(directory).mark(issuer.get() != LogLineage.Relation.SAME);
+    }
+  }
+
+  /** See {@link NodeDirectory#deleteManager}. */
   public synchronized void deleteManager() throws IOException {
     if (!closed) {
       directory.deleteManager();

@@ -299,20 +299,30 @@ public final class NodeDirectory {
    * rename inside the data directory is atomic, and works if the data directory is a mount point.
    */
   public Path quarantine(String clusterId) throws IOException {
-    DurableFiles.createDirectory(quarantined());
-    DurableFiles.force(root.resolveSibling("."));
-    Path target = quarantined().resolve(clusterId);
-    for (int number = 2; Files.exists(target); number++) {
-      target = quarantined().resolve(clusterId + "-" + number);
-    }
+    Path target = unusedQuarantine(clusterId);
     DurableFiles.publish(root, target);
     identity.lock(Optional.empty());
     DurableFiles.force(root.resolveSibling("."));
     return target;
   }
 
-  /** Deletes the Raft log and its keys, which a worker must not keep. */
+  /** Returns a path in {@link #quarantined} that does not exist yet. */
+  Path unusedQuarantine(String name) throws IOException {
+    DurableFiles.createDirectory(quarantined());
+    DurableFiles.force(root.resolveSibling("."));
+    Path target = quarantined().resolve(name);
+    for (int number = 2; Files.exists(target); number++) {
+      target = quarantined().resolve(name + "-" + number);
+    }
+    return target;
+  }
+
+  /**
+   * Deletes the Raft log and its keys, which a worker must not keep. A {@link ReplacedLog} is
+   * quarantined instead.
+   */
   public void deleteManager() throws IOException {
+    new ReplacedLog(this).quarantineIfMarked();
     ForeignTree.delete(manager());
   }
 }

@@ -7,6 +7,7 @@ import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.IdentityHolder;
 import dev.swarm.core.pki.JoinToken;
 import dev.swarm.core.pki.NodeIdentity;
+import dev.swarm.host.grpc.LineageSender;
 import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.api.JoinRefusedException;
 import dev.swarm.worker.api.JoinRequest;
@@ -20,6 +21,7 @@ import dev.swarm.worker.identity.UnlockKeyClient;
 import docker.swarmkit.v1.ControlGrpc;
 import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.RemoveNodeRequest;
+import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -78,6 +80,7 @@ final class JoinTokenExchange {
       NodeIdentity before,
       List<String> managers,
       String token,
+      LineageSender lineage,
       Clock clock,
       SecureRandom random,
       Executor callbacks) {
@@ -89,7 +92,8 @@ final class JoinTokenExchange {
           (client, manager) -> client.comeBack(manager, parsed, before.nodeId()),
           clock,
           random,
-          callbacks);
+          callbacks,
+          lineage);
     } catch (JoinException e) {
       throw rejection(e);
     } catch (InterruptedException e) {
@@ -163,10 +167,15 @@ final class JoinTokenExchange {
   }
 
   private static IssuedIdentity ask(
-      List<String> remotes, Exchange exchange, Clock clock, SecureRandom random, Executor callbacks)
+      List<String> remotes,
+      Exchange exchange,
+      Clock clock,
+      SecureRandom random,
+      Executor callbacks,
+      ClientInterceptor... interceptors)
       throws JoinException, InterruptedException {
     Optional<JoinException> failure = Optional.empty();
-    try (DispatcherChannels channels = new DispatcherChannels(callbacks, clock)) {
+    try (DispatcherChannels channels = new DispatcherChannels(callbacks, clock, interceptors)) {
       JoinClient client = new JoinClient(channels, clock, random, Thread::sleep);
       for (String remote : remotes) {
         try {

@@ -2,6 +2,7 @@ package dev.swarm.worker.lifecycle;
 
 import dev.swarm.core.api.EventLoop;
 import dev.swarm.core.base.io.AgentLink;
+import dev.swarm.core.control.node.LogLineage;
 import dev.swarm.core.pki.IdentityHolder;
 import dev.swarm.host.ManagedPlugins;
 import dev.swarm.worker.api.LocalNodeStatus;
@@ -74,6 +75,11 @@ public interface ManagerRole extends AutoCloseable {
    * with its new role.
    */
   boolean awaitsRole();
+
+  /** The lineage of the running manager's Raft log. */
+  default Optional<LogLineage> lineage() {
+    return Optional.empty();
+  }
 
   /** Whether the manager runs and has seen a leader at least once. */
   boolean isReady();

@@ -5,6 +5,7 @@ import dev.swarm.core.api.Cancellable;
 import dev.swarm.core.base.io.AgentLink;
 import dev.swarm.core.base.io.Reason;
 import dev.swarm.core.base.io.SessionError;
+import dev.swarm.core.control.node.LogLineage;
 import dev.swarm.core.model.NodeCondition;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.net.HostPort;
@@ -14,6 +15,8 @@ import dev.swarm.host.NodeThreads;
 import dev.swarm.host.SystemClock;
 import dev.swarm.host.ThreadEventLoop;
 import dev.swarm.host.Timeouts;
+import dev.swarm.host.grpc.LineageFiles;
+import dev.swarm.host.grpc.LineageSender;
 import dev.swarm.host.tls.BorrowedThread;
 import dev.swarm.host.wording.JavaWording;
 import dev.swarm.worker.Worker;
@@ -96,6 +99,7 @@ public final class Membership implements AutoCloseable {
                       + " report this bug",
                   failure));
   private final CompletableFuture<Void> registered = new CompletableFuture<>();
+  private final LineageSender lineageSender = new LineageSender(this::lineage);
   private final Object closing = new Object();
   private final Startup.Kind kind;
   private final NodeDirectory directory;
@@ -136,7 +140,7 @@ public final class Membership implements AutoCloseable {
     FileDisk disk = new FileDisk(directory.worker());
     engines = host.runtime().openEngines(initial.nodeId(), directory, clock);
     engines.inProcess().forEach(engine -> TaskThreads.whenEnded(engine, tasks -> {}));
-    channels = new DispatcherChannels(blocking, clock);
+    channels = new DispatcherChannels(blocking, clock, lineageSender);
     former =
         host.runtime()
             .formerIdentities(initial.nodeId(), random, NodeThreads.factory("swarm-cleanup"));
@@ -158,7 +162,13 @@ public final class Membership implements AutoCloseable {
     manager = startup.manager().create(context);
     certificate =
         new NodeCertificateUpdater(
-            context, channels, clock, random, manager::reconcile, this::reconnectAgent);
+            context,
+            channels,
+            lineageSender,
+            clock,
+            random,
+            manager::reconcile,
+            this::reconnectAgent);
     attachments = new NetworkAttachments(engines.attachments(), context, channels);
     Worker.Builder agent =
         Worker.builder()
@@ -292,6 +302,12 @@ public final class Membership implements AutoCloseable {
     if (connectsRemotely) {
       reconnectAgent("the manager on this node has found the leader");
     }
+  }
+
+  /** The lineage of this node's Raft log; empty if it has none. */
+  Optional<LogLineage> lineage() {
+    Optional<LogLineage> current = manager.lineage();
+    return current.isPresent() ? current : new LineageFiles(directory.manager()).read();
   }
 
   private void renewCertificate() {

@@ -7,6 +7,7 @@ import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.IdentityHolder;
 import dev.swarm.core.pki.NodeIdentity;
 import dev.swarm.core.pki.RootCertificate;
+import dev.swarm.host.grpc.LineageSender;
 import dev.swarm.worker.identity.DispatcherChannels;
 import dev.swarm.worker.identity.JoinException;
 import dev.swarm.worker.identity.KeyPassphrase;
@@ -43,6 +44,7 @@ final class NodeCertificateUpdater {
   NodeCertificateUpdater(
       ManagerRole.Context node,
       DispatcherChannels channels,
+      LineageSender lineage,
       Clock clock,
       SecureRandom random,
       Runnable onRenewed,
@@ -59,7 +61,10 @@ final class NodeCertificateUpdater {
         new RenewalSchedule(
             identity,
             this::renew,
-            next -> node.files().storeRenewed(next, this::fetchUnlockKey),
+            next -> {
+              node.files().recordIssuer(lineage.lastIssuer());
+              node.files().storeRenewed(next, this::fetchUnlockKey);
+            },
             this::renewed,
             node.loop(),
             node.blocking(),

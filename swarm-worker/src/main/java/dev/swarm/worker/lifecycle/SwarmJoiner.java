@@ -3,6 +3,7 @@ package dev.swarm.worker.lifecycle;
 import dev.swarm.core.api.Clock;
 import dev.swarm.core.base.io.Reason;
 import dev.swarm.core.net.HostPort;
+import dev.swarm.host.grpc.LineageSender;
 import dev.swarm.worker.api.InvalidRequestException;
 import dev.swarm.worker.api.JoinRequest;
 import dev.swarm.worker.api.LocalNodeStatus;
@@ -317,13 +318,16 @@ final class SwarmJoiner {
                 new NodeStateException(
                     "Cannot rejoin: this node must be part of a swarm and able to read its own"
                         + " state files."));
+    LineageSender lineage = new LineageSender(before::lineage);
     JoinTokenExchange.IssuedIdentity issuedIdentity =
-        JoinTokenExchange.readmit(before.identity(), addresses, token, clock, random, blocking);
+        JoinTokenExchange.readmit(
+            before.identity(), addresses, token, lineage, clock, random, blocking);
     Optional<KeyPassphrase> clusterKey =
         JoinTokenExchange.unlockKey(issuedIdentity, clock, blocking);
     before.close();
     Optional<KeyPassphrase> unlock = before.unlockKey();
     try (MembershipFiles files = new MembershipFiles(directory, before.identity(), unlock)) {
+      files.recordIssuer(lineage.lastIssuer());
       files.storeRenewed(issuedIdentity.identity(), identity -> clusterKey);
       unlock = files.unlockKey();
     } catch (IOException e) {

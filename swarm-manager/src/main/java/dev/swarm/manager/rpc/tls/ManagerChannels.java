@@ -8,6 +8,7 @@ import dev.swarm.host.grpc.GrpcProviders;
 import dev.swarm.host.tls.BulkConnections;
 import dev.swarm.host.tls.NativeClientSslContext;
 import dev.swarm.host.tls.TolerantSslContext;
+import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.EventLoopGroup;
@@ -58,6 +59,11 @@ public final class ManagerChannels {
    */
   public ManagedChannel open(HostPort manager) {
     return builder(manager, sslContext).build();
+  }
+
+  /** Like {@link #open(HostPort)}, with an interceptor for all calls. */
+  public ManagedChannel open(HostPort manager, ClientInterceptor interceptor) {
+    return builder(manager, sslContext).intercept(interceptor).build();
   }
 
   /** Like {@link #open(HostPort)}, but calls fail unless the manager has the given node ID. */
