@@ -18,13 +18,13 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.spec.StackLabel;
 import dev.swarm.core.stage.ClusterFixture;
+import dev.swarm.core.store.Change;
 import dev.swarm.core.store.plan.Decision;
 import dev.swarm.core.store.plan.Rejection;
 import dev.swarm.core.store.plan.Rejection.RejectedException;
 import dev.swarm.v1.ChangeStackRequest;
 import dev.swarm.v1.ChangeStackResponse;
 import docker.swarmkit.v1.NodeSpec.Availability;
-import dev.swarm.core.store.Change;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -60,9 +60,7 @@ class ConfirmedRequestTest {
   private Rejection.Kind rejection(Decision<?> decision) {
     var context = new Decision.Context(cluster.now(), cluster.snapshot().index() + 1, () -> "id");
     StagedChanges staged = new StagedChanges(cluster.snapshot(), context);
-    return assertThrows(RejectedException.class, () -> staged.submit(decision))
-        .rejection()
-        .kind();
+    return assertThrows(RejectedException.class, () -> staged.submit(decision)).rejection().kind();
   }
 
   @Test
