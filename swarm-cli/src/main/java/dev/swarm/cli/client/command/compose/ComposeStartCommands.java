@@ -77,23 +77,37 @@ public final class ComposeStartCommands {
   }
 
   private int run(List<String> names) throws IOException {
+    Requests requests = new Requests();
+    if (!start(names, requests)) {
+      return 1;
+    }
+    if (!requests.hasStarted) {
+      compose
+          .context()
+          .warn(
+              restart
+                  ? "Nothing to do: a restart does not run jobs again."
+                  : "Nothing to do: no service is stopped or has exited.");
+    }
+    return 0;
+  }
+
+  private boolean start(List<String> names, Requests requests) throws IOException {
     List<Service> services = compose.services(project.stack(), names);
     if (restart && !compose.flags().on("no-deps") && project.file().isPresent()) {
       services = project.select(project.outline().orElseThrow().restartedWith(names));
     }
-    ProjectStart<ServiceWaiter.Watched> start = new ProjectStart<>(new Requests(), restart);
+    ProjectStart<ServiceWaiter.Watched> start = new ProjectStart<>(requests, restart);
     if (project.file().isPresent()) {
       ProjectOptions options =
           new ProjectOptions(
               false, false, paths("send"), paths("skip"), List.of(), compose.flags().on("yes"));
-      return start.run(project.file().get().contents(), services, options, project.cluster())
-          ? 0
-          : 1;
+      return start.run(project.file().get().contents(), services, options, project.cluster());
     }
     if (compose.flags().hasAny("send", "skip")) {
       throw UsageError.conflict("--send and --skip need the project's files; name them with -f");
     }
-    return start.runUnchanged(Optional.empty(), services) ? 0 : 1;
+    return start.runUnchanged(Optional.empty(), services);
   }
 
   /**
@@ -106,6 +120,9 @@ public final class ComposeStartCommands {
   }
 
   private final class Requests implements ProjectStart.Services<ServiceWaiter.Watched> {
+    /** Whether a service has started, or has been waited for. */
+    private boolean hasStarted;
+
     @Override
     public ApplyDataResponse apply(ApplyDataRequest request) throws IOException {
       return new SecretOrConfigApplier(compose.context(), request).apply();
@@ -165,6 +182,7 @@ public final class ComposeStartCommands {
 
     @Override
     public boolean await(List<ServiceWaiter.Watched> changes) throws IOException {
+      hasStarted |= !changes.isEmpty();
       return ServiceWaiter.await(compose.context(), changes, true) == 0;
     }
 

@@ -34,7 +34,11 @@ public final class ComposeStopCommands {
         ComposeInvocation.flags(List.of(ComposeInvocation.timeoutFlag())),
         (context, flags, names) -> {
           DeployedProject project = DeployedProject.of(context, flags);
-          for (List<Service> stage : project.stages(stoppable(project.select(names))).reversed()) {
+          List<Service> services = stoppable(project.select(names));
+          if (services.isEmpty()) {
+            context.warn("Nothing to do: no service can be stopped, and jobs end by themselves.");
+          }
+          for (List<Service> stage : project.stages(services).reversed()) {
             project.compose().setStopTimeout(stage);
             stopAll(project, stage, "stopped");
           }

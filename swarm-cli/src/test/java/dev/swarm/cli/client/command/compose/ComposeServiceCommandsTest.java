@@ -46,7 +46,10 @@ final class ComposeServiceCommandsTest {
           "services: {web: {image: a, deploy: {%s, restart_policy: {condition: none}, update_config: {monitor: 10ms}}}}"
               .formatted(mode),
           "--resolve-image=never");
-      assertEquals("", compose(cluster, "start"));
+      Outcome idle = run(cluster, "", "start");
+      assertEquals(0, idle.code());
+      assertEquals("", idle.out());
+      assertTrue(idle.err().contains("Nothing to do"), idle.err());
       cluster.exits.release();
       InProcessNodes.await(
           "one task has exited", () -> compose(cluster, "ps").lines().count() == 2);
@@ -55,6 +58,23 @@ final class ComposeServiceCommandsTest {
       assertEquals("web: starting\n", compose(cluster, "start"));
       assertEquals(2, cluster.runningTasks("app").size());
       assertTrue(cluster.runningTasks("app").containsAll(kept));
+    }
+  }
+
+  @Test
+  void stopAndRestartOfOnlyJobsHaveNothingToDo() throws IOException {
+    try (StackTestCluster cluster = new StackTestCluster(folder)) {
+      cluster.deploy(
+          "app",
+          "services: {once: {image: job, deploy: {mode: replicated-job}}}",
+          "--resolve-image=never");
+
+      for (String verb : List.of("stop", "restart")) {
+        Outcome outcome = run(cluster, "", verb);
+
+        assertEquals(0, outcome.code(), outcome.err());
+        assertTrue(outcome.err().contains("Nothing to do"), outcome.err());
+      }
     }
   }
 
