@@ -56,6 +56,12 @@ public final class StoredKind<T> {
     return created;
   }
 
+  /** Whether the state has this object already, apart from its version and times. */
+  public boolean isStored(Snapshot state, T object) {
+    T stored = state.table(this).get(id.apply(object));
+    return stored != null && stored.equals(withMeta.apply(object, meta.apply(stored)));
+  }
+
   /** Restores the type of the table that {@link Snapshot#objects} has, or lacks, for this kind. */
   @SuppressWarnings("unchecked")
   Table<String, T> typed(@Nullable Table<String, ?> table) {
