@@ -1,5 +1,6 @@
 package dev.swarm.manager;
 
+import dev.swarm.manager.raft.members.MissingManagers;
 import dev.swarm.core.api.Clock;
 import dev.swarm.core.api.EventLoop;
 import dev.swarm.core.api.IdSource;
@@ -152,7 +153,7 @@ final class ManagerComponents {
     leader = new LeaderChannel(log.log(), self, log::dial, log::dialBulk);
     gate =
         new LeaderGate(
-            () -> leads() || control.isStalled(), leader::get, leader::bulk, threads.memberEvents);
+            () -> leads() || control.isStalled(), leader::get, leader::bulk, () -> MissingManagers.among(log.log().peers(), log.knownPositions(), control.snapshot()), threads.memberEvents);
     leadershipHandler =
         new LeadershipHandler(
             control,

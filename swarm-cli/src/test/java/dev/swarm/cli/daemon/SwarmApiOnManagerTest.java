@@ -152,6 +152,9 @@ class SwarmApiOnManagerTest {
       try (NodeApiFixture node = new NodeApiFixture(testNode)) {
         InProcessNodes.await("nobody leads", () -> node.errorOf("GET /nodes").contains(NO_LEADER));
         node.assertRejects(alwaysRejected());
+        InProcessNodes.await(
+            "the error names the lost manager",
+            () -> node.errorOf("GET /nodes").endsWith("This manager has no contact with lost."));
         Map<String, String> table = new LinkedHashMap<>();
         MANAGER_REQUESTS.forEach(command -> table.put(command, "503 " + NO_LEADER));
         node.assertRejectsConcurrently(table);

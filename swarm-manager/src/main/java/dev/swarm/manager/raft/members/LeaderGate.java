@@ -1,5 +1,8 @@
 package dev.swarm.manager.raft.members;
 
+import io.grpc.inprocess.InProcessSocketAddress;
+import io.grpc.Grpc;
+import java.util.List;
 import dev.swarm.core.api.EventLoop;
 import dev.swarm.manager.rpc.tls.ForwardedCaller;
 import dev.swarm.v1.ExecGrpc;
@@ -58,6 +61,7 @@ public final class LeaderGate implements ServerInterceptor {
   private final BooleanSupplier leads;
   private final Supplier<Optional<Channel>> bulk;
   private final Supplier<Optional<Channel>> leader;
+  private final Supplier<List<String>> missingManagers;
   private final EventLoop events;
   private final Set<PendingCall<?, ?>> heldCalls = ConcurrentHashMap.newKeySet();
   private final Set<PendingCall<?, ?>> heldRegistrations = ConcurrentHashMap.newKeySet();
@@ -67,17 +71,21 @@ public final class LeaderGate implements ServerInterceptor {
    * @param events runs the timeouts of calls that wait for a leader
    */
   public LeaderGate(BooleanSupplier leads, Supplier<Optional<Channel>> leader, EventLoop events) {
-    this(leads, leader, leader, events);
+    this(leads, leader, leader, List::of, events);
   }
 
   /**
    * Creates a gate that forwards exec and volume data on the channel that {@code bulk} supplies.
+   *
+   * @param missingManagers names the managers that are down, if a call has waited in vain
    */
   public LeaderGate(
       BooleanSupplier leads,
       Supplier<Optional<Channel>> leader,
       Supplier<Optional<Channel>> bulk,
+      Supplier<List<String>> missingManagers,
       EventLoop events) {
+    this.missingManagers = missingManagers;
     this.bulk = bulk;
     this.leads = leads;
     this.leader = leader;
@@ -97,15 +105,25 @@ public final class LeaderGate implements ServerInterceptor {
     // Followers know a new leader before it is ready, so their agents' registrations wait for that.
     if ((ForwardedCaller.isForwarded(headers) && (!registers || leader.get().isPresent()))
         || held.size() >= (registers ? REGISTRATIONS_HELD_MAX : HELD_MAX)) {
-      return refuse(call);
+      return refuse(call, NO_LEADER);
     }
     PendingCall<Q, R> waiting =
         new PendingCall<>(call, () -> begin(call, headers, next), held::remove);
     held.add(waiting);
-    waiting.endsWith(events.schedule(HOLD_TIMEOUT, waiting::refuse));
+    waiting.endsWith(events.schedule(HOLD_TIMEOUT, () -> waiting.refuse(whyNoLeader(call))));
     // A leader may have appeared just before the call was held.
     events.execute(waiting::tryToBegin);
     return waiting.listener();
+  }
+
+  /** A call from the network is not authorized yet, so only this node's calls learn any names. */
+  private String whyNoLeader(ServerCall<?, ?> call) {
+    boolean isLocal =
+        call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR) instanceof InProcessSocketAddress;
+    List<String> missing = isLocal ? missingManagers.get() : List.of();
+    return missing.isEmpty()
+        ? NO_LEADER
+        : NO_LEADER + " This manager has no contact with " + String.join(", ", missing) + ".";
   }
 
   private <Q, R> Optional<ServerCall.Listener<Q>> begin(
@@ -129,8 +147,8 @@ public final class LeaderGate implements ServerInterceptor {
 
   /** Rejects all calls that wait for a leader. */
   public void close() {
-    heldCalls.forEach(PendingCall::refuse);
-    heldRegistrations.forEach(PendingCall::refuse);
+    heldCalls.forEach(call -> call.refuse(NO_LEADER));
+    heldRegistrations.forEach(call -> call.refuse(NO_LEADER));
   }
 
   public static boolean isLeaderLost(Status status) {
@@ -140,8 +158,8 @@ public final class LeaderGate implements ServerInterceptor {
         && description.startsWith(LEADER_LOST);
   }
 
-  static <Q, R> ServerCall.Listener<Q> refuse(ServerCall<Q, R> call) {
-    call.close(Status.UNAVAILABLE.withDescription(NO_LEADER), new Metadata());
+  static <Q, R> ServerCall.Listener<Q> refuse(ServerCall<Q, R> call, String why) {
+    call.close(Status.UNAVAILABLE.withDescription(why), new Metadata());
     return new ServerCall.Listener<>() {};
   }
 }

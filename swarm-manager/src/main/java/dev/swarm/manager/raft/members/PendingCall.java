@@ -81,13 +81,13 @@ final class PendingCall<Q, R> {
     over.accept(this);
   }
 
-  void refuse() {
+  void refuse(String why) {
     synchronized (this) {
       if (done) {
         return;
       }
       done = true;
-      begun = Optional.of(LeaderGate.refuse(call));
+      begun = Optional.of(LeaderGate.refuse(call, why));
     }
     over();
   }
