@@ -1,6 +1,5 @@
 package dev.swarm.manager;
 
-import dev.swarm.manager.raft.members.MissingManagers;
 import dev.swarm.core.api.Clock;
 import dev.swarm.core.api.EventLoop;
 import dev.swarm.core.api.IdSource;
@@ -37,6 +36,7 @@ import dev.swarm.manager.raft.members.LeaderChannel;
 import dev.swarm.manager.raft.members.LeaderGate;
 import dev.swarm.manager.raft.members.LogVoters;
 import dev.swarm.manager.raft.members.MembershipFeature;
+import dev.swarm.manager.raft.members.MissingManagers;
 import dev.swarm.manager.raft.members.UnlockKeySync;
 import dev.swarm.manager.report.alert.AlertFeature;
 import dev.swarm.manager.report.health.HealthFeature;
@@ -153,7 +153,12 @@ final class ManagerComponents {
     leader = new LeaderChannel(log.log(), self, log::dial, log::dialBulk);
     gate =
         new LeaderGate(
-            () -> leads() || control.isStalled(), leader::get, leader::bulk, () -> MissingManagers.among(log.log().peers(), log.knownPositions(), control.snapshot()), threads.memberEvents);
+            () -> leads() || control.isStalled(),
+            leader::get,
+            leader::bulk,
+            () ->
+                MissingManagers.among(log.log().peers(), log.knownPositions(), control.snapshot()),
+            threads.memberEvents);
     leadershipHandler =
         new LeadershipHandler(
             control,

@@ -18,6 +18,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -217,7 +218,8 @@ public final class ComposeProject {
     Mapping declared = (tree.child(section).has(key) ? tree.child(section) : all).child(key);
     String name = ComposeValues.name(stack, key, declared);
     NameSyntax syntax = section.equals("networks") ? NameSyntax.DNS_LABEL : NameSyntax.FILE_NAME;
-    if (declared.on("external")) {
+    // A name in lower case wins any collision, so it needs no pass over the whole section.
+    if (declared.on("external") || name.equals(name.toLowerCase(Locale.ROOT))) {
       return syntax.derive(name);
     }
     List<String> ownNames =

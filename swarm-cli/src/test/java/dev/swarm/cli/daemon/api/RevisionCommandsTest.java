@@ -182,7 +182,9 @@ class RevisionCommandsTest {
     Outcome large =
         run(
             "services:\n  a: {image: a2, deploy: {placement: {constraints: [node.id==x]}}}\n"
-                + manyServices("depends_on: [a], deploy: {endpoint_mode: dnsrr}"),
+                + entries(
+                    DeployRequests.OBJECTS_MAX,
+                    "{image: b, depends_on: [a], deploy: {endpoint_mode: dnsrr, replicas: 0}}"),
             "stack deploy -d --ordered --timeout 1ms --resolve-image never -c - app");
 
     assertEquals(1, large.code(), large::toString);
@@ -192,7 +194,13 @@ class RevisionCommandsTest {
 
   @Test
   void stackTooLargeForTheManagersChangesNothingIfItsNetworkIsTooSmall() {
-    String file = "services:\n" + manyServices("deploy: {replicas: 0}");
+    // These services overfill a /24 network. Configs make up the size, as they are quick to check.
+    int services = 300;
+    String file =
+        "services:\n"
+            + entries(services, "{image: b, deploy: {replicas: 0}}")
+            + "configs:\n"
+            + entries(DeployRequests.OBJECTS_MAX - services, "{content: c}");
 
     Outcome large = run(file, "stack deploy -d --resolve-image never -c - app");
 
@@ -203,10 +211,10 @@ class RevisionCommandsTest {
     assertFalse(ok("network ls").contains("app_default"));
   }
 
-  /** Returns so many services that a network is one object too many. */
-  private static String manyServices(String settings) {
-    return IntStream.rangeClosed(1, DeployRequests.OBJECTS_MAX)
-        .mapToObj(number -> "  b%d: {image: b, %s}\n".formatted(number, settings))
+  /** Returns the entries of a section of a Compose file, which differ only in their names. */
+  private static String entries(int count, String value) {
+    return IntStream.rangeClosed(1, count)
+        .mapToObj(number -> "  b%d: %s\n".formatted(number, value))
         .collect(Collectors.joining());
   }
 

@@ -48,14 +48,15 @@ public final class DeployRequests {
   }
 
   private static boolean fits(DeployRequest request, int objectsMax) {
-    StackSpec stack = request.getSpec();
-    return request.getSerializedSize() <= BYTES_MAX
-        && stack.getNetworksCount()
-                + stack.getSecretsCount()
-                + stack.getConfigsCount()
-                + stack.getVolumesCount()
-                + stack.getServicesCount()
-            <= objectsMax;
+    return request.getSerializedSize() <= BYTES_MAX && objects(request.getSpec()) <= objectsMax;
+  }
+
+  public static int objects(StackSpec stack) {
+    return stack.getNetworksCount()
+        + stack.getSecretsCount()
+        + stack.getConfigsCount()
+        + stack.getVolumesCount()
+        + stack.getServicesCount();
   }
 
   /** Whether the managers can plan a request of this size. */

@@ -37,7 +37,11 @@ final class NoChange {
       case Change.PutService(Service service) ->
           before.services().find(service.id()).filter(old -> runsAlike(old, service)).isPresent();
       case Change.PutNode(Node node) ->
-          before.nodes().find(node.id()).filter(old -> old.equals(node.withMeta(old.meta()))).isPresent();
+          before
+              .nodes()
+              .find(node.id())
+              .filter(old -> old.equals(node.withMeta(old.meta())))
+              .isPresent();
       case Change.Put<?> put -> isIdle(before, put);
       // These only record the request in the stack's history.
       case Change.PutStackRevision _, Change.RemoveStackRevision _ -> true;

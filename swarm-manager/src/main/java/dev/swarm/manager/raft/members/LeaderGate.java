@@ -1,8 +1,5 @@
 package dev.swarm.manager.raft.members;
 
-import io.grpc.inprocess.InProcessSocketAddress;
-import io.grpc.Grpc;
-import java.util.List;
 import dev.swarm.core.api.EventLoop;
 import dev.swarm.manager.rpc.tls.ForwardedCaller;
 import dev.swarm.v1.ExecGrpc;
@@ -10,12 +7,15 @@ import dev.swarm.v1.PushedImagesGrpc;
 import dev.swarm.v1.VolumesGrpc;
 import docker.swarmkit.v1.DispatcherGrpc;
 import io.grpc.Channel;
+import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
+import io.grpc.inprocess.InProcessSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

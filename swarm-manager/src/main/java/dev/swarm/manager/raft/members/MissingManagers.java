@@ -1,8 +1,8 @@
 package dev.swarm.manager.raft.members;
 
-import dev.swarm.core.report.health.LogPosition;
 import dev.swarm.core.base.io.ReplicatedLog.Peer;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.report.health.LogPosition;
 import dev.swarm.core.store.NodeNames;
 import dev.swarm.core.store.Snapshot;
 import java.util.List;

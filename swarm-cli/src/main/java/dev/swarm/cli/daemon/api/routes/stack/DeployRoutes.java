@@ -22,12 +22,21 @@ import dev.swarm.v1.PreviewedOperation;
 import dev.swarm.v1.ServiceProgressRequest;
 import dev.swarm.v1.UpdateProjectRequest;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Locale;
 
 /** Routes that deploy a stack, plan a deploy, and report the progress of deploys and services. */
 public final class DeployRoutes extends LeaderRoutes<DeploysBlockingStub> {
   /** JSON has the data of secrets and configs in Base64. */
   private static final int BODY_BYTES_MAX = 2 * DeployRequests.BYTES_MAX;
+
+  private static final Duration TIMEOUT_MIN = Duration.ofSeconds(30);
+  private static final Duration TIME_PER_OBJECT = Duration.ofMillis(30);
+
+  /** The command line waits two minutes for the daemon's answer. */
+  private static final Duration TIMEOUT_MAX = Duration.ofSeconds(110);
 
   private final NetworkRoutes networks;
 
@@ -37,22 +46,24 @@ public final class DeployRoutes extends LeaderRoutes<DeploysBlockingStub> {
   }
 
   public void deploy(ApiExchange exchange) throws IOException {
-    Stacks stacks = stacks();
+    SwarmClient client = client();
     DeployRequest request = request(exchange).toBuilder().setKeepData(exchange.keepData()).build();
     networks.requireNoLocal(request);
+    Stacks stacks = client.withTimeout(timeout(request)).stacks();
     exchange.reply(200, DeployJsonMappings.RESPONSE.write(stacks.deploy(request).response()));
   }
 
   public void plan(ApiExchange exchange) throws IOException {
-    Stacks stacks = stacks();
+    SwarmClient client = client();
     DeployRequest request = request(exchange).toBuilder().setKeepData(exchange.keepData()).build();
     boolean showValues = exchange.strictFlag("showValues");
+    Stacks stacks = client.withTimeout(timeout(request)).stacks();
     exchange.reply(200, DeployJsonMappings.PLAN.write(stacks.plan(request, showValues)));
   }
 
   public void cancel(ApiExchange exchange) throws IOException {
     boolean rollback = exchange.strictFlag("rollback");
-    StackDeploy deploy = stacks().latestDeploy(stackName(exchange));
+    StackDeploy deploy = client().stacks().latestDeploy(stackName(exchange));
     exchange.reply(
         200,
         DeployJsonMappings.STATUS.write(
@@ -116,10 +127,16 @@ public final class DeployRoutes extends LeaderRoutes<DeploysBlockingStub> {
   }
 
   /** The Java client streams a large request, and repeats it after a leader change. */
-  private Stacks stacks() {
+  private SwarmClient client() {
     var _ = swarm.channel(); // fails immediately unless this node is a manager
     // Each request says which data to keep, so the Java client's default must not apply.
-    return SwarmClient.of(swarm.channels()).withKeepData(KeepData.KEEP_DATA_NONE).stacks();
+    return SwarmClient.of(swarm.channels()).withKeepData(KeepData.KEEP_DATA_NONE);
+  }
+
+  /** The leader admits each of the stack's objects in a dry run before it answers. */
+  static Duration timeout(DeployRequest request) {
+    Duration dryRun = TIME_PER_OBJECT.multipliedBy(DeployRequests.objects(request.getSpec()));
+    return Collections.min(List.of(TIMEOUT_MIN.plus(dryRun), TIMEOUT_MAX));
   }
 
   private static DeployRequest request(ApiExchange exchange) throws IOException {
