@@ -65,7 +65,7 @@ const KINDS: Record<string, string> = {
 export const useBackups = (everyMs: number): Fetched<BackupStatus> =>
   useFetched("", () => get<BackupStatus>("swarm/backups"), everyMs);
 
-function backUp(): void {
+export function backUp(): void {
   ask({
     title: "Back up now?",
     body: <p>Swarm saves its state, the pushed images and the volumes. Writers pause or stop as in a scheduled backup.</p>,

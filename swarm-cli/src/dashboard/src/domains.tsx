@@ -106,7 +106,7 @@ function Routes({ of }: { of: Domain }) {
   );
 }
 
-function renew({ Name, CertificateSecret }: Domain): void {
+export function renew({ Name, CertificateSecret }: Pick<Domain, "Name" | "CertificateSecret">): void {
   ask({
     title: `Renew the certificate of ${Name}?`,
     body: CertificateSecret ? (

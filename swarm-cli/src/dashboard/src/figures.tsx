@@ -1,9 +1,10 @@
 import { useBackups } from "./backups";
 import { Link } from "./parts";
-import { isTroubled, type Project } from "./projects";
 import { stateOf, useProxy } from "./sites";
+import { isTroubled, wordOfState } from "./state-report";
+import { useStates } from "./states";
 import { nodeName, swarm } from "./swarm";
-import { ago, count, tally } from "./words";
+import { ago } from "./words";
 
 const BACKUP_REFRESH_MS = 10_000;
 
@@ -17,14 +18,14 @@ interface Props {
 }
 
 /** The few numbers that say whether all is well. Each links to its page. */
-export function Figures({ projects }: { projects: Project[] }) {
+export function Figures() {
   return (
     <ul class="health">
-      <Projects of={projects} />
+      <Objects name="Projects" page="stacks" normal="running" />
       <Sites />
       <LastBackup />
-      <Services />
-      <Nodes />
+      <Objects name="Services" page="services" normal="running" />
+      <Objects name="Nodes" page="nodes" normal="ready" />
       <Managers />
     </ul>
   );
@@ -44,7 +45,7 @@ function Figure({ name, page, value, note, bad, warn }: Props) {
 
 /** A figure that is loading, or that cannot be read, must not look normal. */
 function Unknown({ name, page, error }: { name: string; page: string; error?: string }) {
-  return <Figure name={name} page={page} value="–" note={error ? "unknown" : ""} warn={!!error} />;
+  return <Figure name={name} page={page} value="–" note={error ? "unknown" : "loading…"} warn={!!error} />;
 }
 
 /** Counts the states other than `normal`, such as "1 down, 2 stopped". */
@@ -55,17 +56,21 @@ function exceptions(states: string[], normal: string): string {
     .join(", ");
 }
 
-function Projects({ of }: { of: Project[] }) {
-  const states = of.flatMap((project) => project.State ?? []);
-  if (states.length < of.length) return <Unknown name="Projects" page="stacks" />;
+/** Counts the objects without trouble, and names the states other than `normal`. */
+function Objects(props: { name: string; page: "stacks" | "services" | "nodes"; normal: string }) {
+  const { name, page, normal } = props;
+  const states = useStates();
+  if (!states.report) return <Unknown name={name} page={page} error={states.error} />;
+  const objects = [...states[page].values()];
+  const troubled = objects.filter(isTroubled);
   return (
     <Figure
-      name="Projects"
-      page="stacks"
-      value={`${states.filter((state) => state === "running").length}/${of.length}`}
-      note={exceptions(states, "running") || (of.length > 0 ? "all running" : "none")}
-      bad={states.includes("down")}
-      warn={of.some(isTroubled)}
+      name={name}
+      page={page}
+      value={`${objects.length - troubled.length}/${objects.length}`}
+      note={exceptions(objects.map(wordOfState), normal) || (objects.length > 0 ? `all ${normal}` : "none")}
+      bad={troubled.some((each) => each.State === "down")}
+      warn={troubled.length > 0}
     />
   );
 }
@@ -101,35 +106,6 @@ function LastBackup() {
       note={!Settings ? "not enabled" : failed ? "the last run failed" : last ? coverage : ""}
       bad={failed}
       warn={!last}
-    />
-  );
-}
-
-function Services() {
-  const tallies = [...swarm.services.values()].map((each) => tally(each, swarm.tasksOf.get(each.ID) ?? []));
-  const lacking = tallies.filter((each) => each.running < each.wanted).length;
-  const running = tallies.reduce((sum, each) => sum + each.running, 0);
-  return (
-    <Figure
-      name="Services"
-      page="services"
-      value={`${tallies.length - lacking}/${tallies.length}`}
-      note={lacking > 0 ? `${count(lacking, "service")} with missing tasks` : count(running, "task")}
-      warn={lacking > 0}
-    />
-  );
-}
-
-function Nodes() {
-  const all = swarm.nodes.size;
-  const ready = [...swarm.nodes.values()].filter((node) => node.Status.State === "ready").length;
-  return (
-    <Figure
-      name="Nodes"
-      page="nodes"
-      value={`${ready}/${all}`}
-      note={ready < all ? `${all - ready} not ready` : "all ready"}
-      warn={ready < all}
     />
   );
 }

@@ -3,16 +3,22 @@ import { setAvailability, setRole } from "./actions";
 import { labelTexts } from "./filter";
 import { UsageGraphs } from "./graphs";
 import { Empty, Facts, Labels, Link, Meter, Missing, Search, useClock, useSwarm } from "./parts";
+import { ObjectProblems } from "./problems";
+import { StatePill } from "./state-pill";
+import { isTroubled } from "./state-report";
+import { useStates } from "./states";
 import { Table } from "./table";
 import { TaskTable } from "./tasks";
 import { mayAct, nodeName, swarm } from "./swarm";
 import type { Node, Task } from "./types";
 import { type Sample, Used, useNodeUsage } from "./usage";
-import { alphabetic, bytes, count, cpus, isOver, isWanted } from "./words";
+import { alphabetic, bytes, count, cpus, isOver, isUnreachable, isWanted } from "./words";
 
 /** What sets a node apart, in a word or two. */
 export function NodeTag({ node }: { node: Node }) {
   const manager = node.ManagerStatus;
+  const state = useStates().nodes.get(node.ID);
+  const hidesAvailability = isTroubled(state) || !state;
   return (
     <span class="tags">
       {manager && (
@@ -24,8 +30,8 @@ export function NodeTag({ node }: { node: Node }) {
               : "manager, unreachable"}
         </span>
       )}
-      {node.Status.State !== "ready" && <span class="tag bad">{node.Status.State}</span>}
-      {node.Spec.Availability !== "active" && (
+      <StatePill of={state} />
+      {hidesAvailability && node.Spec.Availability !== "active" && (
         <span class="tag warn">{node.Spec.Availability}</span>
       )}
     </span>
@@ -37,7 +43,7 @@ function used(tasks: Task[]): { cpu: number; memory: number; running: number } {
   return {
     cpu: held.reduce((sum, task) => sum + task.cpu, 0),
     memory: held.reduce((sum, task) => sum + task.memory, 0),
-    running: held.filter(isWanted).length,
+    running: held.filter((task) => isWanted(task) && !isUnreachable(task)).length,
   };
 }
 
@@ -121,6 +127,7 @@ export function Nodes() {
 
 export function NodePage({ id }: { id: string }) {
   const { nodes, tasksOn } = useSwarm();
+  const states = useStates();
   const usage = useNodeUsage(id);
   useClock();
   const node = nodes.get(id);
@@ -149,9 +156,10 @@ export function NodePage({ id }: { id: string }) {
           </div>
         )}
       </header>
+      <ObjectProblems of={states.nodes.get(id)} />
       <Facts
         of={[
-          ["State", `${node.Status.State}${node.Status.Message ? `: ${node.Status.Message}` : ""}`],
+          ["Connection", `${node.Status.State}${node.Status.Message ? `: ${node.Status.Message}` : ""}`],
           ["Address", node.ManagerStatus?.Addr ?? node.Status.Addr ?? "unknown"],
           ["Resources", <Room node={node} usage={usage(id)} />],
           ["Engine", description?.Engine?.EngineVersion ?? "unknown"],

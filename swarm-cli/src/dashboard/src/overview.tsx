@@ -7,11 +7,13 @@ import { ServiceProgress } from "./progress";
 import { ProjectCards, useProjects } from "./projects";
 import { ServiceTable } from "./services";
 import { NoProjects } from "./stacks";
+import { troubledFirst } from "./state-report";
+import { useStates } from "./states";
 import { nodeName, serviceName, swarm } from "./swarm";
 import { CanaryTag } from "./tasks";
 import type { Node, Service, Task } from "./types";
 import { MissingData } from "./volumes";
-import { ago, alphabetic, byName, count, isOver, isUpdating, isWanted, look, tally, taskName, why } from "./words";
+import { ago, alphabetic, byName, count, isOver, isUnreachable, isUpdating, isWanted, look, taskName, why } from "./words";
 
 /** Older ends of tasks are history; they are on the service's page. */
 const RECENT_MS = 10 * 60_000;
@@ -25,13 +27,14 @@ const TOP_PROJECTS = 12;
 export function Overview() {
   const { nodes, services } = useSwarm();
   const { value: projects, error } = useProjects();
+  const states = useStates();
   const sorted = [...nodes.values()].sort(byRoleAndName);
   const named = sorted.length <= NAMED_NODES_MAX && swarm.tasks.size <= NAMED_TASKS_MAX;
   return (
     <>
       <h1 class="unseen">Overview</h1>
       <MissingData />
-      <Figures projects={projects} />
+      <Figures />
       <div class="columns">
         <div class="side">
           <section class="lead" aria-labelledby="projects-heading">
@@ -49,6 +52,7 @@ export function Overview() {
                   node={node}
                   tasks={swarm.tasksOn.get(node.ID) ?? NONE}
                   named={named}
+                  unreachable={states.nodes.get(node.ID)?.UnreachableTasks?.join()}
                 />
               ))}
             </div>
@@ -78,8 +82,8 @@ function byRoleAndName(a: Node, b: Node): number {
 const replaces = (a: Task, b: Task): boolean =>
   a.created > b.created && a.slot === b.slot && a.service === b.service;
 
-/** A node with its tasks in it. Drawn again only when one of both has changed. */
-const NodeBox = memo(({ node, tasks, named }: { node: Node; tasks: Task[]; named: boolean }) => {
+/** A node with its tasks in it. Drawn again only when one of its props has changed. */
+const NodeBox = memo(({ node, tasks, named }: { node: Node; tasks: Task[]; named: boolean; unreachable?: string }) => {
   const now = Date.now();
   const shown = tasks
     .filter((task) => !isOver(task) || (look(task) === "failed" && now - task.since < RECENT_MS))
@@ -105,9 +109,9 @@ const NodeBox = memo(({ node, tasks, named }: { node: Node; tasks: Task[]; named
             key={task.id}
             tabIndex={-1}
             href={`#/services/${task.service}`}
-            title={`${taskName(task, () => name)}: ${task.state} ${why(task)}`}
+            title={`${taskName(task, () => name)}: ${isUnreachable(task) ? "unreachable" : task.state} ${why(task)}`}
           >
-            <i class={`cell ${node.Status.State === "down" ? "leaving" : look(task)}`} />
+            <i class={`cell ${isUnreachable(task) ? "leaving" : look(task)}`} />
             {named && <span class="clip">{taskName(task, () => "").replace(/\.$/, "")}</span>}
             {named && <CanaryTag task={task} />}
           </a>
@@ -129,10 +133,7 @@ function Legend() {
 /** Those that lack something first. */
 function TopServices() {
   const services = [...swarm.services.values()];
-  const lack = (service: Service): boolean => {
-    const { running, wanted } = tally(service, swarm.tasksOf.get(service.ID) ?? NONE);
-    return running < wanted;
-  };
+  const states = useStates().services;
   if (services.length === 0) return null;
   return (
     <>
@@ -141,7 +142,7 @@ function TopServices() {
       </h2>
       <ServiceTable
         of={services
-          .sort((a, b) => Number(lack(b)) - Number(lack(a)) || byName(a, b))
+          .sort((a, b) => troubledFirst(states.get(a.ID), states.get(b.ID)) || byName(a, b))
           .slice(0, TOP_SERVICES)}
       />
     </>
@@ -173,7 +174,7 @@ function troubles(): Trouble[] {
   };
   for (const task of swarm.tasks.values()) {
     if (look(task) === "waiting" && isWanted(task)) {
-      note(task, "waiting", task.error || task.message);
+      note(task, "waiting", task.error || (isUnreachable(task) ? "its node is unreachable" : task.message));
     } else if (look(task) === "failed" && now - task.since < RECENT_MS) {
       note(task, "failed", why(task));
     }

@@ -1,9 +1,10 @@
 import type { ComponentChildren, JSX } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { parseRoute } from "./route";
+import { useStates } from "./states";
 import { listen, nodeName, serviceNamed, swarm, type Swarm } from "./swarm";
 import type { Task } from "./types";
-import { ago, isOver, isWanted, look, type Look } from "./words";
+import { ago, isOver, isUnreachable, isWanted, look, type Look } from "./words";
 
 /** Pieces that several views are made of. */
 
@@ -61,6 +62,8 @@ export function State(props: { look: Look; children?: ComponentChildren }) {
 }
 
 export function TaskState({ task }: { task: Task }) {
+  useStates();
+  if (isUnreachable(task)) return <State look={look(task)}>unreachable</State>;
   return (
     <State look={look(task)}>
       {isOver(task) || isWanted(task) ? task.state : `${task.state}, marked for shutdown`}{" "}

@@ -1,48 +1,73 @@
 import { get } from "./api";
 import { useFetched } from "./fetched";
 import { Link } from "./parts";
+import { RemedyButtons } from "./remedies";
 import { pageOfDomain } from "./sites";
+import { type ActionableProblem, type Advice, type ObjectState, type Problem, problemsOf } from "./state-report";
+import { useStates } from "./states";
 import { nodeName, serviceNamed, swarm } from "./swarm";
 import { ago } from "./words";
-
-/** An element of ProblemDetails in the response of GET /swarm/health. */
-interface Problem {
-  Kind: string;
-  Object: string;
-  Severity: "info" | "warning" | "critical";
-  Since: string;
-  Summary: string;
-  Remedy: string;
-}
-
-/** An element of Advice in the same response. */
-type Advice = Pick<Problem, "Kind" | "Summary" | "Remedy">;
 
 const REFRESH_MS = 10_000;
 const SHOWN_MAX = 5;
 const RANKS = { critical: 0, warning: 1, info: 2 };
 const TAGS = { critical: "tag bad", warning: "tag warn", info: "tag" };
 
-/** Shows the problems of `swarm health`, the most severe first, and its advice. Needs no quorum. */
+/** Shows all problems of `swarm health`, the most severe first, and its advice. */
 export function Problems() {
+  const { report, error } = useStates();
+  if (error !== undefined) return <ProblemsWithoutLeader />;
+  if (!report) return <Checking />;
+  return (
+    <>
+      <ProblemCard problems={report.Problems ?? []} />
+      {report.Incomplete && <p class="dim">Checking the managers…</p>}
+      <AdviceCard advice={report.Advice ?? []} />
+    </>
+  );
+}
+
+const Checking = () => <p class="card first dim">Checking for problems…</p>;
+
+/** The health report needs no quorum, but waits for the managers that do not answer. */
+function ProblemsWithoutLeader() {
   const { value, error } = useFetched(
     "",
     () => get<{ ProblemDetails?: Problem[]; Advice?: Advice[] }>("swarm/health"),
     REFRESH_MS,
   );
   if (error) return <p class="notice">Cannot check the swarm's health: {error}</p>;
+  if (!value) return <Checking />;
   return (
     <>
-      <ProblemCard problems={value?.ProblemDetails ?? []} />
-      <AdviceCard advice={value?.Advice ?? []} />
+      <ProblemCard problems={value.ProblemDetails?.map((Problem) => ({ Problem })) ?? []} />
+      <AdviceCard advice={value.Advice ?? []} />
+    </>
+  );
+}
+
+/** Shows why a service, a project or a node is in its state. */
+export function ObjectProblems({ of }: { of?: ObjectState }) {
+  const states = useStates();
+  if (!states.report) return <Unavailable />;
+  return (
+    <>
+      {of?.Reasons && <p class="notice">{of.Reasons.join("; ")}.</p>}
+      <ProblemCard problems={problemsOf(states, of)} />
     </>
   );
 }
 
 /** A later restore replaces a failed backup as the last operation, but its problem stays. */
 export function BackupProblems() {
-  const { value } = useFetched("", () => get<{ ProblemDetails?: Problem[] }>("swarm/health"), REFRESH_MS);
-  return <ProblemCard problems={value?.ProblemDetails?.filter((each) => pageOf(each) === "backups") ?? []} />;
+  const { report } = useStates();
+  if (!report) return <Unavailable />;
+  return <ProblemCard problems={report.Problems?.filter((each) => pageOf(each.Problem) === "backups") ?? []} />;
+}
+
+function Unavailable() {
+  const { error } = useStates();
+  return error === undefined ? <Checking /> : <p class="notice">Cannot check for problems: {error}</p>;
 }
 
 function AdviceCard({ advice }: { advice: Advice[] }) {
@@ -67,11 +92,11 @@ function AdviceCard({ advice }: { advice: Advice[] }) {
   );
 }
 
-function ProblemCard({ problems }: { problems: Problem[] }) {
+function ProblemCard({ problems }: { problems: ActionableProblem[] }) {
   if (!problems.length) return null;
   const items = [...problems]
-    .sort((a, b) => RANKS[a.Severity] - RANKS[b.Severity])
-    .map((problem, at) => <Item key={at} problem={problem} />);
+    .sort((a, b) => RANKS[a.Problem.Severity] - RANKS[b.Problem.Severity])
+    .map((problem, at) => <Item key={at} of={problem} />);
   return (
     <section class="card first problems" aria-labelledby="problems-heading">
       <h2 id="problems-heading">Problems</h2>
@@ -86,7 +111,7 @@ function ProblemCard({ problems }: { problems: Problem[] }) {
   );
 }
 
-function Item({ problem }: { problem: Problem }) {
+function Item({ of: { Problem: problem, Actions } }: { of: ActionableProblem }) {
   const page = pageOf(problem);
   return (
     <li>
@@ -100,6 +125,7 @@ function Item({ problem }: { problem: Problem }) {
         </p>
         {page ? <Link to={page}>{problem.Summary}</Link> : problem.Summary}
         <p class="why">Remedy: {problem.Remedy}</p>
+        <RemedyButtons of={Actions} />
       </div>
     </li>
   );

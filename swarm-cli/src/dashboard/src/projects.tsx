@@ -2,17 +2,19 @@ import { get } from "./api";
 import { type Domain, Site } from "./sites";
 import { type Fetched, useFetched } from "./fetched";
 import { matching } from "./filter";
-import { Empty, Link, State } from "./parts";
+import { Empty, Link } from "./parts";
+import { StatePill } from "./state-pill";
+import { isTroubled, problemsOf, troubledFirst } from "./state-report";
+import { useStates } from "./states";
 import { swarm } from "./swarm";
 import type { Service } from "./types";
-import { ago, alphabetic, byName, count, type Look, stackOf } from "./words";
+import { ago, alphabetic, byName, count, stackOf } from "./words";
 
 /** An element of the response of GET /stacks. Empty fields are omitted. */
 export interface Project {
   Name: string;
-  /** Absent until the leader has reported it. */
-  State?: string;
-  Reasons?: string[];
+  /** Set by this page, once the leader has reported the other fields. */
+  summarized?: boolean;
   Sites?: Domain[];
   DeployedAt?: string;
   DeployState?: string;
@@ -26,43 +28,24 @@ export interface Project {
 const REFRESH_MS = 3_000;
 const SITES_MAX = 4;
 
-const LOOKS: Record<string, Look> = {
-  running: "running",
-  updating: "starting",
-  degraded: "waiting",
-  down: "failed",
-};
-
 export const servicesOf = (stack: string): Service[] =>
   [...swarm.services.values()].filter((each) => stackOf(each.Spec.Labels) === stack).sort(byName);
-
-export const isTroubled = (project: Project): boolean =>
-  project.State === "down" || project.State === "degraded";
 
 /** Lists the projects, the troubled ones first. Without the leader's summary, each has only a name. */
 export function useProjects(): Fetched<Project[]> & { value: Project[] } {
   const { value = [], error } = useFetched("", () => get<Project[]>("stacks"), REFRESH_MS);
-  const summaries = new Map(value.map((project) => [project.Name, project]));
+  const { stacks } = useStates();
+  const summaries = new Map(value.map((project) => [project.Name, { ...project, summarized: true }]));
   const names = new Set([...swarm.services.values()].map((each) => stackOf(each.Spec.Labels)));
   names.delete("");
   const projects = [...names]
     .map((Name) => summaries.get(Name) ?? { Name })
-    .sort((a, b) => Number(isTroubled(b)) - Number(isTroubled(a)) || alphabetic(a.Name, b.Name));
+    .sort((a, b) => troubledFirst(stacks.get(a.Name), stacks.get(b.Name)) || alphabetic(a.Name, b.Name));
   return { value: projects, error };
 }
 
-export function ProjectState({ of }: { of: Project }) {
-  if (!of.State) return null;
-  const look = LOOKS[of.State] ?? "leaving";
-  return (
-    <span class={`pill ${look}`}>
-      <State look={look}>{of.State.replace("-", " ")}</State>
-    </span>
-  );
-}
-
 function DeployAge({ of }: { of: Project }) {
-  if (!of.DeployedAt) return <span class="dim">{of.State && "not recorded"}</span>;
+  if (!of.DeployedAt) return <span class="dim">{of.summarized && "not recorded"}</span>;
   const outcome = of.DeployState === "succeeded" ? "" : of.DeployState?.replaceAll("-", " ");
   const note = [of.Rollback && "rollback", outcome].filter(Boolean).join(" ");
   return (
@@ -74,7 +57,7 @@ function DeployAge({ of }: { of: Project }) {
 }
 
 export function BackupAge({ of }: { of: Project }) {
-  if (!of.Volumes) return <span class="dim">{of.State && "no data in backups"}</span>;
+  if (!of.Volumes) return <span class="dim">{of.summarized && "no data in backups"}</span>;
   const tone = of.BackupFailed || !of.BackedUpAt ? "bad-text" : of.UnsavedData ? "warn-text" : "";
   return (
     <Link to="backups" class={tone}>
@@ -97,16 +80,19 @@ export function ProjectCards({ of, text = "" }: { of: Project[]; text?: string }
 }
 
 function Card({ of }: { of: Project }) {
-  const { Name, Sites = [], Reasons = [] } = of;
+  const { Name, Sites = [] } = of;
+  const states = useStates();
+  const state = states.stacks.get(Name);
+  const reasons = [...(state?.Reasons ?? []), ...problemsOf(states, state).map((each) => each.Problem.Summary)];
   return (
-    <li class={`project ${of.State ?? ""}`}>
+    <li class={`project ${state?.State ?? ""}`}>
       <header>
         <Link to={`stacks/${encodeURIComponent(Name)}`}>{Name}</Link>
-        <ProjectState of={of} />
+        <StatePill of={state} />
       </header>
-      <p class={isTroubled(of) ? "why warn-text" : "why"}>
-        {Reasons[0] ?? count(servicesOf(Name).length, "service")}
-        {Reasons.length > 1 && `, and ${Reasons.length - 1} more`}
+      <p class={isTroubled(state) ? "why warn-text" : "why"}>
+        {reasons[0] ?? count(servicesOf(Name).length, "service")}
+        {reasons.length > 1 && `, and ${reasons.length - 1} more`}
       </p>
       <div class="sites">
         {Sites.slice(0, SITES_MAX).map((site) => (

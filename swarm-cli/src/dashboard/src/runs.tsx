@@ -38,7 +38,7 @@ export const isScheduled = (spec: ServiceSpec): boolean => spec.Labels?.[SCHEDUL
 
 const local = (time?: string): string => (time ? new Date(time).toLocaleString() : "");
 
-function run(service: Service): void {
+export function run(service: Service): void {
   ask({
     title: `Run ${service.Spec.Name} now?`,
     body: <p>The schedule stays as it is.</p>,

@@ -5,10 +5,14 @@ import { logOfService } from "./log-sources";
 import { Logs } from "./logs";
 import { labelTexts } from "./filter";
 import { Empty, type Fact, Facts, Labels, Link, Missing, Search, Tabs, useClock, useSwarm } from "./parts";
+import { ObjectProblems } from "./problems";
 import { ServiceProgress } from "./progress";
 import { isScheduled, Runs, RunSummary } from "./runs";
 import { belongsToProxy } from "./sites";
 import { Spec } from "./spec";
+import { useStateWord } from "./state-pill";
+import { lookOfState, wordOfState } from "./state-report";
+import { useStates } from "./states";
 import { mayOperate, nodeName, swarm } from "./swarm";
 import { Table } from "./table";
 import { TaskTable } from "./tasks";
@@ -22,15 +26,12 @@ import {
   byName,
   isProcess,
   isUpdating,
-  look,
   mode,
-  outcome,
   portHost,
   portText,
   program,
   replicas,
   stackOf,
-  tally,
 } from "./words";
 
 const tasksOf = (service: Service): Task[] => swarm.tasksOf.get(service.ID) ?? [];
@@ -57,25 +58,31 @@ function Ports({ of }: { of?: Port[] }) {
   );
 }
 
-export function Tally({ service }: { service: Service }) {
-  if (isScheduled(service.Spec)) return <span class="dim">scheduled</span>;
-  const ended = outcome(service, tasksOf(service));
-  if (ended) {
-    return (
-      <span class="tally">
-        <i class={`cell ${ended === "failed" ? "failed" : "leaving"}`} aria-hidden="true" />
-        {ended}
-      </span>
-    );
-  }
-  const { running, wanted } = tally(service, tasksOf(service));
-  const failing = running < wanted && tasksOf(service).some((task) => look(task) === "failed");
-  const tone = running >= wanted ? "running" : failing ? "failed" : "waiting";
+function Tally({ service }: { service: Service }) {
+  const state = useStates().services.get(service.ID);
+  const word = useStateWord(state);
   return (
     <span class="tally">
-      <i class={`cell ${tone}`} aria-hidden="true" />
-      <b>{running}</b>/{wanted} <span class="unseen">running</span>
+      <i class={`cell ${lookOfState(state)}`} aria-hidden="true" />
+      {state?.DesiredTasks && (
+        <span class="counts">
+          <b>{state.RunningTasks ?? 0}</b>/{state.DesiredTasks}{" "}
+        </span>
+      )}
+      {word}
     </span>
+  );
+}
+
+/** The spec's image, after those that the tasks really run. */
+function Program({ service, class: style }: { service: Service; class?: string }) {
+  const running = useStates().services.get(service.ID)?.RunningImages;
+  const wanted = program(service.Spec);
+  const text = running ? `runs ${running.join(", ")}; wanted: ${wanted}` : wanted;
+  return (
+    <code class={style} title={text}>
+      {text}
+    </code>
   );
 }
 
@@ -103,7 +110,7 @@ function ServiceRow({ service }: { service: Service }) {
       ) : isUpdating(service) || service.UpdateStatus?.Canary ? (
         <ServiceProgress service={service} />
       ) : (
-        <code class="dim clip">{program(service.Spec)}</code>
+        <Program service={service} class="dim clip" />
       )}
       <Ports of={service.Endpoint?.Ports} />
     </div>
@@ -111,13 +118,14 @@ function ServiceRow({ service }: { service: Service }) {
 }
 
 export function ServiceTable({ of, text = "" }: { of: Service[]; text?: string }) {
+  const states = useStates();
   return (
     <Table
       label="Services"
       layout="service-row"
       columns={[
         ["Name", (service) => service.Spec.Name],
-        ["Running", (service) => tally(service, tasksOf(service)).running],
+        ["State", (service) => wordOfState(states.services.get(service.ID))],
         ["Image or status", (service) => program(service.Spec)],
         ["Ports", (service) => service.Endpoint?.Ports?.[0]?.PublishedPort ?? 0],
       ]}
@@ -152,6 +160,7 @@ export function Services() {
 
 export function ServicePage({ id, tab = "tasks" }: { id: string; tab?: string }) {
   const { services } = useSwarm();
+  const states = useStates();
   const usage = useServiceUsage(id);
   useClock();
   const service = services.get(id);
@@ -193,11 +202,12 @@ export function ServicePage({ id, tab = "tasks" }: { id: string; tab?: string })
           manages its spec. To change it, run <code>swarm proxy update</code>.
         </p>
       )}
+      <ObjectProblems of={states.services.get(id)} />
       <MissingData service={spec.Name} />
       <ServiceProgress service={service} />
       <Facts
         of={[
-          [isProcess(spec) ? "Command" : "Image", <code>{program(spec)}</code>],
+          [isProcess(spec) ? "Command" : "Image", <Program service={service} />],
           ...(stack ? [["Project", <Link to={`stacks/${encodeURIComponent(stack)}`}>{stack}</Link>] as Fact] : []),
           ["Mode", mode(spec)],
           ["Resources", <ServiceUsage of={usage} />],

@@ -4,11 +4,14 @@ import { ask } from "./dialog";
 import { logOfProject } from "./log-sources";
 import { Logs } from "./logs";
 import { Empty, Facts, Missing, Search, Tabs, useSwarm } from "./parts";
+import { ObjectProblems } from "./problems";
 import { LastDeploy } from "./progress";
-import { BackupAge, type Project, ProjectCards, ProjectState, servicesOf, useProjects } from "./projects";
+import { BackupAge, type Project, ProjectCards, servicesOf, useProjects } from "./projects";
 import { Revisions, rollBack } from "./revisions";
 import { ServiceTable } from "./services";
 import { Site } from "./sites";
+import { StatePill } from "./state-pill";
+import { useStates } from "./states";
 import { mayAct, mayOperate } from "./swarm";
 import { PromoteStack } from "./updates";
 
@@ -55,7 +58,8 @@ function SwitchButton({ stack, verb }: { stack: string; verb: keyof typeof EFFEC
   return <button onClick={confirm}>{verb}</button>;
 }
 
-function Actions({ of: { Name: stack, State: state, BackedUpAt } }: { of: Project }) {
+function Actions({ of: { Name: stack, BackedUpAt } }: { of: Project }) {
+  const state = useStates().stacks.get(stack)?.State;
   return (
     <div class="buttons">
       {servicesOf(stack).some((each) => each.UpdateStatus?.Canary) && <PromoteStack stack={stack} />}
@@ -71,21 +75,19 @@ function Actions({ of: { Name: stack, State: state, BackedUpAt } }: { of: Projec
 function Summary({ of }: { of: Project }) {
   const sites = of.Sites?.map((site) => <Site key={site.Name} of={site} />);
   return (
-    <>
-      {of.Reasons && <p class="notice">{of.Reasons.join("; ")}.</p>}
-      <Facts
-        of={[
-          ["Sites", sites ? <div class="sites">{sites}</div> : <span class="dim">none</span>],
-          ["Last deploy", <LastDeploy stack={of.Name} />],
-          ["Last backup", <BackupAge of={of} />],
-        ]}
-      />
-    </>
+    <Facts
+      of={[
+        ["Sites", sites ? <div class="sites">{sites}</div> : <span class="dim">none</span>],
+        ["Last deploy", <LastDeploy stack={of.Name} />],
+        ["Last backup", <BackupAge of={of} />],
+      ]}
+    />
   );
 }
 
 export function StackPage({ stack, tab = "services" }: { stack: string; tab?: string }) {
   useSwarm();
+  const state = useStates().stacks.get(stack);
   const project = useProjects().value.find(({ Name }) => Name === stack);
   if (!project) return <Missing kind="project" name={stack} list="stacks" />;
   const services = servicesOf(stack);
@@ -93,9 +95,10 @@ export function StackPage({ stack, tab = "services" }: { stack: string; tab?: st
     <>
       <header class="head">
         <h1>{stack}</h1>
-        <ProjectState of={project} />
+        <StatePill of={state} />
         {mayOperate(stack) && <Actions of={project} />}
       </header>
+      <ObjectProblems of={state} />
       <Summary of={project} />
       <Tabs
         label={`About ${stack}`}

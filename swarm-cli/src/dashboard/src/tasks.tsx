@@ -2,7 +2,7 @@ import { Link, NodeLink, TaskState, useSwarm } from "./parts";
 import { nodeName } from "./swarm";
 import { type Column, Table } from "./table";
 import type { Task } from "./types";
-import { isOver, taskName, why } from "./words";
+import { isOver, isUnreachable, taskName, why } from "./words";
 
 /** A task on a line: which, where or of what, how it is and why. */
 function TaskRow({ task, of }: { task: Task; of: "node" | "service" }) {
@@ -35,7 +35,7 @@ export function CanaryTag({ task }: { task: Task }) {
 const COLUMNS: Column<Task>[] = [
   ["Task", (task) => taskName(task, nodeName)],
   ["Node", (task) => nodeName(task.node)],
-  ["State", (task) => task.state],
+  ["State", (task) => (isUnreachable(task) ? "unreachable" : task.state)],
   ["Reason", why],
 ];
 

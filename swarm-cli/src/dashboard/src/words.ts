@@ -1,3 +1,4 @@
+import { currentStates } from "./states";
 import { serviceName, swarm } from "./swarm";
 import type { Port, Service, ServiceSpec, Task } from "./types";
 
@@ -15,15 +16,17 @@ export const isOver = (task: Task): boolean =>
 export const isWanted = (task: Task): boolean =>
   !["shutdown", "remove"].includes(task.desired) && !(isOver(task) && task.state !== "complete");
 
-/** A task that waits for its Down node keeps the state that it last reported. */
-const isRunning = (task: Task): boolean =>
-  task.state === "running" && swarm.nodes.get(task.node)?.Status.State !== "down";
+/** A task keeps the state that it last reported while its node or its engine is down. */
+export const isUnreachable = (task: Task): boolean =>
+  !isOver(task) &&
+  (swarm.nodes.get(task.node)?.Status.State === "down" || currentStates().unreachableTasks.has(task.id));
 
 export function look(task: Task): Look {
   if (task.state === "failed" || task.state === "rejected") return "failed";
   if (task.state === "complete") return "complete";
   if (isOver(task) || ["shutdown", "remove"].includes(task.desired)) return "leaving";
-  if (task.state === "running") return isRunning(task) ? "running" : "waiting";
+  if (isUnreachable(task)) return "waiting";
+  if (task.state === "running") return "running";
   return WAITING.has(task.state) ? "waiting" : STARTING.has(task.state) ? "starting" : "waiting";
 }
 
@@ -94,30 +97,6 @@ export function mode(spec: ServiceSpec): string {
 
 export const replicas = (spec: ServiceSpec): number | undefined =>
   spec.Mode?.Replicated ? (spec.Mode.Replicated.Replicas ?? 0) : undefined;
-
-type Outcome = "stopped" | "completed" | "exited" | "failed";
-
-/** How a service has ended, if it has no task left and gets no new one. */
-export function outcome(service: Service, tasks: Task[]): Outcome | undefined {
-  if (!tasks.every(isOver)) return undefined;
-  if (replicas(service.Spec) === 0) return "stopped";
-  const newest = tasks.reduce<Task | undefined>((a, b) => (a && a.created > b.created ? a : b), undefined);
-  const isJob = mode(service.Spec).endsWith("job");
-  if (newest?.state === "complete") return isJob ? "completed" : "exited";
-  return isJob && newest && look(newest) === "failed" ? "failed" : undefined;
-}
-
-/** How many of a service's tasks there should be and are. */
-export function tally(service: Service, tasks: Task[]): { running: number; wanted: number } {
-  const ended = outcome(service, tasks);
-  if (ended) return { running: 0, wanted: ended === "failed" ? 1 : 0 };
-  const wanted = tasks.filter(isWanted);
-  return {
-    running: wanted.filter((task) => isRunning(task) || task.state === "complete").length,
-    wanted:
-      (replicas(service.Spec) ?? wanted.length) + (service.UpdateStatus?.Canary?.Slots?.length ?? 0),
-  };
-}
 
 /** A port's host address as a URL writes it; undefined if the port is on all addresses. */
 export const portHost = ({ HostIP }: Port): string | undefined =>

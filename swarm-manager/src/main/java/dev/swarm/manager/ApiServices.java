@@ -34,6 +34,7 @@ import dev.swarm.manager.operation.volume.VolumeFeature;
 import dev.swarm.manager.raft.members.LogVoters;
 import dev.swarm.manager.report.alert.AlertFeature;
 import dev.swarm.manager.report.health.Checkup;
+import dev.swarm.manager.report.health.StateCache;
 import dev.swarm.manager.report.maintenance.LeaderMaintenanceFacts;
 import dev.swarm.manager.report.maintenance.MaintenanceService;
 import dev.swarm.manager.report.stats.StatsService;
@@ -51,6 +52,7 @@ import dev.swarm.manager.rpc.api.JobsService;
 import dev.swarm.manager.rpc.api.PreviewsService;
 import dev.swarm.manager.rpc.api.Replies;
 import dev.swarm.manager.rpc.api.RevisionsService;
+import dev.swarm.manager.rpc.api.StatesService;
 import dev.swarm.manager.rpc.api.TaskMovesService;
 import dev.swarm.manager.rpc.api.UpdatesService;
 import dev.swarm.manager.rpc.api.WatchService;
@@ -73,6 +75,7 @@ import dev.swarm.v1.PushedImagesGrpc;
 import dev.swarm.v1.RecoveryGrpc;
 import dev.swarm.v1.RevisionsGrpc;
 import dev.swarm.v1.SocketReadsGrpc;
+import dev.swarm.v1.StatesGrpc;
 import dev.swarm.v1.StatsGrpc;
 import dev.swarm.v1.TaskMovesGrpc;
 import dev.swarm.v1.UpdatesGrpc;
@@ -121,6 +124,7 @@ record ApiServices(
     ExecutorService blocking = context.blocking();
     WhatIfService whatIf = new WhatIfService(control::backlog, voters::status, clock, portCalls);
     PreviewsService previews = new PreviewsService(whatIf, settings.voters(), clock);
+    StateCache states = new StateCache(checkup::states, clock);
     List<GrpcService> services = new ArrayList<>();
     Collections.addAll(
         services,
@@ -223,6 +227,12 @@ record ApiServices(
         GrpcService.of(RecoveryGrpc.SERVICE_NAME, () -> backups.recovery(), MANAGER, OF_NODES)
             .allow(ADMIN, "ReadIndex", "RecordBackup", "DescribeRestore")
             .allowAudited(ADMIN, "FinishRestore", "ReadmitNode"),
+        GrpcService.of(
+                StatesGrpc.SERVICE_NAME,
+                () -> new StatesService(control, states::of, checkup::refreshProbes, blocking),
+                MANAGER,
+                OF_PEOPLE)
+            .allow(VIEWER, "GetStates"),
         GrpcService.of(AlertsGrpc.SERVICE_NAME, () -> alerts.newService(), MANAGER, OF_NODES)
             .allow(VIEWER, "ListProblems")
             .allow(ADMIN, "ListReceivers")
@@ -286,6 +296,7 @@ record ApiServices(
                             ::addTo,
                         HostPathAgents.of(dispatcher.requests())::ask,
                         context.plugins(),
+                        states::of,
                         clock,
                         ids,
                         blocking),

@@ -111,7 +111,7 @@ class GrpcAuthorizationTest {
           Volumes/ListVolumes Volumes/GetVolumeMove Maintenance/GetMaintenance WhatIf/Predict
           Revisions/ListRevisions Deploys/GetDeploy Deploys/GetServiceProgress Deploys/ListStacks
           Drains/GetDrainStatus TaskMoves/ListMoves Jobs/ListRuns Users/GetCaller
-          Alerts/ListProblems Events/ListEvents PushedImages/ListPushedImages
+          States/GetStates Alerts/ListProblems Events/ListEvents PushedImages/ListPushedImages
           Backups/GetBackups Backups/GetBackupOperation Proxy/GetProxy
           """);
 

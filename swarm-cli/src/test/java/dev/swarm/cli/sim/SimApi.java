@@ -8,6 +8,7 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.report.health.HealthFacts;
 import dev.swarm.core.report.health.ManagerHealth;
 import dev.swarm.core.report.health.NodeHealth;
+import dev.swarm.core.report.health.ObjectStates;
 import dev.swarm.core.report.maintenance.MaintenanceFacts;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.host.ManagedPlugins;
@@ -92,6 +93,7 @@ final class SimApi {
                 (plan, _, _) -> CompletableFuture.completedStage(plan),
                 new SimHostPaths(simulation).agents()::ask,
                 ManagedPlugins.NONE,
+                state -> ObjectStates.of(state, clock.now()),
                 clock,
                 simulation.ids(),
                 direct),

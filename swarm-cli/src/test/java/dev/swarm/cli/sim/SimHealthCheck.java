@@ -4,6 +4,7 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.operation.image.ImageCopies;
 import dev.swarm.core.report.health.Advice;
 import dev.swarm.core.report.health.HealthFacts;
+import dev.swarm.core.report.health.HealthProbes;
 import dev.swarm.core.report.health.HealthRules;
 import dev.swarm.core.report.health.ManagerHealth;
 import dev.swarm.core.report.health.NodeHealth;
@@ -63,10 +64,15 @@ final class SimHealthCheck {
             HealthRules.diagnose(
                 facts,
                 state,
-                images.apply(state),
-                List.of(),
-                RaftObservations.NONE,
-                process.dispatcher().heard().hosts(),
+                new HealthProbes(
+                    facts.at(),
+                    facts.managers(),
+                    Optional.empty(),
+                    List.of(),
+                    images.apply(state),
+                    List.of(),
+                    RaftObservations.NONE,
+                    process.dispatcher().heard().hosts()),
                 Optional.empty())
                 .problems()
                 .stream(),

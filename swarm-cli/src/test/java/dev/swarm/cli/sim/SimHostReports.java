@@ -4,6 +4,7 @@ import dev.swarm.core.health.Diagnosis;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.operation.image.ImageCopies;
 import dev.swarm.core.report.health.HealthFacts;
+import dev.swarm.core.report.health.HealthProbes;
 import dev.swarm.core.report.health.HealthRules;
 import dev.swarm.core.report.health.NodeHealth;
 import dev.swarm.core.report.health.RaftObservations;
@@ -38,10 +39,15 @@ final class SimHostReports {
         HealthFacts.of(
             facts.at(), state, facts.managers(), nodes, facts.setAside(), facts.leaderHeard()),
         state,
-        ImageCopies.NONE,
-        List.of(),
-        RaftObservations.NONE,
-        heard.hosts(),
+        new HealthProbes(
+            facts.at(),
+            facts.managers(),
+            Optional.empty(),
+            List.of(),
+            ImageCopies.NONE,
+            List.of(),
+            RaftObservations.NONE,
+            heard.hosts()),
         Optional.empty());
   }
 }

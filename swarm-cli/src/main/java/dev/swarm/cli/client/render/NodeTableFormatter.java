@@ -20,7 +20,8 @@ public final class NodeTableFormatter {
    * @param info the {@code Swarm} field of the daemon's {@code /info}
    * @param format the {@code --format} value; empty for the default table
    */
-  public static String render(Iterable<JsonNode> nodes, JsonNode info, String format) {
+  public static String render(
+      Iterable<JsonNode> nodes, JsonNode info, StateColumn states, String format) {
     Map<String, String> heads = new LinkedHashMap<>();
     heads.put("ID", "ID");
     heads.put("Self", "");
@@ -34,14 +35,15 @@ public final class NodeTableFormatter {
     nodes.forEach(sorted::add);
     sorted.sort((a, b) -> NaturalOrderComparator.NATURAL.compare(hostname(a), hostname(b)));
     List<JsonNode> rows = new ArrayList<>(sorted.size());
-    sorted.forEach(node -> rows.add(row(node, info)));
-    return new ListFormatter(DEFAULT_FORMAT, heads).render(format, rows);
+    sorted.forEach(node -> rows.add(row(node, info, states)));
+    return states.formatter(DEFAULT_FORMAT, heads).render(format, rows);
   }
 
-  private static JsonNode row(JsonNode node, JsonNode info) {
+  private static JsonNode row(JsonNode node, JsonNode info, StateColumn states) {
     String id = node.path("ID").asText();
     JsonNode description = node.path("Description");
-    return ListFormatter.row(
+    return states.row(
+        id,
         Map.of(
             "ID", id,
             "Self", !id.isEmpty() && id.equals(info.path("NodeID").asText()),

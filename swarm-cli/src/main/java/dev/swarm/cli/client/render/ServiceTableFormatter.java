@@ -20,7 +20,7 @@ public final class ServiceTableFormatter {
    * @param services the services, including their {@code ServiceStatus}
    * @param format the {@code --format} value; empty for the default table
    */
-  public static String render(Iterable<JsonNode> services, String format) {
+  public static String render(Iterable<JsonNode> services, StateColumn states, String format) {
     Map<String, String> heads = new LinkedHashMap<>();
     for (String field : List.of("ID", "Name", "Mode", "Replicas", "Image", "Ports")) {
       heads.put(field, field.toUpperCase(java.util.Locale.ROOT));
@@ -29,17 +29,18 @@ public final class ServiceTableFormatter {
     services.forEach(sorted::add);
     sorted.sort((a, b) -> NaturalOrderComparator.NATURAL.compare(name(a), name(b)));
     List<JsonNode> rows = new ArrayList<>(sorted.size());
-    sorted.forEach(service -> rows.add(row(service)));
-    return new ListFormatter(DEFAULT_FORMAT, heads).render(format, rows);
+    sorted.forEach(service -> rows.add(row(service, states)));
+    return states.formatter(DEFAULT_FORMAT, heads).render(format, rows);
   }
 
   private static String name(JsonNode service) {
     return service.path("Spec").path("Name").asText();
   }
 
-  private static JsonNode row(JsonNode service) {
+  private static JsonNode row(JsonNode service, StateColumn states) {
     JsonNode spec = service.path("Spec");
-    return ListFormatter.row(
+    return states.row(
+        service.path("ID").asText(),
         Map.of(
             "ID", TableValueFormatter.shortId(service.path("ID").asText()),
             "Name", name(service),

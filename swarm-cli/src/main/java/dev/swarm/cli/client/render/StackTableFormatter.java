@@ -18,7 +18,7 @@ public final class StackTableFormatter {
    * @param stacks the number of services by stack name
    * @param format the {@code --format} value; empty for the default table
    */
-  public static String render(Map<String, Integer> stacks, String format) {
+  public static String render(Map<String, Integer> stacks, StateColumn states, String format) {
     Map<String, String> heads = new LinkedHashMap<>();
     heads.put("Name", "NAME");
     heads.put("Services", "SERVICES");
@@ -26,8 +26,7 @@ public final class StackTableFormatter {
     names.sort(NaturalOrderComparator.NATURAL);
     List<JsonNode> rows = new ArrayList<>(names.size());
     names.forEach(name ->
-        rows.add(
-            ListFormatter.row(Map.of("Name", name, "Services", stacks.getOrDefault(name, 0)))));
-    return new ListFormatter(DEFAULT_FORMAT, heads).render(format, rows);
+        rows.add(states.row(name, Map.of("Name", name, "Services", stacks.getOrDefault(name, 0)))));
+    return states.formatter(DEFAULT_FORMAT, heads).render(format, rows);
   }
 }

@@ -51,7 +51,7 @@ final class DashboardApiProxy {
           AllowedRoute.of("GET", "info|events|nodes|services|tasks|networks|secrets|configs"),
           AllowedRoute.of("GET", "(services|tasks)/ID/logs|services/ID/(progress|runs)"),
           AllowedRoute.of("GET", "volumes|stacks|stacks/NAME/(revisions|deploy|logs)"),
-          AllowedRoute.of("GET", "swarm/(backups|events|health|proxy|stats|volumes|whoami)"),
+          AllowedRoute.of("GET", "swarm/(backups|events|health|proxy|states|stats|volumes|whoami)"),
           AllowedRoute.of("POST", "swarm/confirmations/withdraw"),
           AllowedRoute.of("POST", OR_PREVIEW + "swarm/volumes/NAME/(move|cancel-move|resolve)"),
           AllowedRoute.of(

@@ -38,6 +38,21 @@ class ObjectFormattingTest {
           """);
 
   @Test
+  void stateFollowsDockersColumnsAndNamesTheImageThatRuns() {
+    JsonNode services =
+        json(
+            "[{'ID':'s','Spec':{'Name':'web','TaskTemplate':{'ContainerSpec':{'Image':'web:2'}}}}]");
+    StateColumn states =
+        new StateColumn(json("[{'ID':'s','State':'degraded','RunningImages':['web:1']}]"));
+    assertEquals(
+        """
+        ID        NAME      MODE      REPLICAS   IMAGE     PORTS     STATE
+        s         web                 0/0        web:2               degraded (runs web:1)
+        """,
+        ServiceTableFormatter.render(services, states, ""));
+  }
+
+  @Test
   void nodeTableIsSortedByHostnameAndMarksThisNode() {
     assertEquals(
         """
@@ -48,33 +63,41 @@ class ObjectFormattingTest {
         w10       worker10   Down      Active                          20.10.24
         """
             .replace("~", ""),
-        NodeTableFormatter.render(NODES, json("{'NodeID':'m0'}"), ""));
+        NodeTableFormatter.render(NODES, json("{'NodeID':'m0'}"), StateColumn.NONE, ""));
   }
 
   @Test
   void nodeTableSupportsTemplatesAndJson() {
     JsonNode info = json("{'NodeID':'m0'}");
-    assertEquals("m0\nm1\nw2\nw10\n", NodeTableFormatter.render(NODES, info, "{{.ID}}"));
+    assertEquals(
+        "m0\nm1\nw2\nw10\n", NodeTableFormatter.render(NODES, info, StateColumn.NONE, "{{.ID}}"));
     assertEquals(
         "HOSTNAME   AVAILABILITY\n"
             + "manager0   PAUSE\n"
             + "manager1   ACTIVE\n"
             + "worker2    DRAIN\n"
             + "worker10   ACTIVE\n",
-        NodeTableFormatter.render(NODES, info, "table {{.Hostname}}\\t{{upper .Availability}}"));
-    String first = NodeTableFormatter.render(NODES, info, "json").lines().findFirst().orElse("");
+        NodeTableFormatter.render(
+            NODES, info, StateColumn.NONE, "table {{.Hostname}}\\t{{upper .Availability}}"));
+    String first =
+        NodeTableFormatter.render(NODES, info, StateColumn.NONE, "json")
+            .lines()
+            .findFirst()
+            .orElse("");
     assertEquals(
         "{\"Availability\":\"Pause\",\"EngineVersion\":\"swarm-0.1\",\"Hostname\":\"manager0\",\"ID\":\"m0\","
-            + "\"ManagerStatus\":\"Leader\",\"Self\":true,\"Status\":\"Ready\",\"TLSStatus\":\"Unknown\"}",
+            + "\"ManagerStatus\":\"Leader\",\"Self\":true,\"State\":\"unknown\",\"Status\":\"Ready\",\"TLSStatus\":\"Unknown\"}",
         first);
-    assertThrows(TemplateError.class, () -> NodeTableFormatter.render(NODES, info, "{{.Foo}}"));
+    assertThrows(
+        TemplateError.class,
+        () -> NodeTableFormatter.render(NODES, info, StateColumn.NONE, "{{.Foo}}"));
   }
 
   @Test
   void emptyListPrintsOnlyTheHeader() {
     assertEquals(
         "ID        NAME      MODE      REPLICAS   IMAGE     PORTS\n",
-        ServiceTableFormatter.render(Json.array(), ""));
+        ServiceTableFormatter.render(Json.array(), StateColumn.NONE, ""));
   }
 
   @Test
@@ -101,7 +124,7 @@ class ObjectFormattingTest {
         abcdefghijkl   webserver   replicated       1/2                   nginx:1.25             *:80-81->80-81/tcp, *:5353->53/udp
         """
             .replace("~", ""),
-        ServiceTableFormatter.render(services, ""));
+        ServiceTableFormatter.render(services, StateColumn.NONE, ""));
   }
 
   private static final JsonNode TASKS =

@@ -41,6 +41,7 @@ class ApiAuthorizationTest {
           """
           GET /swarm
           GET /swarm/health
+          GET /swarm/states
           GET /swarm/events
           GET /swarm/stats
           GET /swarm/maintenance

@@ -35,7 +35,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 @MethodSource("engineKinds")
 final class WalkthroughIT {
   private static final List<String> NODE_HEADS =
-      List.of("ID", "HOSTNAME", "STATUS", "AVAILABILITY", "MANAGER STATUS", "ENGINE VERSION");
+      List.of(
+          "ID", "HOSTNAME", "STATUS", "AVAILABILITY", "MANAGER STATUS", "ENGINE VERSION", "STATE");
   private static final List<String> TASK_HEADS =
       List.of("ID", "NAME", "IMAGE", "NODE", "DESIRED STATE", "CURRENT STATE", "ERROR", "PORTS");
 
@@ -219,7 +220,8 @@ final class WalkthroughIT {
   private Host listTheService() {
     testEnvironment.journal().step("6. service ls and ps");
     CliTable services = manager.swarm("service", "ls").table();
-    assertEquals(List.of("ID", "NAME", "MODE", "REPLICAS", "IMAGE", "PORTS"), services.heads());
+    assertEquals(
+        List.of("ID", "NAME", "MODE", "REPLICAS", "IMAGE", "PORTS", "STATE"), services.heads());
     Map<String, String> service = services.row("NAME", "webserver");
     assertEquals("replicated", service.get("MODE"));
     assertEquals("1/1", service.get("REPLICAS"));

@@ -145,6 +145,10 @@ final class VisibleFields {
             exit_code out_of_memory problem open sequence position;
           ListProblemsResponse: problems advice;
           Problem: kind object severity since summary remedy caused_by start_unknown;
+          StateReport: services stacks nodes problems advice incomplete;
+          ObjectState: id name state reasons problems running_tasks desired_tasks running_images
+            unreachable_tasks;
+          ActionableProblem: problem actions; RemedyAction: kind target;
           MaintenanceStatus: state started_at options nodes current message warnings;
           MaintenanceStatus.Entry: id name phase;
           MaintenanceOptions: reboot allow_quorum_loss allow_pending drain_deadline timeout monitor;

@@ -107,7 +107,8 @@ public final class NodeControl {
     Optional<Drain> drain = newDrain(draft, old, updated, leavesData, context.now());
     Node made = drain.map(updated::withDrain).orElse(updated);
     List<Change> changes = new ArrayList<>(List.of(new Change.PutNode(made)));
-    if (drain.filter(Drain::moveVolumes).isPresent()) {
+    boolean endsDrain = old.isDrained() && !updated.isDrained();
+    if (endsDrain || drain.filter(Drain::moveVolumes).isPresent()) {
       changes.addAll(VolumeChanges.forgetFailedMoves(draft, old.id()));
     }
     List<String> warnings = DataGate.warnings(draft, changes, old, context.now());

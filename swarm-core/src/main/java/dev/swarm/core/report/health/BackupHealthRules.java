@@ -10,6 +10,7 @@ import dev.swarm.core.operation.backup.PathConflicts;
 import dev.swarm.core.store.Drill;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.BackupPlan;
+import dev.swarm.v1.RemedyAction;
 import dev.swarm.v1.VolumeBackup;
 import java.time.Instant;
 import java.util.List;
@@ -61,7 +62,9 @@ final class BackupHealthRules {
       return;
     }
     if (!plan.getFailure().isEmpty()) {
-      problems.add(ProblemKind.BACKUP_FAILED, "", plan.getFailure(), "; ", RETRY);
+      problems
+          .add(ProblemKind.BACKUP_FAILED, "", plan.getFailure(), "; ", RETRY)
+          .offer(RemedyAction.Kind.RUN_BACKUP, "");
     }
     if (!plan.getDamage().isEmpty()) {
       problems.add(
@@ -105,14 +108,16 @@ final class BackupHealthRules {
     Map<String, List<VolumeBackup>> failed = byName(BackupReport.failures(state));
     failed.keySet().removeAll(emptied.keySet());
     failed.forEach((name, copies) ->
-        problems.add(
-            ProblemKind.VOLUME_BACKUP_FAILED,
-            name,
-            "the last backup lacks %s on node %s: %s"
-                .formatted(
-                    HostData.describe(name), nodeNames(copies), copies.getFirst().getError()),
-            "; ",
-            RETRY));
+        problems
+            .add(
+                ProblemKind.VOLUME_BACKUP_FAILED,
+                name,
+                "the last backup lacks %s on node %s: %s"
+                    .formatted(
+                        HostData.describe(name), nodeNames(copies), copies.getFirst().getError()),
+                "; ",
+                RETRY)
+            .offer(RemedyAction.Kind.RUN_BACKUP, ""));
   }
 
   private static Map<String, List<VolumeBackup>> byName(List<VolumeBackup> copies) {

@@ -59,21 +59,25 @@ final class ClusterVolumeHealthRules {
   }
 
   private static void reportStoppedEngine(ClusterVolume volume, Node node, ProblemList problems) {
-    problems.add(
-        ProblemKind.CLUSTER_VOLUME_STRANDED,
-        volume.name(),
-        "cluster volume %s cannot leave node %s, whose container engine does not respond"
-            .formatted(volume.name(), node.name()),
-        "start that engine, or shut the machine down and then drain its node");
+    problems
+        .add(
+            ProblemKind.CLUSTER_VOLUME_STRANDED,
+            volume.name(),
+            "cluster volume %s cannot leave node %s, whose container engine does not respond"
+                .formatted(volume.name(), node.name()),
+            "start that engine, or shut the machine down and then drain its node")
+        .concernsNode(node.id());
   }
 
   private static void reportLostNode(
       Snapshot state, ClusterVolume volume, Node node, ProblemList problems) {
-    problems.add(
-        ProblemKind.CLUSTER_VOLUME_STRANDED,
-        volume.name(),
-        "node %s is down and may still write to cluster volume %s"
-            .formatted(node.name(), volume.name()),
-        VolumeRemedy.confirmOff(state, node));
+    problems
+        .add(
+            ProblemKind.CLUSTER_VOLUME_STRANDED,
+            volume.name(),
+            "node %s is down and may still write to cluster volume %s"
+                .formatted(node.name(), volume.name()),
+            VolumeRemedy.confirmOff(state, node))
+        .concernsNode(node.id());
   }
 }

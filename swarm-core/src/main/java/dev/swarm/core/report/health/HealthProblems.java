@@ -3,7 +3,6 @@ package dev.swarm.core.report.health;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Slot;
-import dev.swarm.core.model.Task;
 import dev.swarm.core.store.Snapshot;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -76,20 +75,11 @@ public final class HealthProblems {
         continue;
       }
       for (Slot slot : state.tasksOf(service.id()).slots().keys()) {
-        ReplicaSlotHealth health = new ReplicaSlotHealth(state, service, slot, facts.at());
-        if (health.isDesired()
-            && !health.isRunning()
-            && !isBetweenRuns(state.tasksIn(service.id(), slot))) {
+        if (new ReplicaSlotHealth(state, service, slot, facts.at()).isMissing()) {
           missing.merge(service.name(), 1, Integer::sum);
         }
       }
     }
     return missing;
-  }
-
-  /** Whether the slot holds a periodic task that succeeded and waits for its next run. */
-  private static boolean isBetweenRuns(List<Task> tasks) {
-    Task newest = tasks.getLast();
-    return newest.isHeld() && newest.attempt().restart() && newest.attempt().failures() == 0;
   }
 }

@@ -33,38 +33,50 @@ public final class HealthRules {
   /** Finds the problems that the facts and the cluster state show. */
   public static Diagnosis diagnose(
       HealthFacts facts, Snapshot state, Optional<HealthCheckResult> previous) {
-    return diagnose(
-        facts, state, ImageCopies.NONE, List.of(), RaftObservations.NONE, Map.of(), previous);
+    return diagnose(facts, state, HealthProbes.NONE, previous);
   }
 
-  /**
-   * Finds all problems. Those that {@code previous} also has keep their start times.
-   *
-   * @param foreignHosts the hosts whose nodes have the same bootstrap peers but another swarm
-   * @param raft shows the manager to recover from, and a split by a forced new cluster
-   * @param hosts the failed paths and the memory in the nodes' last heartbeats
-   */
+  /** Finds all problems. Those that {@code previous} also has keep their start times. */
   public static Diagnosis diagnose(
       HealthFacts facts,
       Snapshot state,
-      ImageCopies images,
-      List<String> foreignHosts,
-      RaftObservations raft,
-      Map<NodeId, HostReport> hosts,
+      HealthProbes probes,
       Optional<HealthCheckResult> previous) {
     Quorum quorum = QuorumHealthRules.quorum(facts.managers());
     boolean changes =
         QuorumHealthRules.isReached(quorum)
             && facts.managers().stream().anyMatch(ManagerHealth::serves);
+    ProblemList problems = find(facts, state, probes, previous, changes);
+    Status status =
+        changes
+            ? problems.messages().isEmpty() ? Status.HEALTHY : Status.DEGRADED
+            : Status.NO_QUORUM;
+    return new Diagnosis(
+        new HealthReport(status, quorum, problems.messages()),
+        problems.problems(),
+        LastBackup.of(state));
+  }
+
+  /** {@code changes} says whether the swarm accepts changes, which requires a quorum. */
+  static ProblemList find(
+      HealthFacts facts,
+      Snapshot state,
+      HealthProbes probes,
+      Optional<HealthCheckResult> previous,
+      boolean changes) {
+    RaftObservations raft = probes.raft();
+    ImageCopies images = probes.images();
+    Map<NodeId, HostReport> hosts = probes.hosts();
     ProblemOrigins origins = new ProblemOrigins(facts, state, previous);
     ProblemList problems = new ProblemList(origins);
     if (changes) {
       QuorumHealthRules.checkForcedSplit(facts, state, raft, problems);
       ManagerHealthRules.checkPromotions(facts, state, problems);
     } else {
+      Quorum quorum = QuorumHealthRules.quorum(facts.managers());
       QuorumHealthRules.check(facts, quorum, state, raft, problems);
     }
-    checkSplit(foreignHosts, problems);
+    checkSplit(probes.foreignHosts(), problems);
     checkPauses(facts, state, problems);
     DateHealthRules.check(facts, problems);
     DateHealthRules.checkJoinTokens(state, facts.at(), problems);
@@ -88,7 +100,7 @@ public final class HealthRules {
                     + " Please report this with the leader's daemon log"));
     FileSystemHealthRules.check(state, problems);
     MountHealthRules.check(state, problems);
-    checkServices(facts, problems);
+    checkServices(facts, state, problems);
     MemoryKillHealthRules.check(state, facts.at(), problems);
     ServiceHealthRules.checkTaskLimit(state, problems);
     DeclarationHealthRules.check(state, facts.at(), problems);
@@ -108,14 +120,7 @@ public final class HealthRules {
     ProxyHealthRules.check(state, facts.at(), problems);
     checkReceivers(state, problems);
 
-    Status status =
-        changes
-            ? problems.messages().isEmpty() ? Status.HEALTHY : Status.DEGRADED
-            : Status.NO_QUORUM;
-    return new Diagnosis(
-        new HealthReport(status, quorum, problems.messages()),
-        problems.problems(),
-        LastBackup.of(state));
+    return problems;
   }
 
   private static void checkSplit(List<String> foreignHosts, ProblemList problems) {
@@ -196,14 +201,15 @@ public final class HealthRules {
     }
   }
 
-  private static void checkServices(HealthFacts facts, ProblemList problems) {
+  private static void checkServices(HealthFacts facts, Snapshot state, ProblemList problems) {
     Map<String, Long> explained = new HashMap<>();
     facts.pending().forEach(tasks -> explained.merge(tasks.service(), tasks.count(), Long::sum));
     facts
         .waits()
         .forEach(wait -> explained.merge(wait.serviceName(), (long) wait.tasks(), Long::sum));
     for (ServiceHealth service : facts.services()) {
-      ServiceHealthRules.check(service, explained.getOrDefault(service.name(), 0L), problems);
+      ServiceHealthRules.check(
+          service, explained.getOrDefault(service.name(), 0L), state, problems);
     }
   }
 

@@ -14,6 +14,7 @@ import dev.swarm.core.store.plan.Verdict;
 import dev.swarm.v1.BackupPlan;
 import dev.swarm.v1.BackupSettings;
 import dev.swarm.v1.RecordBackupResponse;
+import dev.swarm.v1.RemedyAction;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -80,7 +81,7 @@ public final class LastBackup {
     of(state)
         .filter(at -> overdueAt(state).filter(now::isAfter).isPresent())
         .map(at -> Duration.between(at, now))
-        .ifPresent(age ->
+        .map(age ->
             problems.add(
                 ProblemKind.BACKUP_OLD,
                 "",
@@ -88,6 +89,8 @@ public final class LastBackup {
                 BackupCatalog.plan(state).getEnabled()
                     ? "check 'swarm backup ls', and run 'swarm backup run'"
                     : "to take a new one, run 'swarm backup --to DIRECTORY --key-file FILE'; if"
-                        + " backups are scheduled, check their job"));
+                        + " backups are scheduled, check their job"))
+        .filter(_ -> BackupCatalog.plan(state).getEnabled())
+        .ifPresent(finding -> finding.offer(RemedyAction.Kind.RUN_BACKUP, ""));
   }
 }

@@ -94,6 +94,9 @@ final class ManagerHealthRules {
   /** Reports the nodes that should be managers, but have not joined the Raft group. */
   static void checkPromotions(HealthFacts facts, Snapshot state, ProblemList problems) {
     List<String> voters = facts.managers().stream().map(ManagerHealth::id).toList();
+    if (voters.isEmpty()) {
+      return; // the managers have not been checked yet
+    }
     state.nodes().stream()
         .filter(node -> node.spec().getDesiredRole() == NodeRole.MANAGER && node.isReady())
         .filter(node -> !voters.contains(node.id().value()))

@@ -19,18 +19,18 @@ final class ProblemList {
 
   private final ProblemOrigins origins;
   private final List<String> messages = new ArrayList<>();
-  private final List<Problem> problems = new ArrayList<>();
+  private final List<Finding> findings = new ArrayList<>();
 
   ProblemList(ProblemOrigins origins) {
     this.origins = origins;
   }
 
   /** Adds a problem whose message is the summary, a colon and the remedy. */
-  void add(ProblemKind kind, String name, String summary, String remedy) {
-    add(kind, name, summary, ": ", remedy);
+  Finding add(ProblemKind kind, String name, String summary, String remedy) {
+    return add(kind, name, summary, ": ", remedy);
   }
 
-  void add(ProblemKind kind, String name, String summary, String separator, String remedy) {
+  Finding add(ProblemKind kind, String name, String summary, String separator, String remedy) {
     int position = position(kind);
     messages.add(position, summary + separator + remedy);
     Problem.Builder problem =
@@ -41,17 +41,17 @@ final class ProblemList {
             .setSummary(summary)
             .setRemedy(remedy)
             .setCausedBy(origins.cause(kind, name));
-    problems.add(position, origins.withStart(problem.build(), kind, name));
+    Finding finding = new Finding(kind, name, origins.withStart(problem.build(), kind, name));
+    findings.add(position, finding);
+    return finding;
   }
 
   private int position(ProblemKind kind) {
     if (!ABOUT_DATA.contains(kind)) {
-      return problems.size();
+      return findings.size();
     }
     return (int)
-        problems.stream()
-            .takeWhile(problem -> !ABOUT_LOST_NODES.contains(ProblemKind.of(problem)))
-            .count();
+        findings.stream().takeWhile(finding -> !ABOUT_LOST_NODES.contains(finding.kind())).count();
   }
 
   /** Returns the node's name or, if several nodes have that name, its ID. */
@@ -64,6 +64,10 @@ final class ProblemList {
   }
 
   List<Problem> problems() {
-    return problems;
+    return findings.stream().map(Finding::problem).toList();
+  }
+
+  List<Finding> findings() {
+    return findings;
   }
 }

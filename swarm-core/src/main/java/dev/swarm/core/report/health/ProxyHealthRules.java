@@ -14,6 +14,7 @@ import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.DomainBackend;
 import dev.swarm.v1.DomainStatus;
 import dev.swarm.v1.ProxyStatus;
+import dev.swarm.v1.RemedyAction;
 import docker.swarmkit.v1.ServiceSpec;
 import java.time.Duration;
 import java.time.Instant;
@@ -114,16 +115,20 @@ final class ProxyHealthRules {
               ? "start its stopped services, or turn on the domain's maintenance page"
               : "check the port, and the service's tasks and logs");
     } else if (!domain.getError().isEmpty()) {
-      problems.add(
-          ProblemKind.DOMAIN_FAILED,
-          domain.getName(),
-          (domain.getState() == DomainStatus.State.SERVING
-                  ? "the certificate of %s expires at %s, and was not renewed: "
-                      .formatted(domain.getName(), end)
-                  : "https://%s is not served: ".formatted(domain.getName()))
-              + domain.getError(),
-          "; ",
-          supplied ? "remove the cause, or " + rotate : orderRemedy(domain));
+      Finding finding =
+          problems.add(
+              ProblemKind.DOMAIN_FAILED,
+              domain.getName(),
+              (domain.getState() == DomainStatus.State.SERVING
+                      ? "the certificate of %s expires at %s, and was not renewed: "
+                          .formatted(domain.getName(), end)
+                      : "https://%s is not served: ".formatted(domain.getName()))
+                  + domain.getError(),
+              "; ",
+              supplied ? "remove the cause, or " + rotate : orderRemedy(domain));
+      if (!supplied && !DomainWildcards.isWildcard(domain.getName())) {
+        finding.offer(RemedyAction.Kind.RENEW_CERTIFICATE, domain.getName());
+      }
     } else if (supplied && end.isBefore(now.plus(NOTICE))) {
       problems.add(
           ProblemKind.DOMAIN_CERTIFICATE_EXPIRING,

@@ -1,5 +1,6 @@
 package dev.swarm.core.report.health;
 
+import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.RestartDelay;
@@ -88,6 +89,38 @@ final class ReplicaSlotHealth {
       }
     }
     return false;
+  }
+
+  /** Whether the replica should have a running task now, but has none. */
+  boolean isMissing() {
+    return isDesired() && !isRunning() && !isBetweenRuns();
+  }
+
+  /** Whether the slot holds a periodic task that succeeded and waits for its next run. */
+  private boolean isBetweenRuns() {
+    Task newest = tasks.getLast();
+    return newest.isHeld() && newest.attempt().restart() && newest.attempt().failures() == 0;
+  }
+
+  /** Whether the replica is new, and its task is starting without trouble. */
+  boolean isFirstStart() {
+    return isStarting()
+        && tasks.size() == 1
+        && (tasks.getFirst().attempt().cause() == Cause.Plain.NONE
+            || tasks.getFirst().attempt().cause() == Cause.Plain.ASKED_FOR);
+  }
+
+  /** Whether the replica's task is starting without trouble, in place of one that had none. */
+  boolean isReplacedGracefully() {
+    return isStarting() && !current.orElseThrow().attempt().cause().isTrouble();
+  }
+
+  private boolean isStarting() {
+    return current
+            .filter(task -> !task.attempt().hasRun() && !task.attempt().restart())
+            .filter(task -> !hasFailed(task) && downSince(task).isEmpty())
+            .isPresent()
+        && !isOverdue();
   }
 
   boolean isOverdue() {
@@ -215,7 +248,7 @@ final class ReplicaSlotHealth {
             && task.template().policy().restart().delay().compareTo(RestartDelay.HEALTHY) < 0);
   }
 
-  private static boolean hasFailed(Task task) {
+  static boolean hasFailed(Task task) {
     return task.state() == TaskState.FAILED || task.state() == TaskState.REJECTED;
   }
 

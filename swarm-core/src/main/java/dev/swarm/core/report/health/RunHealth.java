@@ -73,11 +73,11 @@ final class RunHealth {
         .takeWhile(run -> run.getState() != State.SUCCEEDED);
   }
 
-  static void check(ServiceHealth service, ProblemList problems) {
-    service
+  static Optional<Finding> check(ServiceHealth service, ProblemList problems) {
+    return service
         .failedRun()
         .or(service::missedRun)
-        .ifPresent(problem ->
+        .map(problem ->
             problems.add(
                 service.failedRun().isPresent() ? ProblemKind.RUN_FAILED : ProblemKind.RUN_MISSED,
                 service.name(),

@@ -3,6 +3,7 @@ package dev.swarm.core.report.health;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.TaskLimit;
+import dev.swarm.v1.RemedyAction;
 import java.util.List;
 import java.util.Optional;
 
@@ -39,9 +40,12 @@ final class ServiceHealthRules {
    * there are more than {@code explained}, the number already reported as pending or on a Down
    * node.
    */
-  static void check(ServiceHealth service, long explained, ProblemList problems) {
+  static void check(ServiceHealth service, long explained, Snapshot state, ProblemList problems) {
     String name = service.name();
-    RunHealth.check(service, problems);
+    Optional<Service> stored = state.serviceNamed(name);
+    RunHealth.check(service, problems)
+        .ifPresent(finding -> offer(finding, RemedyAction.Kind.RUN_JOB, stored));
+    Optional<Service> revertible = stored.filter(ServiceHealthRules::canRollBack);
     List<String> stuck = service.stuckTasks();
     if (!stuck.isEmpty()) {
       problems.add(
@@ -56,31 +60,45 @@ final class ServiceHealthRules {
               + " runs the task");
     }
     if (service.isCrashLooping()) {
-      problems.add(
-          ProblemKind.SERVICE_CRASH_LOOPING,
-          name,
-          "service %s is in a crash loop, with %d of %d tasks running (%s)"
-              .formatted(name, service.running(), service.desired(), service.reason()),
-          "find the cause with 'swarm service logs %s' and 'swarm service ps --no-trunc %s', then update or roll back the service"
-              .formatted(name, name));
+      Finding finding =
+          problems.add(
+              ProblemKind.SERVICE_CRASH_LOOPING,
+              name,
+              "service %s is in a crash loop, with %d of %d tasks running (%s)"
+                  .formatted(name, service.running(), service.desired(), service.reason()),
+              "find the cause with 'swarm service logs %s' and 'swarm service ps --no-trunc %s', then update or roll back the service"
+                  .formatted(name, name));
+      offer(finding, RemedyAction.Kind.ROLL_BACK_SERVICE, revertible);
     } else if (service.overdue() > explained + stuck.size()) {
-      problems.add(
-          ProblemKind.SERVICE_BELOW_REPLICAS,
-          name,
-          "service %s stays below its desired replica count, with %d of %d tasks running (%s)"
-              .formatted(name, service.running(), service.desired(), service.reason()),
-          "find the cause with 'swarm service ps --no-trunc %s'; 'swarm service update --force %s' restarts its tasks"
-              .formatted(name, name));
+      Finding finding =
+          problems.add(
+              ProblemKind.SERVICE_BELOW_REPLICAS,
+              name,
+              "service %s stays below its desired replica count, with %d of %d tasks running (%s)"
+                  .formatted(name, service.running(), service.desired(), service.reason()),
+              "find the cause with 'swarm service ps --no-trunc %s'; 'swarm service update --force %s' restarts its tasks"
+                  .formatted(name, name));
+      offer(finding, RemedyAction.Kind.RESTART_SERVICE, stored);
     }
-    service
-        .pausedUpdate()
-        .ifPresent(message ->
-            problems.add(
-                ProblemKind.UPDATE_PAUSED,
-                name,
-                "service " + name + ": " + message,
-                ". ",
-                "Find the cause with 'swarm service ps --no-trunc %s', then fix it with 'swarm service update' or run 'swarm service rollback %s'"
-                    .formatted(name, name)));
+    if (service.pausedUpdate().isPresent()) {
+      Finding finding =
+          problems.add(
+              ProblemKind.UPDATE_PAUSED,
+              name,
+              "service " + name + ": " + service.pausedUpdate().get(),
+              ". ",
+              "Find the cause with 'swarm service ps --no-trunc %s', then fix it with 'swarm service update' or run 'swarm service rollback %s'"
+                  .formatted(name, name));
+      offer(finding, RemedyAction.Kind.ROLL_BACK_SERVICE, revertible);
+    }
+  }
+
+  /** The leader owns the spec of a system service. */
+  private static boolean canRollBack(Service service) {
+    return service.previous().isPresent() && !service.isSystem();
+  }
+
+  private static void offer(Finding finding, RemedyAction.Kind action, Optional<Service> service) {
+    service.ifPresent(target -> finding.offer(action, target.id().value()));
   }
 }

@@ -26,6 +26,7 @@ import dev.swarm.v1.ListStacksResponse;
 import dev.swarm.v1.ListVolumesResponse;
 import dev.swarm.v1.MaintenanceStatus;
 import dev.swarm.v1.Prediction;
+import dev.swarm.v1.StateReport;
 import dev.swarm.v1.StatsReport;
 import docker.swarmkit.v1.GetNetworkResponse;
 import docker.swarmkit.v1.GetVolumeResponse;
@@ -89,6 +90,7 @@ class ResponseFilterTest {
             ListRunsResponse.getDescriptor(),
             ListRevisionsResponse.getDescriptor(),
             ListStacksResponse.getDescriptor(),
+            StateReport.getDescriptor(),
             ListVolumesResponse.getDescriptor(),
             GetVolumeResponse.getDescriptor(),
             MaintenanceStatus.getDescriptor(),

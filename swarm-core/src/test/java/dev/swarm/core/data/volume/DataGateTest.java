@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.swarm.core.base.level.ClusterFeature;
 import dev.swarm.core.control.node.NodeControl;
 import dev.swarm.core.control.node.Voters;
 import dev.swarm.core.control.service.ServiceControl;
@@ -19,13 +20,18 @@ import dev.swarm.core.model.spec.RescheduleDelay;
 import dev.swarm.core.model.wire.ToWire;
 import dev.swarm.core.orchestration.drain.DrainControl;
 import dev.swarm.core.orchestration.move.VolumeControl;
+import dev.swarm.core.orchestration.move.VolumeReport;
 import dev.swarm.core.report.health.MissingData;
+import dev.swarm.core.report.health.ObjectStates;
 import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.plan.Decision;
 import dev.swarm.v1.DrainNodeRequest;
 import dev.swarm.v1.KeepData;
+import dev.swarm.v1.ObjectState;
+import dev.swarm.v1.RemedyAction;
+import dev.swarm.v1.StateReport;
 import docker.swarmkit.v1.NodeSpec;
 import docker.swarmkit.v1.RemoveNodeRequest;
 import docker.swarmkit.v1.RemoveNodeResponse;
@@ -36,6 +42,7 @@ import docker.swarmkit.v1.UpdateServiceResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Requests that could separate the database from its data. */
@@ -184,6 +191,48 @@ class DataGateTest extends MarkedVolumeScenario {
     assertContains(
         "volume data and its tasks stay on drained node a, because the move failed", health());
     assertContains("the disk is full", health());
+  }
+
+  private void assertNodeOffersARetry() {
+    StateReport report = ObjectStates.of(cluster.snapshot(), cluster.now());
+    ObjectState node = report.getNodes(0);
+    assertEquals(ObjectState.State.DEGRADED, node.getState());
+    RemedyAction retry = report.getProblems(node.getProblems(0)).getActions(0);
+    assertEquals(RemedyAction.Kind.RETRY_DRAIN, retry.getKind());
+    assertEquals(a.value(), retry.getTarget());
+  }
+
+  @Test
+  void failedMoveShowsOnTheDrainedNodeUntilItIsActive() {
+    cluster.submit(NEVER);
+    accept(drain(KeepData.KEEP_DATA_ALL));
+    failMoveInItsLastPass();
+    pass(Duration.ofMinutes(1));
+    assertNodeOffersARetry();
+
+    accept(
+        NodeControl.update(
+            UpdateNodeRequest.newBuilder()
+                .setNodeId(a.value())
+                .setNodeVersion(ToWire.version(cluster.node(a).meta().version()))
+                .setSpec(NodeSpec.getDefaultInstance())
+                .build(),
+            new NoVoters()));
+    StateReport report = ObjectStates.of(cluster.snapshot(), cluster.now());
+    assertEquals(ObjectState.State.READY, report.getNodes(0).getState());
+    assertEquals(Optional.empty(), VolumeReport.lastMove(cluster.snapshot(), "data", a));
+  }
+
+  @Test
+  void failedMoveShowsOnTheDrainedNodeWhileTheStoppedTaskWaits() {
+    int level = ClusterFeature.DATA_SAFETY.level();
+    cluster.cluster(level, 5);
+    cluster.snapshot().nodes().keys().forEach(node -> featureLevel(node, level));
+    accept(drain(KeepData.KEEP_DATA_NONE));
+    failMoveInItsLastPass();
+    pass(Duration.ofMinutes(10));
+    assertContains("1 task is pending", health());
+    assertNodeOffersARetry();
   }
 
   @Test

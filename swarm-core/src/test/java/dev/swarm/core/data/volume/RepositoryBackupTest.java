@@ -11,6 +11,7 @@ import dev.swarm.core.control.node.Restoration;
 import dev.swarm.core.control.service.ServiceControl;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.spec.Durations;
+import dev.swarm.core.model.spec.StackLabel;
 import dev.swarm.core.operation.backup.BackupCatalog;
 import dev.swarm.core.operation.backup.BackupControl;
 import dev.swarm.core.operation.backup.BackupCoverage;
@@ -20,6 +21,8 @@ import dev.swarm.core.operation.backup.BackupTargets;
 import dev.swarm.core.operation.backup.PathConflicts;
 import dev.swarm.core.operation.backup.RepositoryIdentity;
 import dev.swarm.core.orchestration.move.VolumeControl;
+import dev.swarm.core.report.health.ObjectStates;
+import dev.swarm.core.report.preview.StackSummaries;
 import dev.swarm.core.stage.ServiceSpecFixtures;
 import dev.swarm.core.store.Generations;
 import dev.swarm.core.store.Snapshot;
@@ -31,8 +34,12 @@ import dev.swarm.v1.BackupOperation;
 import dev.swarm.v1.BackupOperation.Phase;
 import dev.swarm.v1.BackupTarget;
 import dev.swarm.v1.EnableBackupsRequest;
+import dev.swarm.v1.ObjectState;
+import dev.swarm.v1.RemedyAction;
 import dev.swarm.v1.RestoreVolumeRequest;
 import dev.swarm.v1.RunBackupRequest;
+import dev.swarm.v1.StackSummary;
+import dev.swarm.v1.StateReport;
 import dev.swarm.v1.VolumeBackup;
 import dev.swarm.v1.VolumeMark;
 import docker.swarmkit.v1.RemoveServiceRequest;
@@ -321,6 +328,28 @@ class RepositoryBackupTest extends BackupScenario {
     assertContains("BackupOld", problems());
     assertEquals(Phase.DONE, backUp().getPhase());
     assertEquals("", problems());
+  }
+
+  @Test
+  void failedRunShowsOnTheProjectUntilTheNextBackup() {
+    cluster.submit(ServiceSpecFixtures.label(DB, StackLabel.KEY, "shop"));
+    enable();
+    cluster.advanceTime(
+        Duration.between(cluster.now(), BackupControl.due(cluster.snapshot()).orElseThrow()));
+    accept(BackupControl.runIfDue());
+    accept(steps().fail("the store is unreachable"));
+
+    StateReport states = ObjectStates.of(cluster.snapshot(), cluster.now());
+    StackSummary shop = StackSummaries.list(cluster.snapshot(), states, cluster.now()).getStacks(0);
+    assertEquals(StackSummary.State.DEGRADED, shop.getState());
+    assertTrue(shop.getBackupFailed());
+    assertContains("the store is unreachable", shop.getReasons(0));
+    assertEquals(RemedyAction.Kind.RUN_BACKUP, states.getProblems(0).getActions(0).getKind());
+
+    assertEquals(Phase.DONE, backUp().getPhase());
+    assertEquals(
+        ObjectState.State.RUNNING,
+        ObjectStates.of(cluster.snapshot(), cluster.now()).getStacks(0).getState());
   }
 
   @Test

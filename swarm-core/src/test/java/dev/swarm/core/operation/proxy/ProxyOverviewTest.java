@@ -4,10 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.model.Service;
+import dev.swarm.core.report.health.ObjectStates;
 import dev.swarm.core.report.preview.StackSummaries;
+import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.DomainStatus;
 import dev.swarm.v1.StackSummary;
 import docker.swarmkit.v1.RemoveServiceRequest;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -21,12 +24,17 @@ class ProxyOverviewTest {
     return swarm.cluster.accept(ProxyServiceGuard.remove(request)).getWarningsList();
   }
 
+  private StackSummary summary() {
+    Snapshot state = swarm.cluster.snapshot();
+    Instant now = swarm.cluster.now();
+    return StackSummaries.list(state, ObjectStates.of(state, now), now).getStacks(0);
+  }
+
   @Test
   void stackSummaryHasItsSitesWithTheirOptions() {
     swarm.serve("web", "shop.example.com:80", "compress=true", "header.X-A=b", "protocol=h2c");
 
-    DomainStatus site =
-        StackSummaries.list(swarm.cluster.snapshot(), swarm.cluster.now()).getStacks(0).getSites(0);
+    DomainStatus site = summary().getSites(0);
     assertEquals("shop.example.com", site.getName());
     assertEquals(
         List.of("compress", "header.X-A=b", "protocol=h2c"), site.getBackends(0).getOptionsList());
@@ -37,10 +45,10 @@ class ProxyOverviewTest {
     swarm.cluster.submit(swarm.site("web", "*.example.com:80"));
     swarm.settle();
 
-    StackSummary stack =
-        StackSummaries.list(swarm.cluster.snapshot(), swarm.cluster.now()).getStacks(0);
+    StackSummary stack = summary();
     assertEquals(StackSummary.State.DEGRADED, stack.getState());
-    assertEquals(List.of("*.example.com is not served"), stack.getReasonsList());
+    assertEquals(1, stack.getReasonsCount());
+    assertTrue(stack.getReasons(0).startsWith("https://*.example.com is not served"));
   }
 
   @Test

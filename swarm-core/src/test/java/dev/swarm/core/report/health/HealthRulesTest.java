@@ -425,7 +425,18 @@ class HealthRulesTest {
 
   private static List<String> problems(HealthFacts facts, RaftObservations raft) {
     return HealthRules.diagnose(
-            facts, Snapshot.EMPTY, ImageCopies.NONE, List.of(), raft, Map.of(), Optional.empty())
+            facts,
+            Snapshot.EMPTY,
+            new HealthProbes(
+                facts.at(),
+                facts.managers(),
+                Optional.empty(),
+                List.of(),
+                ImageCopies.NONE,
+                List.of(),
+                raft,
+                Map.of()),
+            Optional.empty())
         .report()
         .problems();
   }

@@ -100,7 +100,18 @@ class HostHealthTest {
     return new HealthCheckResult(
         facts,
         HealthRules.diagnose(
-            facts, state, ImageCopies.NONE, List.of(), RaftObservations.NONE, reports, previous));
+            facts,
+            state,
+            new HealthProbes(
+                facts.at(),
+                facts.managers(),
+                Optional.empty(),
+                List.of(),
+                ImageCopies.NONE,
+                List.of(),
+                RaftObservations.NONE,
+                reports),
+            previous));
   }
 
   private List<String> problems() {

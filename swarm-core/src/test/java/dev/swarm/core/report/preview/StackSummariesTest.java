@@ -14,6 +14,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.spec.StackLabel;
 import dev.swarm.core.model.spec.StoppedServices;
+import dev.swarm.core.report.health.ObjectStates;
 import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.v1.StackSummary;
 import dev.swarm.v1.StackSummary.State;
@@ -40,7 +41,11 @@ class StackSummariesTest {
     }
     cluster.settle();
     List<StackSummary> stacks =
-        StackSummaries.list(cluster.snapshot(), cluster.now()).getStacksList();
+        StackSummaries.list(
+                cluster.snapshot(),
+                ObjectStates.of(cluster.snapshot(), cluster.now()),
+                cluster.now())
+            .getStacksList();
     assertEquals(List.of("shop"), stacks.stream().map(StackSummary::getName).toList());
     return stacks.getFirst();
   }
@@ -58,7 +63,9 @@ class StackSummariesTest {
     StackSummary summary = summary(label(WEB, "dev.swarm.domain", "shop.example.com:80"));
 
     assertEquals(State.DEGRADED, summary.getState());
-    assertEquals(List.of("shop.example.com is not served"), summary.getReasonsList());
+    assertEquals(
+        List.of("https://shop.example.com is not served: the proxy is disabled"),
+        summary.getReasonsList());
   }
 
   @Test
@@ -80,6 +87,7 @@ class StackSummariesTest {
     StackSummary summary = summary(WEB, PENDING);
 
     assertEquals(State.DEGRADED, summary.getState());
-    assertEquals(List.of("shop_db runs 0 of 1 tasks"), summary.getReasonsList());
+    assertEquals("shop_db runs 0 of 1 tasks", summary.getReasons(0));
+    assertTrue(summary.getReasons(1).startsWith("service shop_db: 1 task is pending"));
   }
 }

@@ -9,15 +9,17 @@ import dev.swarm.core.health.HealthReport;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.operation.image.ImageCopies;
+import dev.swarm.core.report.event.ProblemEvents;
 import dev.swarm.core.report.health.HealthCheckResult;
 import dev.swarm.core.report.health.HealthFacts;
+import dev.swarm.core.report.health.HealthProbes;
 import dev.swarm.core.report.health.HealthRules;
 import dev.swarm.core.report.health.LogPosition;
 import dev.swarm.core.report.health.ManagerHealth;
 import dev.swarm.core.report.health.ManagerHealth.Answer;
 import dev.swarm.core.report.health.ManagerHealth.Disk;
-import dev.swarm.core.report.health.NodeHealth;
 import dev.swarm.core.report.health.NodeHealth.Beat;
+import dev.swarm.core.report.health.ObjectStates;
 import dev.swarm.core.report.health.RaftObservations;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.CheckManagerRequest;
@@ -28,12 +30,14 @@ import dev.swarm.v1.ListBeatsRequest;
 import dev.swarm.v1.ListBeatsResponse;
 import dev.swarm.v1.ManagerCheckupGrpc;
 import dev.swarm.v1.NodeBeat;
+import dev.swarm.v1.StateReport;
 import dev.swarm.v1.Trial;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -60,6 +64,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Checkup {
   private static final long ANSWER_MILLIS_MAX = 5000;
+  private static final Duration PROBES_REFRESH = Duration.ofSeconds(10);
+
+  /** Outlasts the period of the leader's own checks. */
+  private static final Duration PROBES_VALID_FOR = ProblemEvents.PERIOD.plusSeconds(30);
+
+  private record Probed(HealthProbes answers, long atNanos) {}
 
   private final ReplicatedLog log;
   private final Supplier<Snapshot> state;
@@ -74,6 +84,7 @@ public final class Checkup {
   private final Promises promises = new Promises();
   private @Nullable CompletableFuture<HealthCheckResult> inProgress;
   private volatile Optional<HealthCheckResult> last = Optional.empty();
+  private volatile Optional<Probed> probed = Optional.empty();
 
   /**
    * Creates a health checker on the manager with node ID {@code self}.
@@ -149,7 +160,26 @@ public final class Checkup {
     return last.map(HealthCheckResult::diagnosis);
   }
 
+  /** Applies the health rules to {@code now}, with the managers' last answers. Never blocks. */
+  public StateReport states(Snapshot now, Instant at) {
+    return ObjectStates.of(now, at, probesWithin(PROBES_VALID_FOR).orElse(HealthProbes.NONE), last);
+  }
+
+  /** Starts a check, unless the managers have answered one just now. */
+  public void refreshProbes() {
+    if (probesWithin(PROBES_REFRESH).isEmpty()) {
+      var _ = check();
+    }
+  }
+
+  private Optional<HealthProbes> probesWithin(Duration age) {
+    return probed
+        .filter(latest -> clock.nanoTime() - latest.atNanos() < age.toNanos())
+        .map(Probed::answers);
+  }
+
   private HealthCheckResult examine() {
+    Instant began = clock.now();
     CompletableFuture<Optional<ListBeatsResponse>> leaderResponse =
         CompletableFuture.supplyAsync(this::askLeader, blocking);
     Findings findings = new Findings();
@@ -165,25 +195,22 @@ public final class Checkup {
             .toList();
     Optional<ListBeatsResponse> response = leaderResponse.join();
     findings.logs.addAll(knownLogs.get());
-    Snapshot now = state.get();
-    HealthFacts facts =
-        HealthFacts.of(
-            clock.now().truncatedTo(ChronoUnit.MILLIS),
-            now,
+    HealthProbes answers =
+        new HealthProbes(
+            began,
             managers,
-            NodeHealth.of(now, response.map(Checkup::heartbeats).orElse(Map.of())),
+            response.map(Checkup::heartbeats),
             response.<List<String>>map(ListBeatsResponse::getSetAsideList).orElse(List.of()),
-            response.isPresent());
-    Diagnosis diagnosis =
-        HealthRules.diagnose(
-            facts,
-            now,
             copies,
             List.copyOf(findings.foreignHosts),
             findings.raft(),
-            response.map(Checkup::hosts).orElse(Map.of()),
-            last);
-    var result = new HealthCheckResult(facts, diagnosis);
+            response.map(Checkup::hosts).orElse(Map.of()));
+    Snapshot now = state.get();
+    HealthFacts facts = answers.facts(now, clock.now().truncatedTo(ChronoUnit.MILLIS));
+    var result = new HealthCheckResult(facts, HealthRules.diagnose(facts, now, answers, last));
+    // The answers during an election say nothing about the managers after it.
+    boolean quorum = result.report().status() != HealthReport.Status.NO_QUORUM;
+    probed = quorum ? Optional.of(new Probed(answers, clock.nanoTime())) : Optional.empty();
     last = Optional.of(result);
     return result;
   }

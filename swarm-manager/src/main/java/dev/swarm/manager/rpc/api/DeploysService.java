@@ -16,6 +16,7 @@ import dev.swarm.core.operation.deploy.HostPathPreparation;
 import dev.swarm.core.operation.deploy.HostPathPreparation.Findings;
 import dev.swarm.core.operation.deploy.HostPathPreparation.Prepared;
 import dev.swarm.core.progress.ServiceConvergence;
+import dev.swarm.core.report.health.ObjectStates;
 import dev.swarm.core.report.preview.StackSummaries;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
@@ -36,6 +37,7 @@ import dev.swarm.v1.ListStacksResponse;
 import dev.swarm.v1.ServiceProgress;
 import dev.swarm.v1.ServiceProgressRequest;
 import dev.swarm.v1.StackPlan;
+import dev.swarm.v1.StateReport;
 import dev.swarm.v1.UpdateProjectRequest;
 import dev.swarm.v1.UpdateProjectResponse;
 import docker.swarmkit.v1.ServiceSpec;
@@ -67,6 +69,7 @@ public final class DeploysService extends DeploysGrpc.DeploysImplBase {
   private final ImageInspection inspection;
   private final PathInspection paths;
   private final SecretDriverCheck drivers;
+  private final Function<Snapshot, StateReport> states;
   private final Clock clock;
   private final IdSource ids;
   private final Executor executor;
@@ -87,6 +90,7 @@ public final class DeploysService extends DeploysGrpc.DeploysImplBase {
         inspection,
         PathInspection.NONE,
         ManagedPlugins.NONE,
+        state -> ObjectStates.of(state, clock.now()),
         clock,
         ids,
         executor);
@@ -104,6 +108,7 @@ public final class DeploysService extends DeploysGrpc.DeploysImplBase {
       ImageInspection inspection,
       PathInspection paths,
       ManagedPlugins plugins,
+      Function<Snapshot, StateReport> states,
       Clock clock,
       IdSource ids,
       Executor executor) {
@@ -114,6 +119,7 @@ public final class DeploysService extends DeploysGrpc.DeploysImplBase {
     this.inspection = inspection;
     this.paths = paths;
     this.drivers = new SecretDriverCheck(plugins);
+    this.states = states;
     this.clock = clock;
     this.ids = ids;
     this.executor = executor;
@@ -260,7 +266,8 @@ public final class DeploysService extends DeploysGrpc.DeploysImplBase {
 
   @Override
   public void listStacks(ListStacksRequest request, StreamObserver<ListStacksResponse> observer) {
-    reader.list(snapshot -> StackSummaries.list(snapshot, now(snapshot)), observer);
+    reader.list(
+        snapshot -> StackSummaries.list(snapshot, states.apply(snapshot), now(snapshot)), observer);
   }
 
   /** The times in the state never move backwards, even if this manager's clock is behind. */

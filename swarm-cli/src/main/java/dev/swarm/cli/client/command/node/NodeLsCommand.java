@@ -6,6 +6,7 @@ import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.ListCommandFlags;
+import dev.swarm.cli.client.command.framework.ListWithStates;
 import dev.swarm.cli.client.render.NodeTableFormatter;
 import dev.swarm.cli.connection.RequestTarget;
 import java.io.IOException;
@@ -23,18 +24,15 @@ public final class NodeLsCommand {
   private static int run(
       CommandContext commandContext, ParsedFlags parsedFlags, List<String> operands)
       throws IOException {
-    JsonNode nodes =
-        commandContext
-            .api()
-            .get(
-                CommandContext.filtered(
-                    RequestTarget.of("nodes"), CommandContext.filters(parsedFlags)));
+    RequestTarget target =
+        CommandContext.filtered(RequestTarget.of("nodes"), CommandContext.filters(parsedFlags));
+    String format = ListCommandFlags.format(parsedFlags);
+    ListWithStates nodes = ListWithStates.read(commandContext.api(), target, "Nodes", format);
     JsonNode info =
-        nodes.isEmpty() || parsedFlags.on("quiet")
+        nodes.objects().isEmpty() || parsedFlags.on("quiet")
             ? MissingNode.getInstance()
             : commandContext.info().path("Swarm");
-    commandContext.print(
-        NodeTableFormatter.render(nodes, info, ListCommandFlags.format(parsedFlags)));
+    commandContext.print(NodeTableFormatter.render(nodes.objects(), info, nodes.states(), format));
     return 0;
   }
 }

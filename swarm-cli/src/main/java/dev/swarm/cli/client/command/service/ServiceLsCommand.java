@@ -1,10 +1,10 @@
 package dev.swarm.cli.client.command.service;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.ListCommandFlags;
+import dev.swarm.cli.client.command.framework.ListWithStates;
 import dev.swarm.cli.client.render.ServiceTableFormatter;
 import dev.swarm.cli.connection.RequestTarget;
 import java.io.IOException;
@@ -24,12 +24,15 @@ public final class ServiceLsCommand {
       throws IOException {
     RequestTarget requestTarget =
         CommandContext.filtered(RequestTarget.of("services"), CommandContext.filters(parsedFlags));
-    JsonNode services =
-        commandContext
-            .api()
-            .get(parsedFlags.on("quiet") ? requestTarget : requestTarget.with("status", "true"));
+    String format = ListCommandFlags.format(parsedFlags);
+    ListWithStates services =
+        ListWithStates.read(
+            commandContext.api(),
+            parsedFlags.on("quiet") ? requestTarget : requestTarget.with("status", "true"),
+            "Services",
+            format);
     commandContext.print(
-        ServiceTableFormatter.render(services, ListCommandFlags.format(parsedFlags)));
+        ServiceTableFormatter.render(services.objects(), services.states(), format));
     return 0;
   }
 }

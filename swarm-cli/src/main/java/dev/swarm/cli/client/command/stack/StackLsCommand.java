@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.framework.ListWithStates;
 import dev.swarm.cli.client.render.StackTableFormatter;
 import dev.swarm.cli.connection.Json;
 import dev.swarm.cli.connection.RequestTarget;
@@ -37,14 +38,15 @@ public final class StackLsCommand {
       throws IOException {
     ObjectNode filters = Json.object();
     CommandContext.filter(filters, "label", StackNamespace.LABEL);
-    JsonNode services =
-        commandContext.api().get(CommandContext.filtered(RequestTarget.of("services"), filters));
+    RequestTarget target = CommandContext.filtered(RequestTarget.of("services"), filters);
+    String format = parsedFlags.text("format");
+    ListWithStates services = ListWithStates.read(commandContext.api(), target, "Stacks", format);
     Map<String, Integer> stacks = new TreeMap<>();
-    for (JsonNode service : services) {
+    for (JsonNode service : services.objects()) {
       String name = Named.of(service).spec().labels().getOrDefault(StackNamespace.LABEL, "");
       stacks.merge(name, 1, Integer::sum);
     }
-    commandContext.print(StackTableFormatter.render(stacks, parsedFlags.text("format")));
+    commandContext.print(StackTableFormatter.render(stacks, services.states(), format));
     return 0;
   }
 }

@@ -1,10 +1,10 @@
 package dev.swarm.cli.client.command.stack;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
 import dev.swarm.cli.client.command.framework.ListCommandFlags;
+import dev.swarm.cli.client.command.framework.ListWithStates;
 import dev.swarm.cli.client.render.ServiceTableFormatter;
 import dev.swarm.cli.connection.RequestTarget;
 import dev.swarm.core.operation.deploy.StackNamespace;
@@ -33,16 +33,19 @@ public final class StackServicesCommand {
     RequestTarget requestTarget =
         new StackResourceFetcher(commandContext, stackNamespace)
             .target("services", CommandContext.filters(parsedFlags));
-    JsonNode services =
-        commandContext
-            .api()
-            .get(parsedFlags.on("quiet") ? requestTarget : requestTarget.with("status", "true"));
-    if (services.isEmpty()) {
+    String format = ListCommandFlags.format(parsedFlags);
+    ListWithStates services =
+        ListWithStates.read(
+            commandContext.api(),
+            parsedFlags.on("quiet") ? requestTarget : requestTarget.with("status", "true"),
+            "Services",
+            format);
+    if (services.objects().isEmpty()) {
       commandContext.err().print("Nothing found in stack: " + stackNamespace.name() + "\n");
       return 0;
     }
     commandContext.print(
-        ServiceTableFormatter.render(services, ListCommandFlags.format(parsedFlags)));
+        ServiceTableFormatter.render(services.objects(), services.states(), format));
     return 0;
   }
 }

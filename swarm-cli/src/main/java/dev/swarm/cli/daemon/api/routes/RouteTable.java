@@ -27,6 +27,7 @@ import dev.swarm.cli.daemon.api.routes.image.RegistryLoginRoute;
 import dev.swarm.cli.daemon.api.routes.monitoring.AlertRoutes;
 import dev.swarm.cli.daemon.api.routes.monitoring.EventHistoryRoutes;
 import dev.swarm.cli.daemon.api.routes.monitoring.HealthRoutes;
+import dev.swarm.cli.daemon.api.routes.monitoring.StateRoutes;
 import dev.swarm.cli.daemon.api.routes.monitoring.StatsRoutes;
 import dev.swarm.cli.daemon.api.routes.monitoring.WhatIfRoute;
 import dev.swarm.cli.daemon.api.routes.network.ContainerRoutes;
@@ -135,6 +136,7 @@ public final class RouteTable {
         Route.of("GET", "/events", VIEWER, events::stream),
         Route.of("GET", "/swarm", VIEWER, swarm::inspect),
         Route.extension("GET", "/swarm/health", VIEWER, health::report),
+        Route.extension("GET", "/swarm/states", VIEWER, new StateRoutes(client)::report),
         Route.extension("GET", "/swarm/alerts", ADMIN, alerts::list),
         Route.extension("POST", "/swarm/alerts", ADMIN, alerts::add),
         Route.extension("POST", "/swarm/alerts/silence", ADMIN, alerts::silence),

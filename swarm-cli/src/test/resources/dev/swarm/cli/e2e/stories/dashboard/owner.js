@@ -214,7 +214,8 @@ async function projectStopsStartsAndRestarts() {
   const before = forced();
   await act('Restart');
   assert.strictEqual(forced(), before + 1);
-  await stateIs('updating');
+  // Each service has one replica, so the restart is also an outage.
+  await stateIs(/^(down|degraded|updating)$/);
   await stateIs('running');
 }
 

@@ -44,7 +44,7 @@ async function main() {
   await box('worker1').getByText('web.').first().waitFor({ state: 'attached' });
   await main_.getByText('node.labels.zone==north').first().waitFor();
   await main_.getByRole('region', { name: 'Problems' }).getByText('Remedy: Add a suitable node').waitFor();
-  await main_.getByText(/^(1 service|[2-9] services) with missing tasks$/).waitFor();
+  await main_.locator('.health .bad', { hasText: 'Services' }).getByText(/[1-9] down/).waitFor();
   const changes = await main_.locator('.feed a').allTextContents();
   for (const text of changes.filter((each) => each.endsWith(' joined'))) assert.match(text, /^(manager|worker)\d joined$/);
   console.log('the overview shows nodes and tasks');
