@@ -23,7 +23,7 @@ import javax.net.ssl.SSLSessionContext;
 /**
  * A Netty TLS context (1.2 or later) that lets gRPC connect without ALPN, which Docker Engine stops
  * negotiating after its first certificate renewal. Each connection gets a fresh JDK context, so new
- * certificates apply immediately.
+ * certificates apply immediately, and the JDK loads its TLS classes only at the first connection.
  */
 public final class TolerantSslContext extends SslContext {
   private static final String HTTP2 = "h2";
@@ -35,19 +35,12 @@ public final class TolerantSslContext extends SslContext {
   private final Supplier<SSLContext> contexts;
   private final boolean client;
   private final Optional<String> serverName;
-  private final String[] cipherSuites;
 
   private TolerantSslContext(
       Supplier<SSLContext> contexts, boolean client, Optional<String> serverName) {
     this.contexts = contexts;
     this.client = client;
     this.serverName = serverName;
-    SSLParameters supported = contexts.get().getSupportedSSLParameters();
-    this.cipherSuites =
-        SupportedCipherSuiteFilter.INSTANCE.filterCipherSuites(
-            Http2SecurityUtil.CIPHERS,
-            List.of(supported.getCipherSuites()),
-            Set.of(supported.getCipherSuites()));
   }
 
   public static SslContext server(IdentityHolder identity) {
@@ -82,7 +75,7 @@ public final class TolerantSslContext extends SslContext {
     engine.setUseClientMode(client);
     SSLParameters parameters = engine.getSSLParameters();
     parameters.setProtocols(VERSIONS);
-    parameters.setCipherSuites(cipherSuites);
+    parameters.setCipherSuites(forHttp2(engine.getSupportedCipherSuites()));
     parameters.setApplicationProtocols(new String[] {HTTP2});
     if (client) {
       // By default, Java omits names without a dot from SNI.
@@ -104,7 +97,12 @@ public final class TolerantSslContext extends SslContext {
 
   @Override
   public List<String> cipherSuites() {
-    return List.of(cipherSuites);
+    return List.of(forHttp2(contexts.get().getSupportedSSLParameters().getCipherSuites()));
+  }
+
+  private static String[] forHttp2(String[] supportedSuites) {
+    return SupportedCipherSuiteFilter.INSTANCE.filterCipherSuites(
+        Http2SecurityUtil.CIPHERS, List.of(supportedSuites), Set.of(supportedSuites));
   }
 
   @Override
