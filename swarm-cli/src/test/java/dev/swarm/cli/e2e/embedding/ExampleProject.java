@@ -50,7 +50,7 @@ final class ExampleProject {
 
   private static final List<Artifact> ARTIFACTS =
       List.of(
-          new Artifact("swarm-proto", "proto", Task.class, "docker|dev/swarm/(v1|log)"),
+          new Artifact("swarm-proto", "proto", Task.class, "docker|dev/swarm/(v1|log|csi)"),
           new Artifact("swarm-core", "swarm-core", NodeId.class, "dev/swarm/(compose|core|host)"),
           new Artifact("swarm-worker", "swarm-worker", Worker.class, "dev/swarm/worker"),
           new Artifact(

@@ -65,7 +65,7 @@ final class SingletonCluster implements AutoCloseable {
     String peers = ports.stream().map(port -> "127.0.0.1:" + port).collect(joining(","));
     String zooKeeper = library == Library.CURATOR ? startZooKeeper(name, data) : "";
     for (int port : ports) {
-      List<String> command = new ArrayList<>(project.command(library.module(), QUIET, "Singleton"));
+      List<String> command = new ArrayList<>(command(library.module(), QUIET, "Singleton"));
       command.addAll(
           switch (library) {
             case SWARM -> List.of("" + port, peers, data + "/" + port, FreePorts.address());
@@ -78,6 +78,11 @@ final class SingletonCluster implements AutoCloseable {
     copies.forEach(SingletonCopy::awaitReady);
     SingletonCopy first = awaitSole("has worked", copy -> !copy.reported("cpu").isEmpty());
     return Duration.ofMillis(first.reported("cpu").getFirst());
+  }
+
+  /** Leaves all modules visible, because a limit would disable the JDK's class data sharing. */
+  private List<String> command(String module, String... arguments) throws IOException {
+    return JavaCommand.command(project.classPath(module), arguments);
   }
 
   /** Returns the server's address. The tick time is that of ZooKeeper's sample configuration. */
@@ -95,7 +100,7 @@ final class SingletonCluster implements AutoCloseable {
             """
                 .formatted(data, port));
     String main = "org.apache.zookeeper.server.ZooKeeperServerMain";
-    List<String> command = project.command("zookeeper", QUIET, main, "" + config);
+    List<String> command = command("zookeeper", QUIET, main, "" + config);
     servers.add(new SingletonCopy(command, journal.processLog(name + "-zookeeper")));
     servers.getLast().start();
     Poller.await(
