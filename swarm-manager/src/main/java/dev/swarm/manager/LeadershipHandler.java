@@ -23,10 +23,13 @@ import dev.swarm.manager.rpc.api.HealthService;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -51,6 +54,7 @@ final class LeadershipHandler implements CommitListener {
   private volatile boolean forceNewClusterPending;
 
   private volatile boolean serves;
+  private CountDownLatch nextChange = new CountDownLatch(1); // guarded by this
   private boolean leads; // guarded by this
   private volatile boolean closed;
   private volatile Runnable onFollowing = () -> {};
@@ -90,6 +94,28 @@ final class LeadershipHandler implements CommitListener {
   /** Returns whether this manager is the leader of an initialized cluster. Thread-safe. */
   boolean serves() {
     return serves;
+  }
+
+  private synchronized void setServes(boolean next) {
+    boolean changes = serves != next || closed;
+    serves = next;
+    if (changes) {
+      nextChange.countDown();
+      nextChange = new CountDownLatch(1);
+    }
+  }
+
+  /** Implements {@link Manager#awaitLeadershipChange}. */
+  boolean awaitChange(boolean served, Duration limit) throws InterruptedException {
+    CountDownLatch change;
+    synchronized (this) {
+      if (closed || serves != served) {
+        return false;
+      }
+      change = nextChange;
+    }
+    var _ = change.await(limit.toNanos(), TimeUnit.NANOSECONDS);
+    return true;
   }
 
   /** Completes once this manager is the leader, or is a voter that knows the leader. */
@@ -153,7 +179,7 @@ final class LeadershipHandler implements CommitListener {
     synchronized (this) {
       leads = begins;
       if (!begins) {
-        serves = false;
+        setServes(false);
         health.setServing("Control", false);
         return;
       }
@@ -213,7 +239,7 @@ final class LeadershipHandler implements CommitListener {
       if (!leads || closed) {
         return; // leadership was lost during the first commit
       }
-      serves = true;
+      setServes(true);
       health.setServing("Control", true);
     }
     ready.complete(null);
@@ -223,6 +249,6 @@ final class LeadershipHandler implements CommitListener {
   /** Stops accepting requests as the leader. */
   synchronized void close() {
     closed = true;
-    serves = false;
+    setServes(false);
   }
 }

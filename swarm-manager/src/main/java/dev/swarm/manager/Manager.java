@@ -39,6 +39,7 @@ import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -193,6 +194,16 @@ public final class Manager implements AutoCloseable {
 
   public boolean leads() {
     return parts.leads();
+  }
+
+  /**
+   * Waits until {@link #leads} changes or this manager closes, for at most {@code limit}.
+   *
+   * @return false, without waiting, if it is closed or {@link #leads} already differs from {@code
+   *     led}
+   */
+  public boolean awaitLeadershipChange(boolean led, Duration limit) throws InterruptedException {
+    return parts.leadershipHandler.awaitChange(led, limit);
   }
 
   /** Returns this leader's fencing token, if a quorum confirms its leadership now. Blocks. */

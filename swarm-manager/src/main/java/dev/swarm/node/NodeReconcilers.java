@@ -30,7 +30,7 @@ final class NodeReconcilers {
     loops.add(loop);
     var _ =
         RoleWatcher.start(
-            node::role,
+            new NodeRoleSource(node),
             () -> loop.isClosed() || node.phase() == NodePhase.CLOSED,
             RoleWatcher.Calls.ON_CHANGE,
             role -> loop.setLeading(role == LocalRole.LEADER),

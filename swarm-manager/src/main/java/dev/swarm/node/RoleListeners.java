@@ -45,7 +45,7 @@ final class RoleListeners {
           }
         };
     return RoleWatcher.start(
-        node::role,
+        new NodeRoleSource(node),
         () -> node.phase() == NodePhase.CLOSED,
         calls,
         retried ? recording : listener,

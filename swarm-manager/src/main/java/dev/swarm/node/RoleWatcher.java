@@ -3,12 +3,13 @@ package dev.swarm.node;
 import dev.swarm.core.api.Cancellable;
 import dev.swarm.host.NodeThreads;
 import dev.swarm.node.client.Callbacks;
+import io.grpc.Deadline;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,7 +22,7 @@ final class RoleWatcher {
 
   /** When a listener is called. */
   enum Calls {
-    /** Within 0.1 s after the role has changed. */
+    /** Within 0.1 s after the role has changed, or 1 s after a manager has reported an error. */
     ON_CHANGE,
     /**
      * Within 0.1 s after the node has got a role, and then every second. That costs an idle node
@@ -30,11 +31,25 @@ final class RoleWatcher {
     PERIODIC
   }
 
+  /** Supplies a node's role. */
+  interface Source {
+    LocalRole role();
+
+    /**
+     * Waits until the role may differ from {@code seen}, for at most {@code limit}.
+     *
+     * @return false, without waiting, if nothing would signal the change
+     */
+    default boolean awaitChange(LocalRole seen, Duration limit) throws InterruptedException {
+      return false;
+    }
+  }
+
   private RoleWatcher() {}
 
   /** While {@code retries} is true, the listener is called after a change, and every 5 s. */
   static Cancellable start(
-      Supplier<LocalRole> role,
+      Source source,
       BooleanSupplier ended,
       Calls calls,
       Consumer<LocalRole> listener,
@@ -44,26 +59,42 @@ final class RoleWatcher {
     Runnable watch =
         () -> {
           LocalRole reported = null;
-          Duration waited = Duration.ZERO;
+          Deadline retry = nextRetry();
           boolean last = false;
           while (!last && !cancelled.get()) {
             last = ended.getAsBoolean();
-            LocalRole now = role.get();
+            LocalRole now = source.role();
             boolean periodic = calls == Calls.PERIODIC && now != LocalRole.NONE;
-            boolean due = retries.getAsBoolean() ? waited.compareTo(RETRY_AFTER) >= 0 : periodic;
+            boolean due = retries.getAsBoolean() ? retry.isExpired() : periodic;
             if (now != reported || due) {
-              waited = Duration.ZERO;
               reported = now;
               Callbacks.run(
                   () -> listener.accept(now), LOG, "a role listener failed for the role " + now);
+              retry = nextRetry();
             }
-            Duration interval = periodic ? INTERVAL_IN_SWARM : INTERVAL;
-            LockSupport.parkNanos(interval.toNanos());
-            waited = waited.plus(interval);
+            if (periodic) {
+              LockSupport.parkNanos(INTERVAL_IN_SWARM.toNanos());
+            } else {
+              awaitChange(source, now);
+            }
           }
           atEnd.run();
         };
     NodeThreads.factory("swarm-role").newThread(watch).start();
     return () -> cancelled.set(true);
+  }
+
+  private static Deadline nextRetry() {
+    return Deadline.after(RETRY_AFTER.toNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  private static void awaitChange(Source source, LocalRole seen) {
+    try {
+      if (!source.awaitChange(seen, INTERVAL_IN_SWARM)) {
+        LockSupport.parkNanos(INTERVAL.toNanos());
+      }
+    } catch (InterruptedException _) {
+      // Only a cancellation or the node's end stops the watch.
+    }
   }
 }

@@ -183,8 +183,8 @@ public final class SwarmNode implements AutoCloseable {
   /**
    * Calls the listener on a thread of its own with the present role, and after each change until
    * the node is closed. A role that lasts under 0.1 s, or while the listener runs, may be skipped.
-   * On a node with a {@linkplain Builder#version version}, a call that throws is repeated every 5
-   * s, and is a health problem.
+   * A manager's error can take 1 s to be reported. On a node with a {@linkplain Builder#version
+   * version}, a call that throws is repeated every 5 s, and is a health problem.
    */
   public Cancellable onRoleChange(Consumer<LocalRole> listener) {
     Arguments.notNull("listener", listener);

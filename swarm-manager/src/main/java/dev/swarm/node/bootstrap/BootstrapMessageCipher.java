@@ -3,6 +3,7 @@ package dev.swarm.node.bootstrap;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import javax.crypto.Cipher;
@@ -74,9 +75,9 @@ public final class BootstrapMessageCipher {
       cipher.init(Cipher.ENCRYPT_MODE, key); // generates a random nonce
       cipher.updateAAD(context);
       byte[] encrypted = cipher.doFinal(message);
-      out.write(cipher.getIV());
-      out.writeInt(encrypted.length);
-      out.write(encrypted);
+      // One write, because each packet wakes the reader.
+      ByteBuffer frame = ByteBuffer.allocate(NONCE_BYTES + Integer.BYTES + encrypted.length);
+      out.write(frame.put(cipher.getIV()).putInt(encrypted.length).put(encrypted).array());
       out.flush();
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("AES-GCM is not available in this JVM", e);

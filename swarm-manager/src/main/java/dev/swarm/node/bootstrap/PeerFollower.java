@@ -149,7 +149,7 @@ final class PeerFollower {
                 ? question.toBuilder().setInvitation(node.joinInfo()).build()
                 : question);
     directory.recordAnswers(answers, memory.machine());
-    pace.record(answers);
+    pace.record(round, answers, self.getClusterId());
     Map<String, BootstrapMember> byName = ownMembers(self, answers);
     if (isForcedOut(self, byName.values())) {
       return Outcome.FORCED_OUT;
