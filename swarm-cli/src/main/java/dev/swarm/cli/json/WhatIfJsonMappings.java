@@ -1,5 +1,6 @@
 package dev.swarm.cli.json;
 
+import dev.swarm.v1.Effect;
 import dev.swarm.v1.NodeLoss;
 import dev.swarm.v1.PendingTask;
 import dev.swarm.v1.PredictedQuorum;
@@ -28,6 +29,7 @@ public final class WhatIfJsonMappings {
           .field("Lose", "lose")
           .field("LoseAny", "lose_any")
           .field("Drain", "drain")
+          .field("DrainOptions", "drain_options", DrainJsonMappings.REQUEST)
           .check(SCALE)
           .field("Networks", "networks", NetworkJsonMappings.CREATE)
           .field("Secrets", "secrets")
@@ -81,6 +83,16 @@ public final class WhatIfJsonMappings {
           .always("Survives", "survives")
           .build();
 
+  public static final ProtobufJsonMapping EFFECT =
+      ProtobufJsonMapping.of(Effect.getDefaultInstance())
+          .always("Kind", "kind")
+          .always("Subject", "subject")
+          .always("From", "from_node")
+          .always("To", "to_node")
+          .always("Text", "text")
+          .always("Harmful", "harmful")
+          .build();
+
   private static final ProtobufJsonMapping LOSS =
       ProtobufJsonMapping.of(NodeLoss.getDefaultInstance())
           .always("Node", "node")
@@ -90,6 +102,8 @@ public final class WhatIfJsonMappings {
   public static final ProtobufJsonMapping PREDICTION =
       outcome()
           .always("Errors", "errors", ERROR)
+          .always("Effects", "effects", EFFECT)
+          .field("UnlistedEffects", "unlisted_effects")
           .field("Losses", "losses", LOSS)
           .field("Warnings", "warnings")
           .field("UnlistedPendingServices", "unlisted_pending_services")

@@ -14,6 +14,7 @@ import dev.swarm.core.model.wire.LogCursor;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.plan.Rejection.RejectedException;
 import dev.swarm.v1.DeployStatus;
+import dev.swarm.v1.Effect;
 import dev.swarm.v1.NodeImage;
 import dev.swarm.v1.ProjectState;
 import dev.swarm.v1.ServiceProgress;
@@ -200,6 +201,7 @@ public final class ResponseFilter {
               .find(new ServiceId(it.getServiceId()))
               .map(service -> ownership.ownsService(service.spec().getAnnotations()))
               .orElse(inOwnObject);
+      case Effect _ -> false; // a deployer's request can affect the tasks of any stack
       default -> inOwnObject;
     };
   }

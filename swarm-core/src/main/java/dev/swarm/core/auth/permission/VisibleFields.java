@@ -131,7 +131,8 @@ final class VisibleFields {
           TaskMove: service_id task_id name from_node to_node status;
 
           Prediction: fits incomplete incomplete_reason errors changes pending volumes_left quorum
-            losses warnings unlisted_pending_services;
+            losses warnings unlisted_pending_services effects unlisted_effects;
+          Effect: kind subject from_node to_node text harmful;
           RejectedObject: kind name message; NodeLoss: node prediction;
           TaskChange: service task task_id kind from_node to_node;
           PendingTask: service task task_id node reason already_pending global;

@@ -1,18 +1,18 @@
 package dev.swarm.core.loop.whatif;
 
-import dev.swarm.core.base.level.ClusterFeature;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.node.NodeDecisions;
+import dev.swarm.core.control.revision.StagedChanges;
 import dev.swarm.core.model.Drain;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
-import dev.swarm.core.model.spec.Durations;
 import dev.swarm.core.operation.deploy.DeployControl;
+import dev.swarm.core.orchestration.DrainPolicy;
 import dev.swarm.core.orchestration.drain.DrainControl;
+import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.store.plan.Decision;
 import dev.swarm.core.store.plan.Rejection.RejectedException;
 import dev.swarm.v1.DrainNodeRequest;
 import dev.swarm.v1.RejectedObject;
@@ -31,35 +31,58 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** The events of a what-if request, with its references to nodes and services resolved. */
+/**
+ * The events of a what-if request, with its references to nodes and services resolved.
+ *
+ * @param drainOptions empty if the deployment's planned changes already start the drains
+ */
 record Scenario(
     SortedSet<NodeId> lost,
     SortedSet<NodeId> drained,
-    DrainNodeRequest drain,
+    Optional<DrainNodeRequest> drainOptions,
     Deployment deployment) {
-  /** Below feature level 12, a what-if request asks what happens if all tasks leave the node. */
-  private static final DrainNodeRequest EVICT =
-      DrainNodeRequest.newBuilder().setAllowPending(true).setLeaveVolumes(true).build();
-
-  /** From feature level 12, a task leaves only with its data. */
-  private static final DrainNodeRequest EVICT_WITH_DATA =
-      DrainNodeRequest.newBuilder()
-          .setAllowPending(true)
-          .setDeadline(Durations.toWire(Drain.DEFAULT_DEADLINE))
-          .build();
-
   static Scenario draining(DrainNodeRequest request) {
-    DrainNodeRequest.Builder drain = request.toBuilder();
-    // A simulated job never ends, so the deadline must pass within the simulation.
-    if (!request.hasDeadline()
-        || Durations.toJava(request.getDeadline()).compareTo(Simulation.QUIET_PERIOD) >= 0) {
-      drain.setDeadline(Durations.toWire(Drain.DEFAULT_DEADLINE));
-    }
     return new Scenario(
         new TreeSet<>(),
         new TreeSet<>(Set.of(new NodeId(request.getNodeId()))),
-        drain.build(),
+        Optional.of(request.toBuilder().clearNodeId().build()),
         Deployment.NONE);
+  }
+
+  /** Returns the scenario of accepted requests, whose changes follow the state {@code before}. */
+  static Scenario requesting(Snapshot before, StagedChanges staged) {
+    Snapshot after = staged.snapshot();
+    List<ServiceId> removed = new ArrayList<>();
+    List<ServiceSpec> specs = new ArrayList<>();
+    SortedSet<NodeId> drained = new TreeSet<>();
+    for (Change change : staged.changes()) {
+      if (change instanceof Change.RemoveService remove) {
+        removed.add(remove.id());
+      } else if (change instanceof Change.PutService(Service service)
+          && after.services().contains(service.id())
+          && hasNewSpec(before, service)) {
+        specs.add(service.spec());
+      } else if (change instanceof Change.PutNode(Node node) && beginsDrain(before, node)) {
+        drained.add(node.id());
+      }
+    }
+    return new Scenario(
+        new TreeSet<>(),
+        drained,
+        Optional.empty(),
+        new Deployment(
+            List.of(), List.of(), List.of(), removed, specs, Optional.of(staged.changes())));
+  }
+
+  private static boolean hasNewSpec(Snapshot before, Service service) {
+    Service old = before.services().get(service.id());
+    return old == null || !old.spec().equals(service.spec());
+  }
+
+  private static boolean beginsDrain(Snapshot before, Node node) {
+    Optional<Drain> drain = DrainPolicy.of(node);
+    return drain.isPresent()
+        && !drain.equals(before.nodes().find(node.id()).flatMap(DrainPolicy::of));
   }
 
   static Scenario deploying(Snapshot snapshot, DeployControl.Preview preview) {
@@ -77,7 +100,7 @@ record Scenario(
     return new Scenario(
         new TreeSet<>(),
         new TreeSet<>(),
-        EVICT,
+        Optional.empty(),
         new Deployment(
             List.of(), List.of(), List.of(), removed, specs, Optional.of(preview.changes())));
   }
@@ -94,7 +117,7 @@ record Scenario(
     return new Scenario(
         nodes(snapshot, request.getLoseList()),
         nodes(snapshot, request.getDrainList()),
-        snapshot.has(ClusterFeature.DATA_SAFETY) ? EVICT_WITH_DATA : EVICT,
+        Optional.of(request.getDrainOptions().toBuilder().clearNodeId().build()),
         new Deployment(
             request.getNetworksList(),
             request.getSecretsList(),
@@ -107,7 +130,7 @@ record Scenario(
   Scenario alsoLosing(NodeId node) {
     SortedSet<NodeId> more = new TreeSet<>(lost);
     more.add(node);
-    return new Scenario(more, drained, drain, deployment);
+    return new Scenario(more, drained, drainOptions, deployment);
   }
 
   List<NodeId> vacated() {
@@ -125,21 +148,24 @@ record Scenario(
   /** Submits the events with the manager's request handlers, and returns the rejected objects. */
   List<RejectedObject> applyTo(Simulation simulation) {
     List<RejectedObject> errors = new ArrayList<>();
-    for (NodeId id : drained) {
-
-      Node node = simulation.snapshot().nodes().find(id).orElseThrow();
+    for (DrainNodeRequest request : drains()) {
+      Snapshot state = simulation.snapshot();
+      String node = state.nodeName(new NodeId(request.getNodeId()));
       simulation
-          .submit(drain(simulation.snapshot(), node))
-          .ifPresent(why -> errors.add(Deployment.rejected("node", node.name(), why)));
+          .submit(DrainControl.start(DrainControl.completed(state, request)))
+          .ifPresent(why -> errors.add(Deployment.rejected("node", node, why)));
     }
     var _ = simulation.submit(NodeDecisions.down(List.copyOf(lost), "simulated failure"));
     deployment.applyTo(simulation, errors::add);
     return errors;
   }
 
-  private Decision<?> drain(Snapshot snapshot, Node node) {
-    return DrainControl.start(
-        DrainControl.completed(snapshot, drain.toBuilder().setNodeId(node.id().value()).build()));
+  /** Returns the drain requests to submit. */
+  List<DrainNodeRequest> drains() {
+    return drainOptions.stream()
+        .flatMap(options ->
+            drained.stream().map(id -> options.toBuilder().setNodeId(id.value()).build()))
+        .toList();
   }
 
   private static ServiceSpec scaled(Service service, long replicas) throws RejectedException {

@@ -1,5 +1,6 @@
 package dev.swarm.core.loop.whatif;
 
+import dev.swarm.core.control.node.RoleDecisions;
 import dev.swarm.core.data.csi.ClusterVolumes;
 import dev.swarm.core.data.csi.DriverCalls;
 import dev.swarm.core.data.csi.TaskVolumes;
@@ -7,12 +8,14 @@ import dev.swarm.core.loop.Backlog;
 import dev.swarm.core.loop.Draft;
 import dev.swarm.core.loop.KeyEvents;
 import dev.swarm.core.loop.KeyQueue;
+import dev.swarm.core.model.Node;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
 import dev.swarm.core.model.VolumeOperation;
 import dev.swarm.core.network.route.RouteChanges;
+import dev.swarm.core.orchestration.DrainPolicy;
 import dev.swarm.core.orchestration.SlotController.SlotKey;
 import dev.swarm.core.orchestration.move.MoveSteps;
 import dev.swarm.core.orchestration.move.VolumeOperations;
@@ -53,6 +56,7 @@ final class Simulation {
   private static final int BYTES_PER_ROUND = 256 << 10;
 
   private final SimulatedRules rules;
+  private final SimulatedBackups backups = new SimulatedBackups();
   private final KeyQueue keys;
   private final SequencedSet<TaskId> unreported;
   private final Set<SlotKey> changedSlots = new HashSet<>();
@@ -149,14 +153,40 @@ final class Simulation {
         reconcile();
       } else if (!unreported.isEmpty()) {
         report();
-      } else if (advanceMove() || applyRoutes() || callDrivers()) {
+      } else if (advanceRoles()
+          || advanceBackup()
+          || advanceMove()
+          || applyRoutes()
+          || callDrivers()) {
         lastTaskChange = now;
-      } else if (keys.next().isBefore(lastTaskChange.plus(QUIET_PERIOD))) {
+      } else if (keys.next().isBefore(lastTaskChange.plus(QUIET_PERIOD)) || awaitsDeadline()) {
         now = keys.next();
       } else {
         return true;
       }
     }
+  }
+
+  /** Whether the next timer is due by the deadline of a drain, which can be days away. */
+  private boolean awaitsDeadline() {
+    return snapshot.nodes().stream()
+        .flatMap(node -> DrainPolicy.of(node).stream())
+        .anyMatch(drain -> !keys.next().isAfter(drain.deadline()));
+  }
+
+  /** Finishes promotions and demotions, as if changing the Raft group took no time. */
+  private boolean advanceRoles() {
+    List<Node> changing = snapshot.nodes().stream().filter(RoleDecisions::differs).toList();
+    for (Node node : changing) {
+      var _ = submit(RoleDecisions.record(node.id(), node.spec().getDesiredRole()));
+    }
+    return !changing.isEmpty();
+  }
+
+  private boolean advanceBackup() {
+    Optional<Decision<Snapshot>> step = backups.next(snapshot);
+    var _ = step.flatMap(this::submit);
+    return step.isPresent();
   }
 
   /** Takes the next step of a move or an export, as if copying took no time. */

@@ -65,6 +65,21 @@ final class SlotOutcome {
     return key;
   }
 
+  Snapshot after() {
+    return after;
+  }
+
+  Optional<Task> current() {
+    return current;
+  }
+
+  /** Returns the newest task that runs afterwards. */
+  Optional<Task> running() {
+    return remaining.reversed().stream()
+        .filter(task -> task.state() == TaskState.RUNNING && !after.down().contains(task.node()))
+        .findFirst();
+  }
+
   boolean isEmpty() {
     return current.isEmpty() && remaining.isEmpty();
   }
@@ -82,7 +97,7 @@ final class SlotOutcome {
     return key.slot() instanceof Slot.OnNode(NodeId node) ? before.nodeName(node) : "";
   }
 
-  private String taskName() {
+  String taskName() {
     return service() + "." + (key.slot() instanceof Slot.OnNode ? globalNode() : key.slot());
   }
 
@@ -90,7 +105,7 @@ final class SlotOutcome {
     return current.map(task -> task.id().value()).orElse("");
   }
 
-  private String nameOf(NodeId node) {
+  String nameOf(NodeId node) {
     return node.isNone() ? "" : before.nodeName(node);
   }
 
@@ -165,10 +180,14 @@ final class SlotOutcome {
                 .find(task.node())
                 .filter(node ->
                     node.isDown()
-                        || node.isDrained()
+                        || (node.isDrained() && !isExemptFromDrains())
                         || new VolumeRule(after).awaitsMove(task, node))
                 .isPresent();
     return mustLeave || task.state() != TaskState.RUNNING ? Optional.of(task) : Optional.empty();
+  }
+
+  private boolean isExemptFromDrains() {
+    return after.services().find(key.service()).filter(DrainPolicy::exempts).isPresent();
   }
 
   /** Whether the slot's only task had no node before, and still has none. */

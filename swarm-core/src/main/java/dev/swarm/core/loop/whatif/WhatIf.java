@@ -1,6 +1,7 @@
 package dev.swarm.core.loop.whatif;
 
 import dev.swarm.core.control.Refuse;
+import dev.swarm.core.control.revision.StagedChanges;
 import dev.swarm.core.control.service.MountWarnings;
 import dev.swarm.core.data.volume.PathHomes;
 import dev.swarm.core.data.volume.VolumeEvents;
@@ -12,6 +13,8 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.operation.deploy.DeployControl;
 import dev.swarm.core.operation.deploy.StackPlans;
 import dev.swarm.core.orchestration.SlotController.SlotKey;
+import dev.swarm.core.orchestration.drain.DrainControl;
+import dev.swarm.core.orchestration.drain.DrainRisks;
 import dev.swarm.core.orchestration.move.VolumeReport;
 import dev.swarm.core.store.OrchestrationPause;
 import dev.swarm.core.store.Snapshot;
@@ -66,6 +69,16 @@ public final class WhatIf {
   /** The state in which the cluster settles without any event; empty if that is unknown. */
   private final Optional<Snapshot> settled;
 
+  /** What a prediction lists besides the changes of tasks. */
+  private enum Detail {
+    /** One of many predictions: only the tasks that become pending. */
+    BRIEF,
+    /** Also the effects. */
+    EFFECTS,
+    /** Also the tasks that are pending without the scenario. */
+    ALL
+  }
+
   private WhatIf(
       Backlog backlog, Map<NodeId, Boolean> managers, Instant now, BooleanSupplier timedOut) {
     this.managers = managers;
@@ -83,6 +96,30 @@ public final class WhatIf {
   }
 
   /**
+   * Predicts the effect of requests that the leader has accepted on a copy of the backlog's state.
+   *
+   * @param managers the Raft voters, and whether each is reachable
+   * @param timedOut polled often; once it is true, the prediction ends as incomplete
+   */
+  public static Prediction requests(
+      Backlog backlog,
+      StagedChanges staged,
+      Map<NodeId, Boolean> managers,
+      BooleanSupplier timedOut) {
+    if (staged.changes().isEmpty()) {
+      return Prediction.newBuilder().setFits(true).build();
+    }
+    Optional<OrchestrationPause> pause = OrchestrationPause.of(backlog.snapshot());
+    if (pause.isPresent()) {
+      String reason = pause.get().refusal("simulate");
+      return Prediction.newBuilder().setIncomplete(true).setIncompleteReason(reason).build();
+    }
+    WhatIf whatIf = new WhatIf(backlog, managers, staged.now(), timedOut);
+    Scenario scenario = Scenario.requesting(backlog.snapshot(), staged);
+    return whatIf.predict(scenario, new Simulation(whatIf.start), Detail.EFFECTS);
+  }
+
+  /**
    * Completes the plan of a deploy with its effect on tasks.
    *
    * @param timedOut polled often; once it is true, the prediction ends as incomplete
@@ -96,7 +133,8 @@ public final class WhatIf {
     Simulation simulation = new Simulation(whatIf.start);
     Scenario scenario = Scenario.deploying(snapshot, preview);
     StackPlan.Builder plan =
-        StackPlans.withPrediction(preview.plan(), whatIf.predict(scenario, simulation, false))
+        StackPlans.withPrediction(
+            preview.plan(), whatIf.predict(scenario, simulation, Detail.EFFECTS))
             .toBuilder();
     ImportPlacement imports = new ImportPlacement(snapshot, simulation.snapshot());
     VolumeReport.planned(simulation.snapshot(), scenario.deployment().serviceNames())
@@ -121,7 +159,7 @@ public final class WhatIf {
     check(backlog.snapshot(), request);
     Scenario scenario = Scenario.of(backlog.snapshot(), request);
     WhatIf whatIf = new WhatIf(backlog, managers, now, timedOut);
-    Prediction prediction = whatIf.predict(scenario);
+    Prediction prediction = whatIf.withRefusedDrains(whatIf.predict(scenario), scenario);
     return request.getLoseAny() ? whatIf.withLosses(prediction, scenario) : prediction;
   }
 
@@ -155,14 +193,33 @@ public final class WhatIf {
     }
   }
 
-  private Prediction predict(Scenario scenario) {
-    return predict(scenario, new Simulation(start), true);
+  /** Adds the error of each drain whose effects its options do not accept. */
+  private Prediction withRefusedDrains(Prediction prediction, Scenario scenario) {
+    Snapshot state = start.snapshot();
+    Prediction.Builder checked = prediction.toBuilder();
+    for (DrainNodeRequest asked : scenario.drains()) {
+      DrainNodeRequest request = DrainControl.completed(state, asked);
+      if (DrainRisks.areAccepted(request) || DrainControl.check(state, request).isPresent()) {
+        continue;
+      }
+      Scenario alone = Scenario.draining(asked);
+      String node = state.nodeName(new NodeId(request.getNodeId()));
+      DrainRisks.refusal(state, request, alone.equals(scenario) ? prediction : predict(alone))
+          .ifPresent(
+              why -> checked.setFits(false).addErrors(Deployment.rejected("node", node, why)));
+    }
+    return checked.build();
   }
 
-  /** {@code allPending} also lists the tasks that are pending without the scenario. */
-  private Prediction predict(Scenario scenario, Simulation simulation, boolean allPending) {
+  private Prediction predict(Scenario scenario) {
+    return predict(scenario, new Simulation(start), Detail.ALL);
+  }
+
+  private Prediction predict(Scenario scenario, Simulation simulation, Detail detail) {
+    boolean allPending = detail == Detail.ALL;
     Prediction.Builder prediction =
         Prediction.newBuilder().addAllErrors(scenario.applyTo(simulation));
+    Snapshot requested = simulation.snapshot();
     if (!managers.isEmpty()) {
       prediction.setQuorum(quorum(scenario.lost()));
     }
@@ -182,6 +239,10 @@ public final class WhatIf {
     Set<ServiceId> unlisted =
         unlistedPending(simulation, scenario, allPending ? UNRELATED_SERVICES_MAX : 0);
     prediction.setUnlistedPendingServices(allPending ? unlisted.size() : 0);
+    Optional<EffectReport> effects =
+        detail == Detail.BRIEF
+            ? Optional.empty()
+            : Optional.of(effectReport(scenario, requested, simulation.snapshot()));
     for (SlotOutcome slot : outcomes(simulation, scenario, unlisted)) {
       if (entries(prediction) >= ENTRIES_MAX) {
         prediction.setIncompleteReason(TOO_LARGE);
@@ -201,6 +262,8 @@ public final class WhatIf {
       }
       // A global task is bound to its node, so vacating that node does not make it pending.
       boolean affected = slot.globalNode().isEmpty() ? named : deployed.contains(slot.service());
+      effects.ifPresent(report ->
+          report.add(slot, affected, task -> hasLeader ? reasons.of(task, true) : NO_QUORUM));
       boolean already = !affected && isPendingAnyway(slot);
       if (already && !allPending) {
         continue;
@@ -211,6 +274,7 @@ public final class WhatIf {
           .map(task -> hasLeader || already ? reasons.of(task, refresh) : NO_QUORUM)
           .ifPresent(reason -> prediction.addPending(slot.pending(reason, already)));
     }
+    effects.ifPresent(report -> report.writeTo(prediction));
     // The snapshot has the previous spec of a rejected service.
     if (prediction.getErrorsCount() == 0) {
       services(simulation, deployed)
@@ -230,6 +294,12 @@ public final class WhatIf {
                 && prediction.getVolumesLeftList().stream().noneMatch(VolumeLeft::getLost)
                 && prediction.getPendingList().stream().allMatch(PendingTask::getAlreadyPending))
         .build();
+  }
+
+  private EffectReport effectReport(Scenario scenario, Snapshot requested, Snapshot after) {
+    Snapshot before = start.snapshot();
+    var states = new EffectReport.States(before, settled.orElse(before), requested, after);
+    return new EffectReport(states, scenario, managers);
   }
 
   private boolean changesAnyway(SlotKey key) {
@@ -274,7 +344,8 @@ public final class WhatIf {
                 .formatted(late ? TIMED_OUT : TOO_LARGE, all.getLossesCount(), nodes.size());
         return all.setFits(false).setIncomplete(true).setIncompleteReason(reason).build();
       }
-      Prediction loss = predict(scenario.alsoLosing(node.id()), new Simulation(start), false);
+      Prediction loss =
+          predict(scenario.alsoLosing(node.id()), new Simulation(start), Detail.BRIEF);
       Prediction.Builder brief = loss.toBuilder().clearErrors().clearWarnings();
       loss.getWarningsList().stream().filter(warned::add).forEach(all::addWarnings);
       all.addLossesBuilder().setNode(node.name()).setPrediction(brief);

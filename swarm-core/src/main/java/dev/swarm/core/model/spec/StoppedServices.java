@@ -77,6 +77,13 @@ public final class StoppedServices {
     }
   }
 
+  /** Returns the spec as its owner wrote it, without the label and the constraint of a stop. */
+  public static ServiceSpec withoutStop(ServiceSpec service) {
+    ServiceSpec.Builder spec = withoutEarlierStop(service, Optional.empty()).toBuilder();
+    spec.getAnnotationsBuilder().removeLabels(ProjectLabels.STOPPED);
+    return spec.build();
+  }
+
   /** Returns the spec that a rollback restores. A past stop is not part of a service's version. */
   public static ServiceSpec withoutEarlierStop(ServiceSpec earlier, Optional<ServiceSpec> live) {
     if (!isStopped(earlier) || (live.isPresent() && isStopped(live.get()))) {

@@ -16,6 +16,7 @@ import dev.swarm.core.store.plan.Rejection.RejectedException;
 import dev.swarm.v1.MaintenancePage;
 import dev.swarm.v1.MaintenancePageRequest;
 import dev.swarm.v1.ProxyData;
+import docker.swarmkit.v1.ServiceSpec;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -32,7 +33,7 @@ import java.util.stream.Stream;
  * Stores the pages that domains show in place of their services. A page is not part of a service's
  * spec, so deploys and rollbacks keep it.
  */
-final class MaintenancePages {
+public final class MaintenancePages {
   static final int MESSAGE_CHARS_MAX = 500;
 
   /** The proxy's configuration must fit into one Raft entry. */
@@ -60,6 +61,12 @@ final class MaintenancePages {
         .table(StoredKinds.PROXY)
         .find(ProxyObject.idOfMaintenancePage(domain))
         .map(object -> object.data().getMaintenancePage());
+  }
+
+  /** Whether the service's domain shows a page in place of the service. */
+  public static boolean covers(Snapshot state, ServiceSpec service, String domain) {
+    String stack = StackLabel.of(service.getAnnotations());
+    return stored(state, domain).filter(page -> page.getStack().equals(stack)).isPresent();
   }
 
   /** Returns the page that a domain shows. {@code backends} are the domain's, and not empty. */

@@ -3,6 +3,7 @@ package dev.swarm.core.report.preview;
 import com.google.protobuf.Message;
 import dev.swarm.core.auth.Role;
 import dev.swarm.core.auth.permission.Permissions;
+import dev.swarm.core.auth.permission.ResponseFilter;
 import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.node.NodeControl;
@@ -12,7 +13,9 @@ import dev.swarm.core.control.service.JobControl;
 import dev.swarm.core.control.volume.DataGate;
 import dev.swarm.core.loop.Backlog;
 import dev.swarm.core.loop.whatif.WhatIf;
+import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
+import dev.swarm.core.model.spec.StoppedServices;
 import dev.swarm.core.model.wire.ToWire;
 import dev.swarm.core.operation.backup.BackupControl;
 import dev.swarm.core.operation.backup.BackupDates;
@@ -29,8 +32,10 @@ import dev.swarm.core.store.plan.Decision;
 import dev.swarm.core.store.plan.Rejection.RejectedException;
 import dev.swarm.v1.CancelDeployRequest;
 import dev.swarm.v1.DrainNodeRequest;
+import dev.swarm.v1.Effect;
 import dev.swarm.v1.MaintenancePageRequest;
 import dev.swarm.v1.MoveVolumeRequest;
+import dev.swarm.v1.Prediction;
 import dev.swarm.v1.Preview;
 import dev.swarm.v1.PreviewRequest;
 import dev.swarm.v1.PreviewedOperation;
@@ -53,20 +58,23 @@ import docker.swarmkit.v1.UpdateServiceRequest;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
- * Runs the handlers of real requests, with the caller's permissions, and discards their changes. A
- * drain is simulated, so a preview must not run on the control loop.
+ * Runs the handlers of real requests with the caller's permissions, and then the controllers, on a
+ * copy of the state. That can take seconds, so a preview must not run on the control loop.
  */
 public final class RequestPreview {
   private static final int OPERATIONS_MAX = 1_000;
 
+  private final Backlog backlog;
   private final Snapshot before;
   private final StagedChanges staged;
   private final Permissions caller;
   private final Voters voters;
+  private final Map<NodeId, Boolean> managers;
   private final Instant clock;
   private final BooleanSupplier timedOut;
   private final Preview.Builder preview = Preview.newBuilder();
@@ -75,10 +83,19 @@ public final class RequestPreview {
   /**
    * Prepares one preview.
    *
+   * @param managers the Raft voters, and whether each is reachable
    * @param timedOut polled during a simulation, which ends once it is true
    */
   public RequestPreview(
-      Snapshot state, Permissions caller, Voters voters, Instant clock, BooleanSupplier timedOut) {
+      Backlog backlog,
+      Permissions caller,
+      Voters voters,
+      Map<NodeId, Boolean> managers,
+      Instant clock,
+      BooleanSupplier timedOut) {
+    Snapshot state = backlog.snapshot();
+    this.backlog = backlog;
+    this.managers = managers;
     this.caller = caller;
     this.voters = voters;
     this.clock = clock;
@@ -108,7 +125,20 @@ public final class RequestPreview {
       // A deployer is denied the requests that only administrators may send.
       run(operation.getRequestCase(), caller.admit(Role.DEPLOYER, inner, staged.snapshot()));
     }
-    return preview.addAllServices(changedServices()).build();
+    Prediction prediction = WhatIf.requests(backlog, staged, managers, timedOut);
+    return preview
+        .addAllServices(changedServices())
+        .addAllEffects(prediction.getEffectsList().stream().map(this::visible).toList())
+        .setUnlistedEffects(prediction.getUnlistedEffects())
+        .setIncompleteReason(prediction.getIncompleteReason())
+        .build();
+  }
+
+  /** A refused confirmation quotes the effects, and no response filter sees that text. */
+  private Effect visible(Effect effect) {
+    return caller.isRestricted()
+        ? effect.toBuilder().setText(ResponseFilter.text(effect.getText())).build()
+        : effect;
   }
 
   private void run(RequestCase kind, Message request) throws RejectedException {
@@ -128,6 +158,7 @@ public final class RequestPreview {
         preview
             .addAllWarnings(done.getWarningsList())
             .addNotes("Restores revision %d.".formatted(done.getRestored()));
+        noteStartedServices();
       }
       case UpdateNodeRequest it ->
           preview.addAllWarnings(submit(NodeControl.update(it, voters)).getWarningsList());
@@ -163,6 +194,24 @@ public final class RequestPreview {
     }
   }
 
+  /** A revision does not record a stop, so a rollback starts the services of a stopped project. */
+  private void noteStartedServices() {
+    List<String> started =
+        staged.snapshot().services().stream()
+            .filter(service -> !StoppedServices.isStopped(service.spec()) && wasStopped(service))
+            .map(Service::name)
+            .sorted()
+            .toList();
+    if (!started.isEmpty()) {
+      preview.addNotes("Starts the stopped services: %s.".formatted(String.join(", ", started)));
+    }
+  }
+
+  private boolean wasStopped(Service service) {
+    Service old = before.services().get(service.id());
+    return old != null && StoppedServices.isStopped(old.spec());
+  }
+
   private static Decision<?> updateAction(RequestCase kind, UpdateActionRequest request) {
     if (kind == RequestCase.PROMOTE_SERVICE) {
       return UpdateControl.promote(request);
@@ -176,9 +225,8 @@ public final class RequestPreview {
     Snapshot state = staged.snapshot();
     Refuse.ifPresent(DrainControl.check(state, request));
     if (!DrainRisks.areAccepted(request)) {
-      Refuse.ifPresent(
-          DrainRisks.refusal(
-              state, request, WhatIf.drain(Backlog.unknown(state), request, clock, timedOut)));
+      Prediction outcome = WhatIf.drain(backlog.after(staged.changes()), request, clock, timedOut);
+      Refuse.ifPresent(DrainRisks.refusal(state, request, outcome));
     }
     preview.addAllWarnings(submit(DrainControl.start(request)).warnings());
   }

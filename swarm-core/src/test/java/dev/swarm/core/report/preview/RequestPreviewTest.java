@@ -56,7 +56,8 @@ class RequestPreviewTest {
       throws RejectedException {
     PreviewRequest.Builder request = PreviewRequest.newBuilder();
     List.of(operations).forEach(request::addOperations);
-    return new RequestPreview(cluster.snapshot(), caller, Voters.ALONE, cluster.now(), () -> false)
+    return new RequestPreview(
+            cluster.backlog(), caller, Voters.ALONE, Map.of(), cluster.now(), () -> false)
         .of(request.build());
   }
 

@@ -38,8 +38,8 @@ public final class PreviewsService extends PreviewsGrpc.PreviewsImplBase {
   Preview preview(
       PreviewRequest request, Permissions caller, Backlog backlog, BooleanSupplier timedOut)
       throws RejectedException {
-    return new RequestPreview(backlog.snapshot(), caller, voters, clock.now(), timedOut)
-        .of(request);
+    var managers = whatIf.voters(backlog.snapshot());
+    return new RequestPreview(backlog, caller, voters, managers, clock.now(), timedOut).of(request);
   }
 
   private static Preview withConfirmation(Preview preview) {

@@ -124,7 +124,8 @@ public final class WhatIfService extends WhatIfGrpc.WhatIfImplBase {
     }
   }
 
-  private Map<NodeId, Boolean> voters(Snapshot snapshot) {
+  /** Returns the Raft voters, and whether each is reachable. */
+  Map<NodeId, Boolean> voters(Snapshot snapshot) {
     Map<NodeId, Boolean> voters = new HashMap<>();
     for (NodeId node : snapshot.nodes().keys()) {
       managers

@@ -5,9 +5,11 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.connection.Json;
 import dev.swarm.cli.daemon.api.http.ApiExchange;
+import dev.swarm.cli.json.WhatIfJsonMappings;
 import dev.swarm.cli.json.diff.ChangedFieldFormatter;
 import dev.swarm.cli.json.diff.ChangedFieldsReport;
 import dev.swarm.core.model.spec.HiddenValues;
+import dev.swarm.core.model.spec.StoppedServices;
 import dev.swarm.v1.Preview;
 import dev.swarm.v1.PreviewRequest;
 import dev.swarm.v1.PreviewedOperation;
@@ -43,8 +45,23 @@ public final class PreviewReply {
     reply.set("Restarts", Json.strings(preview.getRestartsList()));
     reply.set("Warnings", Json.strings(preview.getWarningsList()));
     reply.set("Notes", Json.strings(preview.getNotesList()));
+    ArrayNode effects = reply.putArray("Effects");
+    preview
+        .getEffectsList()
+        .forEach(effect -> effects.add(WhatIfJsonMappings.EFFECT.write(effect)));
+    reply.put("UnlistedEffects", preview.getUnlistedEffects());
+    reply.put("IncompleteReason", preview.getIncompleteReason());
     reply.put("Confirmation", preview.getConfirmation());
     exchange.reply(200, reply);
+  }
+
+  private static String action(ServiceOutcome outcome) {
+    boolean stopped = StoppedServices.isStopped(outcome.getService().getSpec());
+    if (outcome.hasBefore()
+        && stopped != StoppedServices.isStopped(outcome.getBefore().getSpec())) {
+      return stopped ? "stopped" : "started";
+    }
+    return outcome.getAction().name().toLowerCase(Locale.ROOT);
   }
 
   private static void describe(ServiceOutcome outcome, ObjectNode service) {
@@ -52,11 +69,12 @@ public final class PreviewReply {
     ArrayNode fields =
         service
             .put("Name", spec.getAnnotations().getName())
-            .put("Action", outcome.getAction().name().toLowerCase(Locale.ROOT))
+            .put("Action", action(outcome))
             .putArray("Fields");
     if (outcome.hasBefore()) {
+      ServiceSpec before = StoppedServices.withoutStop(outcome.getBefore().getSpec());
       for (JsonNode field :
-          ChangedFieldsReport.between(Optional.of(outcome.getBefore().getSpec()), spec)) {
+          ChangedFieldsReport.between(Optional.of(before), StoppedServices.withoutStop(spec))) {
         fields
             .addObject()
             .put("Action", field.path("Action").asText())
