@@ -84,18 +84,8 @@ final class DashboardApiProxy {
           callback);
       return;
     }
-    DashboardSession session = DashboardSession.of(request);
-    try (StreamingHttpExchange exchange =
-        StreamingHttpExchange.begin(
-            daemon,
-            request.getMethod(),
-            target(path, request),
-            headers(request, session),
-            body(request))) {
-      if (exchange.reply().status() == HttpStatus.UNAUTHORIZED_401) {
-        session.signOut().run(); // The user was removed, or the credential has expired.
-      }
-      copy(exchange, request, response);
+    try {
+      forward(path, request, response);
       callback.succeeded();
     } catch (ApiErrorException e) {
       JsonErrorHandler.send(response, e, callback);
@@ -117,6 +107,27 @@ final class DashboardApiProxy {
       headers.put(ConfirmedRoutes.HEADER, confirmation);
     }
     return headers;
+  }
+
+  private void forward(String path, Request request, Response response) throws IOException {
+    DashboardSession session = DashboardSession.of(request);
+    byte[] body = body(request);
+    try (StreamingHttpExchange exchange =
+        StreamingHttpExchange.begin(
+            daemon, request.getMethod(), target(path, request), headers(request, session), body)) {
+      if (exchange.reply().status() == HttpStatus.UNAUTHORIZED_401) {
+        session.signOut().run(); // The user was removed, or the credential has expired.
+      }
+      response.setStatus(exchange.reply().status());
+      response.getHeaders().put(HttpHeader.CONTENT_TYPE, exchange.reply().header("Content-Type"));
+      if (request.getMethod().equals("GET")) {
+        copy(exchange, request, response);
+        return;
+      }
+      String node = Request.extractQueryParameters(request).getValue("node");
+      byte[] reply = RewordedReply.of(exchange.reply().body().readAllBytes(), path, node, body);
+      Content.Sink.write(response, true, ByteBuffer.wrap(reply));
+    }
   }
 
   private static RequestTarget target(String path, Request request) {
@@ -149,8 +160,6 @@ final class DashboardApiProxy {
   private static void copy(StreamingHttpExchange exchange, Request request, Response response)
       throws IOException {
     ClientDisconnectDetector watch = new ClientDisconnectDetector(request, () -> close(exchange));
-    response.setStatus(exchange.reply().status());
-    response.getHeaders().put(HttpHeader.CONTENT_TYPE, exchange.reply().header("Content-Type"));
     Content.Sink.write(response, false, ByteBuffer.allocate(0));
     watch.start();
     try (OutputStream out = Content.Sink.asOutputStream(response)) {

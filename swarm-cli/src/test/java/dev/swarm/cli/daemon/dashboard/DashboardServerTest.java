@@ -31,6 +31,7 @@ class DashboardServerTest {
 
   private final List<String> asked = new CopyOnWriteArrayList<>();
   private final OneTimeLinkAuth links = new OneTimeLinkAuth(new RandomIds(new SecureRandom()));
+  private volatile String refusal = REFUSAL;
   private HttpServer daemon;
   private DashboardServer server;
 
@@ -65,7 +66,7 @@ class DashboardServerTest {
     String path = exchange.getRequestURI().toString().replaceFirst("^/v1\\.[0-9]+", "");
     asked.add((exchange.getRequestMethod() + " " + path + " " + body).strip());
     boolean refused = exchange.getRequestMethod().equals("POST");
-    byte[] reply = (refused ? REFUSAL : "[]").getBytes(StandardCharsets.UTF_8);
+    byte[] reply = (refused ? refusal : "[]").getBytes(StandardCharsets.UTF_8);
     exchange.getResponseHeaders().set("Content-Type", "application/json");
     exchange.sendResponseHeaders(refused ? 404 : 200, reply.length);
     exchange.getResponseBody().write(reply);
@@ -102,6 +103,29 @@ class DashboardServerTest {
     assertTrue(cookie.contains("SameSite=Strict"), cookie);
     assertFalse(first.body().contains("key="), "the page it leads to has the key in its address");
     assertEquals(403, anonymous().get(link).status());
+  }
+
+  @Test
+  void userWhoseSessionHasEndedIsAskedForACredential() throws IOException {
+    DashboardTestClient user =
+        anonymous().with("Cookie", "swarm-dashboard-" + server.port() + "=user-ended");
+
+    String page = user.get("/").body();
+
+    assertTrue(page.contains("swarm user renew"), page);
+    assertFalse(page.contains("Press Enter"), page);
+    assertTrue(user.get(LoginHandler.SIGN_IN).body().contains("Press Enter"));
+    assertEquals(401, user.with(SecurityFilter.CSRF_HEADER, "1").get("/api/info").status());
+  }
+
+  @Test
+  void refusalNamesACommandInsteadOfAFlag() throws IOException {
+    refusal = "{\"message\":\"--stop-pinned to stop tasks\"}";
+
+    DashboardTestClient.Reply reply = signedIn().send("POST", "/api/preview/nodes/n1/drain", "{}");
+
+    assertEquals(
+        "{\"message\":\"'swarm node drain --stop-pinned n1' to stop tasks\"}", reply.body());
   }
 
   @Test
