@@ -5,6 +5,7 @@ import dev.swarm.cli.sim.outcome.Operation;
 import dev.swarm.cli.sim.outcome.Operation.Result;
 import dev.swarm.cli.sim.outcome.ScriptLine;
 import dev.swarm.core.model.spec.TaskLease;
+import dev.swarm.node.client.JobSchedule;
 import dev.swarm.node.client.Rollout;
 import dev.swarm.node.client.ServiceBuilder;
 import dev.swarm.node.client.Services;
@@ -100,8 +101,9 @@ final class ApplicationCommands {
     line.value("config").ifPresent(this::applyConfig);
     ServiceBuilder service = service();
     operation.declared(service.build());
-    return Optional.of(
-        new ApplyBugInjector(client.simulation(), swarm, line).declare(() -> submit(service)));
+    Rollout rollout =
+        new ApplyBugInjector(client.simulation(), swarm, line).declare(() -> submit(service));
+    return line.has("detach") || line.has("scheduled") ? Optional.empty() : Optional.of(rollout);
   }
 
   private Rollout submit(ServiceBuilder service) {
@@ -152,10 +154,13 @@ final class ApplicationCommands {
             ? Specs.container(line.target(), "app:" + payload)
                 .args(line.has("job") ? "finish" : "serve")
             : Specs.generic(line.target(), SimApplicationEngine.RUNTIME, payload);
-    if (line.has("job")) {
+    if (line.has("job") || line.has("scheduled")) {
       service.job(replicas, replicas).restart(RestartCondition.NONE, Duration.ZERO);
     } else {
       service.replicas(replicas);
+    }
+    if (line.has("scheduled")) {
+      service.schedule(JobSchedule.cron("* * * * *").queueing());
     }
     if (line.has("secret")) {
       service.secret(named("secret").getName(), "secret");

@@ -9,10 +9,11 @@ import java.util.stream.IntStream;
 
 /**
  * Restarts hosts with other builds and passwords of an application, and lets operators change its
- * services. Each build declares the service {@code app}, and perhaps the job {@code migrate}.
+ * services. Each build declares the service {@code app}, and perhaps the job {@code migrate}, and the
+ * workload {@code report}, which has a schedule in every second build.
  */
 final class ApplicationGenerator {
-  static final Set<String> SERVICES = Set.of("app", "migrate", "tenant");
+  static final Set<String> SERVICES = Set.of("app", "migrate", "tenant", "report");
 
   private static final int BUILDS = 4;
 
@@ -81,6 +82,11 @@ final class ApplicationGenerator {
                   choose.maybe(version == 0 ? 100 : 90, payload + " " + choose.of(3, 3, 4))));
       if (!job.isEmpty()) {
         declarations.add("%s migrate %d %d 1".formatted(job, version, payload));
+      }
+      if (choose.setup().seed() % 4 == 1) {
+        declarations.add(
+            " --detach --changes --failover=12s%s report %d 1 1"
+                .formatted(build % 2 == 0 ? " --scheduled" : "", version));
       }
       builds.add(new Build(version, declarations));
     }

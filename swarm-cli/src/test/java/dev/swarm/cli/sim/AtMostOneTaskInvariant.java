@@ -13,7 +13,11 @@ import java.util.stream.Stream;
  */
 record AtMostOneTaskInvariant(Simulation simulation) {
   void started(Task task, SimWorkerHost host) {
-    if (!hasOnDisconnect(task) || task.getSlot() == 0 || !nodesCanStopTasks()) {
+    if (!hasOnDisconnect(task) || !nodesCanStopTasks()) {
+      return;
+    }
+    checkReplacedService(task, host);
+    if (task.getSlot() == 0) {
       return;
     }
     for (SimWorkerHost other : simulation.hosts()) {
@@ -25,6 +29,24 @@ record AtMostOneTaskInvariant(Simulation simulation) {
                   "task %s runs on %s beside %s on %s, which was to be alone"
                       .formatted(task.getId(), host, beside.getId(), other)));
     }
+  }
+
+  /** A workload whose mode changes has a new service, which must not overlap the former one. */
+  private void checkReplacedService(Task task, SimWorkerHost host) {
+    if (!task.getSpec().getGeneric().getKind().equals(SimApplicationEngine.RUNTIME)) {
+      return;
+    }
+    String name = task.getServiceAnnotations().getName();
+    simulation.hosts().stream()
+        .flatMap(other -> other.application().stream())
+        .flatMap(copy -> copy.running().stream())
+        .filter(AtMostOneTaskInvariant::hasOnDisconnect)
+        .filter(other -> other.getServiceAnnotations().getName().equals(name))
+        .filter(other -> !other.getServiceId().equals(task.getServiceId()))
+        .forEach(other ->
+            simulation.reportViolation(
+                "task %s runs on %s beside %s of the former service %s"
+                    .formatted(task.getId(), host, other.getId(), name)));
   }
 
   private static Stream<Task> runningInSlotOf(Task task, SimWorkerHost host) {

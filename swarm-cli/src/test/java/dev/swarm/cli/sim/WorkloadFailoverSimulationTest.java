@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Measures in simulated time when a workload's tasks stop and start. Each of three hosts runs one
@@ -71,6 +72,34 @@ class WorkloadFailoverSimulationTest {
           simulation.runFor(Duration.ofSeconds(30));
           assertEquals(before, running());
         });
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {12, 40})
+  void newModeWaitsForTheTasksOfTheFormerService(int failover) {
+    forEachSeed(
+        "",
+        failover,
+        () -> {
+          String declare = "client declare --detach --changes --failover=" + failover + "s";
+          simulation.runFor(Duration.ofSeconds(58).minus(simulation.elapsed())); // a run is near
+          inject("fault partition --for=90s host-0");
+          simulation.start(declare + " --scheduled app 1 1 1");
+          simulation.runFor(Duration.ofSeconds(failover + 6));
+          assertTrue(runningOn(1).stream().allMatch(Task::hasJobIteration));
+          assertTrue(completedRuns() > 0, "the new service has started");
+
+          simulation.start(declare + " app 1 1 2");
+          simulation.runFor(Duration.ofSeconds(5));
+          assertEquals(2, runningOn(1).size() + runningOn(2).size());
+        });
+  }
+
+  private long completedRuns() {
+    return simulation.hosts().stream()
+        .flatMap(host -> host.application().stream())
+        .mapToLong(copy -> copy.completed().size())
+        .sum();
   }
 
   @Test

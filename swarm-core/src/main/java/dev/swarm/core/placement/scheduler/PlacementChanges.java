@@ -119,6 +119,9 @@ public final class PlacementChanges {
     boolean left = Delta.leftItsNode(changed);
     if (left) {
       addNode(changed.latest().node());
+      // A new service may wait for the tasks of a removed one.
+      now.serviceNamed(changed.latest().template().service().getName())
+          .ifPresent(service -> ifListed(service.id()));
     }
     if (after == null || left || startsWaiting(before, after) || stopsCounting(before, after)) {
       ifListed(changed.latest().serviceId());

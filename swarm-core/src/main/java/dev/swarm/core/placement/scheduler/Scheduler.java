@@ -33,8 +33,10 @@ import dev.swarm.core.store.StoppingTasks;
 import dev.swarm.core.store.Table;
 import dev.swarm.core.store.plan.Command;
 import dev.swarm.core.store.plan.Plan;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -51,6 +53,8 @@ public final class Scheduler {
    * all nodes.
    */
   static final int TASKS_PER_PASS = 10_000;
+
+  private static final Duration PREDECESSOR_POLL = Duration.ofSeconds(10);
 
   private Scheduler() {}
 
@@ -72,6 +76,10 @@ public final class Scheduler {
           .limit(Plan.COMMANDS_MAX)
           .forEach(id -> plan.add(Command.callOff(id, TaskState.SHUTDOWN, Cause.Plain.RUN_ENDED)));
       return plan.more().build();
+    }
+    var predecessor = RemovedServiceTasks.waitOf(snapshot, service.get(), now);
+    if (predecessor.isPresent()) {
+      return await(snapshot, predecessor.get(), waiting, now);
     }
     List<Task> anywhere = new ArrayList<>();
     List<Task> preset = new ArrayList<>();
@@ -122,6 +130,19 @@ public final class Scheduler {
     } else if (truncated) {
       plan.more();
     }
+    return plan.build();
+  }
+
+  private static Plan await(
+      Snapshot snapshot, RemovedServiceTasks.Wait wait, Table<TaskId, TaskId> waiting, Instant now) {
+    Plan.Builder plan = Plan.builder();
+    String why = StoppingTasks.explain(snapshot, wait.task());
+    waiting.keys().stream()
+        .sorted()
+        .flatMap(id -> snapshot.tasks().find(id).stream())
+        .forEach(task -> explain(task, why, now, plan));
+    // No event wakes this service when the task's node goes Down.
+    plan.wakeAt(Collections.min(List.of(wait.until(), now.plus(PREDECESSOR_POLL))));
     return plan.build();
   }
 
