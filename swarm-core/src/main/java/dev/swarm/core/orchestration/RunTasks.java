@@ -134,7 +134,10 @@ record RunTasks(Snapshot snapshot, Service job) {
     }
   }
 
-  /** Returns from when a new run would overlap no task, except on nodes that stay Down. */
+  /**
+   * Returns from when a new run would overlap no task, except on nodes that stay Down. An
+   * at-most-one task has no such exception.
+   */
   Instant stoppedAt() {
     return slots()
         .flatMap(List::stream)
@@ -150,9 +153,12 @@ record RunTasks(Snapshot snapshot, Service job) {
       return Instant.MAX;
     }
     Instant down = node.status().since();
-    Instant fenced = ReplacementPolicy.fencedUntil(task, node).orElse(Instant.MAX);
+    Optional<Instant> fenced = ReplacementPolicy.fencedUntil(task, node);
+    if (fenced.isPresent()) {
+      return fenced.get();
+    }
     Instant configured = RescheduleDelay.ofSingleRun(job.spec().getAnnotations()).endsAt(down);
-    return Collections.min(List.of(fenced, configured, down.plus(RescheduleDelay.BRIEF_OUTAGE)));
+    return Collections.min(List.of(configured, down.plus(RescheduleDelay.BRIEF_OUTAGE)));
   }
 
   private Stream<List<Task>> slots() {

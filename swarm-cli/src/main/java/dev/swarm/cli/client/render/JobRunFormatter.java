@@ -55,7 +55,7 @@ public final class JobRunFormatter {
             "State",
             state,
             "Duration",
-            run.hasNonNull("EndedAt") ? duration(run) : "",
+            run.hasNonNull("StartedAt") && run.hasNonNull("EndedAt") ? duration(run) : "",
             "Attempts",
             run.path("Attempts").asText(),
             "Message",

@@ -10,12 +10,27 @@ import dev.swarm.v1.JobRun.State;
 import dev.swarm.v1.ScheduleStatus;
 import dev.swarm.v1.ScheduleStatusOrBuilder;
 import docker.swarmkit.v1.JobStatus;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
 /** Reads the state of a scheduled job's runs. */
 public final class JobRuns {
+  private static final Duration MISSED_REPORTED_FOR = Duration.ofHours(1);
+
   private JobRuns() {}
+
+  /**
+   * Returns the times that a queue has dropped within the last hour. The queue's next success
+   * follows within seconds, so only the success of a run on request ends this early.
+   */
+  public static Optional<JobRun> recentlyMissed(ScheduleStatusOrBuilder status, Instant now) {
+    return status.getRunsList().reversed().stream()
+        .takeWhile(run -> run.getState() != State.SUCCEEDED || run.hasScheduledAt())
+        .filter(run -> run.getState() == State.MISSED && run.hasEndedAt())
+        .findFirst()
+        .filter(run -> Durations.toJava(run.getEndedAt()).plus(MISSED_REPORTED_FOR).isAfter(now));
+  }
 
   /** Returns empty unless the job's runs start on a schedule or on request. */
   public static Optional<ScheduleStatus> of(Service service) {

@@ -136,6 +136,7 @@ public final class RunEditor {
       oldest = ScheduledTimes.next(schedule, status, expired.minusNanos(1));
       add(
           omitted(State.MISSED, due, ScheduledTimes.count(schedule, status, due, oldest))
+              .setEndedAt(Durations.toWire(now))
               .setMessage("an outage or earlier runs lasted beyond the deadline"));
     }
     if (oldest.isAfter(now)) {
@@ -191,8 +192,19 @@ public final class RunEditor {
         run.setNumber(
             status.getRunsCount() == 0 ? 1 : status.getRunsList().getLast().getNumber() + 1));
     if (status.getRunsCount() > RUNS_MAX) {
-      status.removeRuns(JobRuns.isActive(status.getRuns(0)) ? 1 : 0);
+      removeOldest();
     }
+  }
+
+  /** Keeps the active run, and the missed times that health still reports. */
+  private void removeOldest() {
+    Optional<JobRun> missed = JobRuns.recentlyMissed(status, now);
+    int oldest = 0;
+    while (JobRuns.isActive(status.getRuns(oldest))
+        || missed.equals(Optional.of(status.getRuns(oldest)))) {
+      oldest++;
+    }
+    status.removeRuns(oldest);
   }
 
   /** Starts the pending run as a new iteration of the job. */

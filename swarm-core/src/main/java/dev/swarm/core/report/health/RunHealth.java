@@ -2,6 +2,7 @@ package dev.swarm.core.report.health;
 
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.spec.Durations;
+import dev.swarm.core.model.spec.EmbeddedService;
 import dev.swarm.core.model.spec.Schedule;
 import dev.swarm.core.placement.job.JobRuns;
 import dev.swarm.v1.JobRun;
@@ -45,10 +46,14 @@ final class RunHealth {
     if (waiting.isPresent()) {
       return Optional.of("the run of %s still waits for run %d".formatted(waiting.get(), active));
     }
-    return sinceSuccess(service)
-        .filter(run ->
-            run.getState() == State.MISSED
-                || (run.getTimes() >= SKIPS_MAX && run.getNumber() > active))
+    Stream<JobRun> omitted =
+        sinceSuccess(service)
+            .filter(run ->
+                run.getState() == State.MISSED
+                    || (run.getNumber() > active && suggestsAHang(service, run, now)));
+    Optional<JobRun> dropped =
+        JobRuns.of(service).flatMap(status -> JobRuns.recentlyMissed(status, now));
+    return Stream.concat(omitted, dropped.stream())
         .findFirst()
         .map(run ->
             "%s of %s did not start (%s)"
@@ -56,6 +61,13 @@ final class RunHealth {
                     run.getTimes() == 1 ? "the run" : run.getTimes() + " runs as",
                     Durations.toJava(run.getScheduledAt()),
                     run.getMessage()));
+  }
+
+  /** An application's daily run must not hang unreported for three days. */
+  private static boolean suggestsAHang(Service service, JobRun skipped, Instant now) {
+    return skipped.getTimes() >= SKIPS_MAX
+        || (EmbeddedService.isEmbedded(service.spec())
+            && Durations.toJava(skipped.getScheduledAt()).plus(WAIT_MAX).isBefore(now));
   }
 
   /** Returns the oldest queued time, if runs have held it up for too long. */

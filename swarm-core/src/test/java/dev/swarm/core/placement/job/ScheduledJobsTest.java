@@ -32,6 +32,7 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.spec.Durations;
+import dev.swarm.core.model.spec.OnDisconnect;
 import dev.swarm.core.model.spec.RescheduleDelay;
 import dev.swarm.core.model.spec.Schedule;
 import dev.swarm.core.orchestration.ScheduleController;
@@ -321,6 +322,57 @@ class ScheduledJobsTest {
     assertRuns(MISSED, SUCCEEDED, SUCCEEDED);
     assertEquals(8, runs().getFirst().getTimes());
     assertEquals(List.of(1L, 9L, 10L), scheduledMinutes(start));
+  }
+
+  @Test
+  void timesThatAQueueHasMissedShowForAnHourDespiteLaterSuccesses() {
+    missQueuedTimes();
+    for (int minute = 0; minute < 59; minute++) {
+      pass(MINUTE);
+      end(TaskState.COMPLETE);
+    }
+    assertEquals(20, runs().size());
+    assertTrue(health().missedRun().orElseThrow().startsWith("8 runs"));
+    pass(MINUTE);
+    assertEquals(Optional.empty(), health().missedRun());
+  }
+
+  @Test
+  void successOfARequestedRunEndsTheReportOfMissedTimes() {
+    missQueuedTimes();
+    assertTrue(health().missedRun().isPresent());
+    cluster.accept(run(""));
+    cluster.run();
+    end(TaskState.COMPLETE);
+    assertEquals(Optional.empty(), health().missedRun());
+  }
+
+  private void missQueuedTimes() {
+    create(label(QUEUED, Schedule.DEADLINE_LABEL, "90s"));
+    pass(MINUTE.multipliedBy(10));
+    end(TaskState.COMPLETE);
+    end(TaskState.COMPLETE);
+  }
+
+  @Test
+  void embeddedJobsFirstSkippedTimeShowsAfterAMinute() {
+    cluster.runtimes(node, "report");
+    create(with(HOURLY, spec -> spec.getTaskBuilder().getGenericBuilder().setKind("report").getPayloadBuilder().setTypeUrl("report")));
+    pass(HOUR);
+    pass(HOUR);
+    assertRuns(RUNNING, SKIPPED);
+    assertEquals(Optional.empty(), health().missedRun());
+    pass(MINUTE.plusSeconds(1));
+    assertTrue(health().missedRun().orElseThrow().contains("had not ended"));
+  }
+
+  @Test
+  void nextRunWaitsForAnAtMostOneTaskOnADownNode() {
+    create(label(label(QUEUED, Schedule.TIME_LIMIT_LABEL, "1m"), OnDisconnect.LABEL, "stop=5m"));
+    pass(MINUTE);
+    cluster.state(node, Node.State.DOWN);
+    cluster.advanceTime(MINUTE.multipliedBy(5));
+    assertRuns(FAILED, PENDING);
   }
 
   @Test
