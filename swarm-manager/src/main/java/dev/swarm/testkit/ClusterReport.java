@@ -5,6 +5,7 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.host.wording.JavaReports;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -51,7 +52,7 @@ final class ClusterReport {
             lower(task.state()),
             task.since(),
             lower(task.desired()),
-            task.status().err().isEmpty() ? "" : ": " + task.status().err());
+            task.status().err().isEmpty() ? "" : ": " + JavaReports.ofTaskError(task.status().err()));
   }
 
   private static String lower(Enum<?> value) {

@@ -4,6 +4,7 @@ import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
 import dev.swarm.core.model.spec.Schedule;
 import dev.swarm.core.progress.RunProgress;
+import dev.swarm.host.wording.JavaReports;
 import dev.swarm.v1.JobRun;
 import dev.swarm.v1.JobsGrpc;
 import dev.swarm.v1.ListRunsRequest;
@@ -62,7 +63,7 @@ public final class Jobs {
   public ListRunsResponse runs(String job) {
     Arguments.notNull("job", job);
     ListRunsRequest request = ListRunsRequest.newBuilder().setServiceId(id(job)).build();
-    return connection.callService(JobsGrpc::newBlockingStub, stub -> stub.listRuns(request));
+    return connection.callService(JobsGrpc::newBlockingStub, stub -> JavaReports.of(stub.listRuns(request)));
   }
 
   /** Stops starting runs on the schedule. A run in progress continues. */

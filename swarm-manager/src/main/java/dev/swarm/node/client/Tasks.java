@@ -2,6 +2,7 @@ package dev.swarm.node.client;
 
 import dev.swarm.core.Arguments;
 import dev.swarm.core.PublicApi;
+import dev.swarm.host.wording.JavaReports;
 import docker.swarmkit.v1.ControlGrpc.ControlBlockingStub;
 import docker.swarmkit.v1.GetTaskRequest;
 import docker.swarmkit.v1.ListTasksRequest;
@@ -23,14 +24,18 @@ public final class Tasks extends SwarmObjects<Task> {
 
   @Override
   Task fetch(ControlBlockingStub control, String id) {
-    return control.getTask(GetTaskRequest.newBuilder().setTaskId(id).build()).getTask();
+    return JavaReports.of(control.getTask(GetTaskRequest.newBuilder().setTaskId(id).build()).getTask());
   }
 
   @Override
   List<Task> fetch(ControlBlockingStub control, List<String> names, Map<String, String> labels) {
     var request = ListTasksRequest.newBuilder();
     request.getFiltersBuilder().addAllNames(names).putAllLabels(labels);
-    return control.listTasks(request.build()).getTasksList();
+    return list(control, request.build());
+  }
+
+  private static List<Task> list(ControlBlockingStub control, ListTasksRequest request) {
+    return control.listTasks(request).getTasksList().stream().map(JavaReports::of).toList();
   }
 
   /**
@@ -60,7 +65,7 @@ public final class Tasks extends SwarmObjects<Task> {
     Arguments.notNull("filters", filters);
     var request = ListTasksRequest.newBuilder();
     filters.accept(request.getFiltersBuilder());
-    return connection.call(control -> control.listTasks(request.build())).getTasksList();
+    return connection.call(control -> list(control, request.build()));
   }
 
   /**

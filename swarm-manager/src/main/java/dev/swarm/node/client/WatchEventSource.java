@@ -1,5 +1,6 @@
 package dev.swarm.node.client;
 
+import dev.swarm.host.wording.JavaReports;
 import docker.swarmkit.v1.WatchActionKind;
 import docker.swarmkit.v1.WatchGrpc;
 import docker.swarmkit.v1.WatchMessage;
@@ -82,6 +83,9 @@ final class WatchEventSource<T>
   }
 
   private T unwrap(docker.swarmkit.v1.Object object) {
-    return type.cast(object.getAllFields().values().iterator().next());
+    return type.cast(
+        object.hasTask()
+            ? JavaReports.of(object.getTask())
+            : object.getAllFields().values().iterator().next());
   }
 }

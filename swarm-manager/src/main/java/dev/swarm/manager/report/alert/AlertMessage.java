@@ -7,6 +7,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.core.base.text.Printable;
 import dev.swarm.core.model.spec.Durations;
 import dev.swarm.core.report.health.ProblemKind;
+import dev.swarm.host.wording.JavaReports;
+import dev.swarm.host.wording.JavaWording;
 import dev.swarm.v1.Alert;
 import dev.swarm.v1.AlertOutbox;
 import dev.swarm.v1.Problem;
@@ -80,7 +82,7 @@ record AlertMessage(
     byte[] brief = text(false).getBytes(StandardCharsets.UTF_8);
     String start = new String(brief, 0, Math.min(brief.length, bytes), StandardCharsets.UTF_8);
     return start.substring(0, start.lastIndexOf('\n') + 1)
-        + "This message was shortened: run 'swarm health'\n";
+        + JavaWording.of("This message was shortened: run 'swarm health'\n");
   }
 
   private String text(boolean details) {
@@ -88,6 +90,7 @@ record AlertMessage(
         new StringBuilder("Swarm manager " + Printable.of(manager) + " reports:\n");
     for (Alert alert :
         changedAlerts.stream()
+            .map(JavaReports::of)
             .sorted(
                 Comparator.comparingInt(
                     one -> one.hasEndedAt() ? 1 : -one.getProblem().getSeverityValue()))
@@ -132,7 +135,7 @@ record AlertMessage(
         .put("externalURL", "");
     json.putObject("groupLabels").put("cluster", cluster);
     ArrayNode list = json.putArray("alerts");
-    alerts.forEach(alert -> describe(alert, list.addObject()));
+    alerts.forEach(alert -> describe(JavaReports.of(alert), list.addObject()));
     addCommon(list.findValues("labels"), json.putObject("commonLabels"));
     addCommon(list.findValues("annotations"), json.putObject("commonAnnotations"));
     return json;

@@ -60,6 +60,17 @@ class AlertMessageTest {
   }
 
   @Test
+  void embeddedManagerNamesJavaMethods() {
+    String advice = "run 'swarm service ps web'";
+    Alert.Builder alert = alert("web", advice).addEffects(advice);
+    alert.getProblemBuilder().setRemedy(advice);
+    for (Format format : List.of(Format.JSON, Format.TEXT, Format.SLACK)) {
+      String text = text(format, AlertOutbox.getDefaultInstance(), alert);
+      assertTrue(text.contains("tasks().ofService(") && !text.contains("swarm service"), text);
+    }
+  }
+
+  @Test
   void longChatMessageKeepsItsCriticalAlert() throws IOException {
     Alert.Builder[] alerts =
         IntStream.range(0, 100)
