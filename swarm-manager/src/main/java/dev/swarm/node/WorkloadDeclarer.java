@@ -23,22 +23,29 @@ final class WorkloadDeclarer implements Consumer<LocalRole> {
   private final Map<Workload, String> declaredIn = new HashMap<>();
 
   WorkloadDeclarer(SwarmNode node, List<Workload> workloads) {
-    Set<String> names = new HashSet<>();
-    for (Workload workload : workloads) {
-      if (!names.add(workload.name().toLowerCase(Locale.ROOT))) {
-        throw new InvalidRequestException(
-            "cannot start the node: two workloads have the name '%s'; rename one of them"
-                .formatted(workload.name()));
-      }
-      Optional<Rejection> problem = workload.problem();
-      if (problem.isPresent()) {
-        throw new InvalidRequestException(
-            "cannot start the node: the workload '%s' is invalid: %s"
-                .formatted(workload.name(), problem.get().message()));
-      }
+    Optional<String> problem = problem(workloads);
+    if (problem.isPresent()) {
+      throw new InvalidRequestException("cannot start the node: " + problem.get());
     }
     this.node = node;
     this.workloads = workloads;
+  }
+
+  /** Returns why no node can start with these workloads. */
+  static Optional<String> problem(List<Workload> workloads) {
+    Set<String> names = new HashSet<>();
+    for (Workload workload : workloads) {
+      if (!names.add(workload.name().toLowerCase(Locale.ROOT))) {
+        return Optional.of(
+            "two workloads have the name '%s'; rename one of them".formatted(workload.name()));
+      }
+      Optional<Rejection> problem = workload.problem();
+      if (problem.isPresent()) {
+        return Optional.of(
+            "the workload '%s' is invalid: %s".formatted(workload.name(), problem.get().message()));
+      }
+    }
+    return Optional.empty();
   }
 
   /** A workload that fails does not hold up the others. */

@@ -191,6 +191,25 @@ class LostDisksTest {
   }
 
   @Test
+  void removalOfTheLostNodesEndsTheWaitOfTheirTasksAfterAForcedNewCluster() throws IOException {
+    assumeTrue(TestSuite.FULL, "needs the full suite");
+    startSwarm(3);
+    var _ = copy(0).client().services().ensure(generic("customer", "shard", "").replicas(3));
+    await("three tasks run", () -> running.size() == 3);
+    List<String> lost = List.of(copy(0).id(), copy(1).id());
+    exit(0);
+    exit(1);
+    copy(2).init(InitRequest.of("").withForceNewCluster());
+    var client = copy(2).client();
+    // Without this delay, the test would also pass after the default wait.
+    var _ = client.services().update("customer", service -> service.neverReschedule());
+
+    lost.forEach(client.nodes()::forceRemove);
+
+    await("three tasks run again", () -> running.size() == 3);
+  }
+
+  @Test
   void formerDisksThatReturnTogetherGiveWayToAForcedClusterWithoutAQuorum() throws IOException {
     assumeTrue(TestSuite.FULL, "needs the full suite");
     String swarm = forceBesideLateDisks();

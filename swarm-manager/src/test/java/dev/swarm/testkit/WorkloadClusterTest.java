@@ -98,6 +98,9 @@ class WorkloadClusterTest {
   void invalidWorkloadsAreRejected() {
     Workload never = Workload.scheduled("report", "at night", task -> {});
     assertThrows(IllegalArgumentException.class, () -> TestCluster.start(1, never));
-    assertThrows(IllegalArgumentException.class, () -> TestCluster.start(1, outbox, outbox));
+    assertEquals(
+        "two workloads have the name 'outbox'; rename one of them",
+        assertThrows(IllegalArgumentException.class, () -> TestCluster.start(1, outbox, outbox))
+            .getMessage());
   }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Duration;
+import dev.swarm.core.api.Clock;
 import dev.swarm.core.model.HealthCheckError;
 import dev.swarm.core.model.TaskReason;
 import dev.swarm.core.model.spec.OnDisconnect;
@@ -21,6 +22,7 @@ import docker.swarmkit.v1.RestartPolicy.RestartCondition;
 import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.TaskState;
 import docker.swarmkit.v1.TaskStatus;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -38,7 +40,23 @@ final class DisconnectedWorkerTest {
   private final ScriptedEngine engine = new ScriptedEngine(loop);
   private final FaultyDisk disk = new FaultyDisk();
   private final ScriptedManager manager = new ScriptedManager(loop);
+  private final SteppedClock clock = new SteppedClock();
   private Worker worker = open();
+
+  /** The virtual time, with a wall clock that can be set. */
+  private final class SteppedClock implements Clock {
+    private long aheadSeconds;
+
+    @Override
+    public Instant now() {
+      return loop.now().plusSeconds(aheadSeconds);
+    }
+
+    @Override
+    public long nanoTime() {
+      return loop.nanoTime();
+    }
+  }
 
   private static RestartPolicy.Builder policy(RestartCondition condition) {
     return RestartPolicy.newBuilder()
@@ -53,7 +71,7 @@ final class DisconnectedWorkerTest {
         .engine(engine)
         .disk(disk)
         .eventLoop(loop)
-        .clock(loop)
+        .clock(clock)
         .random(new SplittableRandom(1))
         .links(manager::connect)
         .managers(List.of("m1:2377"))
@@ -426,6 +444,19 @@ final class DisconnectedWorkerTest {
     findManager();
     assertEquals(TaskState.SHUTDOWN, last("t1").getState());
     assertEquals(TaskReason.LEASE_ENDED_ERROR, last("t1").getErr());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"-3600, true", "4, true", "9, false"})
+  void wallClocksStepBeyondTheLeaseStopsTheTask(long seconds, boolean continues) {
+    manager.assign(leased(TaskState.RUNNING));
+    loop.passMillis(20_000);
+    loseManager();
+
+    clock.aheadSeconds = seconds;
+    loop.passMillis(2000);
+
+    assertEquals(continues, engine.isRunning("t1"));
   }
 
   @Test

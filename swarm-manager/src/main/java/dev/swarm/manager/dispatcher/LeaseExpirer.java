@@ -78,8 +78,11 @@ final class LeaseExpirer {
 
   private void check(NodeId node) {
     Optional.ofNullable(timers.remove(node)).ifPresent(Cancellable::cancel);
+    if (!enabled) {
+      return;
+    }
     Optional<Duration> due = LeaseExpiry.nextAfter(control.snapshot(), node);
-    if (!enabled || due.isEmpty()) {
+    if (due.isEmpty()) {
       return;
     }
     Duration unrenewed = unrenewed(node);
