@@ -52,7 +52,9 @@ final class ClusterReport {
             lower(task.state()),
             task.since(),
             lower(task.desired()),
-            task.status().err().isEmpty() ? "" : ": " + JavaReports.ofTaskError(task.status().err()));
+            task.status().err().isEmpty()
+                ? ""
+                : ": " + JavaReports.ofTaskError(task.status().err()));
   }
 
   private static String lower(Enum<?> value) {

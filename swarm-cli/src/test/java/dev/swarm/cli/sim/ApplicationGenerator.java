@@ -9,8 +9,8 @@ import java.util.stream.IntStream;
 
 /**
  * Restarts hosts with other builds and passwords of an application, and lets operators change its
- * services. Each build declares the service {@code app}, and perhaps the job {@code migrate}, and the
- * workload {@code report}, which has a schedule in every second build.
+ * services. Each build declares the service {@code app}, and perhaps the job {@code migrate}, and
+ * the workload {@code report}, which has a schedule in every second build.
  */
 final class ApplicationGenerator {
   static final Set<String> SERVICES = Set.of("app", "migrate", "tenant", "report");

@@ -63,7 +63,8 @@ public final class Jobs {
   public ListRunsResponse runs(String job) {
     Arguments.notNull("job", job);
     ListRunsRequest request = ListRunsRequest.newBuilder().setServiceId(id(job)).build();
-    return connection.callService(JobsGrpc::newBlockingStub, stub -> JavaReports.of(stub.listRuns(request)));
+    return connection.callService(
+        JobsGrpc::newBlockingStub, stub -> JavaReports.of(stub.listRuns(request)));
   }
 
   /** Stops starting runs on the schedule. A run in progress continues. */

@@ -24,7 +24,8 @@ public final class Tasks extends SwarmObjects<Task> {
 
   @Override
   Task fetch(ControlBlockingStub control, String id) {
-    return JavaReports.of(control.getTask(GetTaskRequest.newBuilder().setTaskId(id).build()).getTask());
+    return JavaReports.of(
+        control.getTask(GetTaskRequest.newBuilder().setTaskId(id).build()).getTask());
   }
 
   @Override

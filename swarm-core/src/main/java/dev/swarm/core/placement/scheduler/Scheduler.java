@@ -134,7 +134,10 @@ public final class Scheduler {
   }
 
   private static Plan await(
-      Snapshot snapshot, RemovedServiceTasks.Wait wait, Table<TaskId, TaskId> waiting, Instant now) {
+      Snapshot snapshot,
+      RemovedServiceTasks.Wait wait,
+      Table<TaskId, TaskId> waiting,
+      Instant now) {
     Plan.Builder plan = Plan.builder();
     String why = StoppingTasks.explain(snapshot, wait.task());
     waiting.keys().stream()

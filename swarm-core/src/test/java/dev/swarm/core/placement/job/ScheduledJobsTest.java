@@ -357,7 +357,15 @@ class ScheduledJobsTest {
   @Test
   void embeddedJobsFirstSkippedTimeShowsAfterAMinute() {
     cluster.runtimes(node, "report");
-    create(with(HOURLY, spec -> spec.getTaskBuilder().getGenericBuilder().setKind("report").getPayloadBuilder().setTypeUrl("report")));
+    create(
+        with(
+            HOURLY,
+            spec ->
+                spec.getTaskBuilder()
+                    .getGenericBuilder()
+                    .setKind("report")
+                    .getPayloadBuilder()
+                    .setTypeUrl("report")));
     pass(HOUR);
     pass(HOUR);
     assertRuns(RUNNING, SKIPPED);
