@@ -42,8 +42,6 @@ public final class BackupJsonMappings {
           .field("EarlierRepository", "earlier_repository")
           .build();
 
-  public static final ProtobufJsonMapping STATUS =
-      ProtobufJsonMapping.conventional(BackupStatus.getDefaultInstance(), OPERATION, VOLUME);
   public static final ProtobufJsonMapping ENABLE =
       ProtobufJsonMapping.conventional(EnableBackupsRequest.getDefaultInstance());
   public static final ProtobufJsonMapping ENABLED =
@@ -59,6 +57,9 @@ public final class BackupJsonMappings {
           .field("Names", "names")
           .field("Stack", "stack")
           .build();
+  public static final ProtobufJsonMapping STATUS =
+      ProtobufJsonMapping.conventional(
+          BackupStatus.getDefaultInstance(), OPERATION, VOLUME, RESTORE_VOLUME);
   public static final ProtobufJsonMapping CONTINUE_RESTORE =
       ProtobufJsonMapping.conventional(ContinueRestoreRequest.getDefaultInstance());
 

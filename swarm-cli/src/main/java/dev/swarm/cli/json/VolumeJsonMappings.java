@@ -1,5 +1,6 @@
 package dev.swarm.cli.json;
 
+import dev.swarm.v1.NodeChoice;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Message;
@@ -54,7 +55,12 @@ public final class VolumeJsonMappings {
           .field("UniqueWrites", "unique_writes")
           .field("OtherOwner", "other_owner")
           .field("Move", "move", MOVE)
+          .field("Notes", "notes")
+          .field("Actions", "actions")
           .build();
+
+  private static final ProtobufJsonMapping CHOICE =
+      ProtobufJsonMapping.conventional(NodeChoice.getDefaultInstance());
 
   private static final ProtobufJsonMapping HOST_PATH =
       ProtobufJsonMapping.of(HostPathState.getDefaultInstance())
@@ -80,6 +86,8 @@ public final class VolumeJsonMappings {
           .field("HostPaths", "host_paths", HOST_PATH)
           .field("HoldsNames", "holds_names")
           .field("Now", "now")
+          .field("Destinations", "destinations", CHOICE)
+          .field("Resolutions", "resolutions", CHOICE)
           .build();
 
   public static final ProtobufJsonMapping REMOVED =

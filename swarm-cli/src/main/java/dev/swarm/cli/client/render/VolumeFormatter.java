@@ -130,18 +130,7 @@ public final class VolumeFormatter {
   }
 
   private static String note(JsonNode copy) {
-    List<String> notes = new ArrayList<>();
-    String dataLeftOn = copy.path("DataLeftOn").asText();
-    if (!dataLeftOn.isEmpty()) {
-      notes.add("started without the data on " + dataLeftOn);
-    }
-    String conflictsWith = copy.path("ConflictsWith").asText();
-    if (!conflictsWith.isEmpty()) {
-      notes.add("conflicts with the copy on " + conflictsWith);
-    }
-    if (copy.path("UniqueWrites").asBoolean()) {
-      notes.add("may have writes that no other copy has");
-    }
+    List<String> notes = new ArrayList<>(TableValueFormatter.texts(copy.path("Notes")));
     if (isRunning(copy.path("Move"))) {
       notes.add(moving(copy.path("Move")));
     }

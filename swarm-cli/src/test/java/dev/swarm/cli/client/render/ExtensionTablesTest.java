@@ -40,9 +40,8 @@ final class ExtensionTablesTest {
             .setKind("single")
             .setInUse(true)
             .setSizeBytes(0)
-            .setDataLeftOn("two")
-            .setConflictsWith("three")
-            .setUniqueWrites(true);
+            .addNotes("started without the data on two")
+            .addNotes("conflicts with the copy on three");
     copy.getMoveBuilder()
         .setState(VolumeMove.State.COPYING)
         .setDestinationNodeName("four")
@@ -51,7 +50,7 @@ final class ExtensionTablesTest {
 
     assertEquals(
         "data one n1 local Left behind a, b single true 0B started without the data on two;"
-            + " conflicts with the copy on three; may have writes that no other copy has;"
+            + " conflicts with the copy on three;"
             + " moving to four (25% of 100B)\n",
         copies(copy, "Name Node NodeID Driver State Services Kind InUse Size Note"));
     copy.clear().getMoveBuilder().setEnded(true);

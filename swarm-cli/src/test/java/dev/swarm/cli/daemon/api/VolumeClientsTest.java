@@ -151,6 +151,7 @@ class VolumeClientsTest {
                 .setState(VolumeCopy.State.CURRENT)
                 .setSizeBytes(0)
                 .setDataLeftOn("c")
+                .addNotes("started without the data on c")
                 .setMove(copying(456)))
         .addCopies(copy.clone().setNodeName("c").setState(VolumeCopy.State.LEFT_BEHIND))
         .addWarnings("node c is down")

@@ -1,8 +1,17 @@
 package dev.swarm.core.model.wire;
 
+import java.util.regex.Pattern;
+
 /** Names the volume that keeps the old data after a {@code FileReplacement}. */
 public final class ReplacedVolume {
+  private static final Pattern NAME = Pattern.compile(".+-replaced-(\\d+|\\d{8}-\\d{6})");
+
   private ReplacedVolume() {}
+
+  /** Whether this is such a name, or the one with a time that a restore gives the old data. */
+  public static boolean isName(String volume) {
+    return NAME.matcher(volume).matches();
+  }
 
   public static String name(String volume, int number) {
     return volume + "-replaced-" + Integer.toUnsignedString(number);

@@ -1,5 +1,6 @@
 package dev.swarm.core.operation.backup;
 
+import dev.swarm.core.model.wire.ReplacedVolume;
 import com.google.protobuf.UnknownFieldSet;
 import dev.swarm.core.data.volume.CopyUse;
 import dev.swarm.core.data.volume.HeldPaths;
@@ -72,6 +73,9 @@ public final class BackupCoverage {
   }
 
   static Optional<String> whyLeftOut(Snapshot state, NodeVolume copy) {
+    if (isReplacedData(state, copy)) {
+      return Optional.of("it keeps the data that a restore or a deploy has replaced");
+    }
     if (mode(state, copy) == Mode.OFF) {
       return Optional.of("it has the label " + VolumeBackupLabel.KEY + "=off");
     }
@@ -82,8 +86,18 @@ public final class BackupCoverage {
         .map(node -> "the node runs Docker Engine without the Swarm daemon");
   }
 
+  /** The node labels such a volume as off, but cannot report that while it is Down. */
+  private static boolean isReplacedData(Snapshot state, NodeVolume copy) {
+    return ReplacedVolume.isName(copy.name())
+        && copy.services().isEmpty()
+        && !Volumes.isMounted(state, copy);
+  }
+
   /** If the mounts disagree, the safest of their labels counts. */
   static Mode mode(Snapshot state, NodeVolume copy) {
+    if (isReplacedData(state, copy)) {
+      return Mode.OFF;
+    }
     List<Mount> mounts =
         Stream.concat(
                 Volumes.users(state, copy.name()).stream().map(VolumeUsers.User::mount),

@@ -67,6 +67,9 @@ record RestoreNotes(Snapshot state, BackupChooser chooser, BackupOperation.Build
           "That backup lacks the earlier data; see 'swarm backup ls %s'."
               .formatted(backup.getName()));
     }
+    if (backup.getMode() == VolumeBackup.Mode.LIVE) {
+      sentences.add("That backup is live, so its files may be from different instants.");
+    }
     chooser.warning(backup).ifPresent(sentences::add);
     return String.join(" ", sentences);
   }

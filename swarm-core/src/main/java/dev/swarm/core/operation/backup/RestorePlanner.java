@@ -1,5 +1,6 @@
 package dev.swarm.core.operation.backup;
 
+import java.util.function.Consumer;
 import static dev.swarm.core.operation.backup.RestoreRequests.cannotRestore;
 
 import dev.swarm.core.data.volume.CopyUse;
@@ -54,9 +55,7 @@ final class RestorePlanner {
   }
 
   void plan(RestoreVolumeRequest request) throws RejectedException {
-    List<String> names = RestoreRequests.names(state, chooser, request);
-    List<VolumeBackup> chosen =
-        chooser.choose(names, findCompanions(names, request), request, notes::add);
+    List<VolumeBackup> chosen = choose(request, notes::add);
     List<RestoreChoice> choices = choices(chosen);
     List<VolumeRestore> planned =
         request.getNewName().isEmpty()
@@ -68,6 +67,13 @@ final class RestorePlanner {
       notes.explainFormerPaths(request.getStack(), chosen);
     }
     operation.setPhase(Phase.DOWNLOADING).getWorkBuilder().addAllRestores(planned);
+  }
+
+  /** Returns the snapshots of the volumes that the request names. */
+  List<VolumeBackup> choose(RestoreVolumeRequest request, Consumer<String> explanations)
+      throws RejectedException {
+    List<String> names = RestoreRequests.names(state, chooser, request);
+    return chooser.choose(names, findCompanions(names, request), request, explanations);
   }
 
   private List<RestoreChoice> choices(List<VolumeBackup> chosen) throws RejectedException {

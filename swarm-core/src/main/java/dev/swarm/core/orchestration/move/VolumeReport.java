@@ -44,16 +44,15 @@ public final class VolumeReport {
     Map<String, VolumeCopy> copies = new HashMap<>();
     for (NodeVolume copy : name.isEmpty() ? Volumes.all(snapshot) : Volumes.named(snapshot, name)) {
       if (node.isNone() || copy.node().equals(node)) {
-        copies.put(copy.id(), describe(snapshot, copy.name(), copy.node()).build());
+        copies.put(copy.id(), describe(snapshot, copy.name(), copy.node(), false).build());
       }
     }
     reports.forEach((reporter, reported) -> {
       for (VolumeCopy fact : reported) {
         if (VolumeProtocol.nameProblem(fact.getName()).isEmpty()
             && (name.isEmpty() || name.equals(fact.getName()))) {
-          VolumeCopy.Builder copy = describe(snapshot, fact.getName(), reporter);
+          VolumeCopy.Builder copy = describe(snapshot, fact.getName(), reporter, fact.getInUse());
           copy.setDriver(Excerpt.of(fact.getDriver(), DRIVER_BYTES_MAX));
-          copy.setInUse(copy.getInUse() || fact.getInUse());
           if (fact.hasSizeBytes()) {
             copy.setSizeBytes(fact.getSizeBytes());
           }
@@ -69,13 +68,13 @@ public final class VolumeReport {
     return sorted;
   }
 
-  private static VolumeCopy.Builder describe(Snapshot snapshot, String name, NodeId node) {
+  private static VolumeCopy.Builder describe(Snapshot snapshot, String name, NodeId node, boolean reportedInUse) {
     VolumeCopy.Builder copy =
         VolumeCopy.newBuilder()
             .setName(name)
             .setNodeId(node.value())
             .setNodeName(snapshot.nodeName(node))
-            .setInUse(!Volumes.tasksUsing(snapshot, name, node).isEmpty());
+            .setInUse(reportedInUse || !Volumes.tasksUsing(snapshot, name, node).isEmpty());
     Volumes.find(snapshot, name, node)
         .ifPresent(recorded -> {
           List<String> users =
@@ -99,10 +98,11 @@ public final class VolumeReport {
     } else {
       Volumes.kind(snapshot, name).map(VolumeKind::text).ifPresent(copy::setKind);
     }
-    VolumeConflict.of(snapshot, name).stream()
-        .filter(conflict -> conflict.found().node().equals(node))
-        .forEach(conflict -> copy.setConflictsWith(snapshot.nodeName(conflict.first().node())));
-    lastMove(snapshot, name, node).ifPresent(copy::setMove);
+    CopyStatus status = new CopyStatus(snapshot, name, node);
+    Optional<VolumeMove> move = lastMove(snapshot, name, node);
+    move.ifPresent(copy::setMove);
+    status.conflictsWith().stream().findFirst().ifPresent(copy::setConflictsWith);
+    copy.addAllNotes(status.notes(move)).addAllActions(status.actions(copy.getInUse()));
     return copy;
   }
 

@@ -1,5 +1,7 @@
 package dev.swarm.core.data.volume;
 
+import dev.swarm.v1.VolumeCopy.Action;
+import dev.swarm.v1.VolumeCopy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.swarm.core.model.Node;
@@ -54,5 +56,17 @@ class ConflictAfterRestoreTest extends BackupScenario {
     beginRestore("data");
     install();
     assertEquals(List.of(c, a), conflictingNodes());
+  }
+
+  @Test
+  void bothCopiesAreMarkedAndOfferResolve() {
+    String unique = "may have writes that no other copy has";
+
+    assertEquals(VolumeCopy.State.CONFLICTING, listed(a).getState());
+    assertEquals(List.of("conflicts with the copy on b", unique), listed(a).getNotesList());
+    assertEquals(List.of("conflicts with the copy on a", unique), listed(b).getNotesList());
+    assertEquals(List.of(Action.RESOLVE), listed(a).getActionsList());
+    assertEquals(List.of(Action.MOVE, Action.RESOLVE), listed(b).getActionsList());
+    assertEquals(List.of("The copy in use, on b", "The copy on a"), resolutions());
   }
 }

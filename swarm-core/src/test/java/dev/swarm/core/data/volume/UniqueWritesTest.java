@@ -11,7 +11,6 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.orchestration.drain.DrainControl;
 import dev.swarm.core.orchestration.move.VolumeControl;
-import dev.swarm.core.orchestration.move.VolumeReport;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
@@ -25,10 +24,6 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class UniqueWritesTest extends MarkedVolumeScenario {
-  private VolumeCopy listed(NodeId node) {
-    return VolumeReport.copies(cluster.snapshot(), "data", node, Map.of()).getFirst();
-  }
-
   private boolean isRemovable(NodeId node, boolean force) {
     return new VolumeControl("data", node).refusalOfRemoval(cluster.snapshot(), force).isEmpty();
   }

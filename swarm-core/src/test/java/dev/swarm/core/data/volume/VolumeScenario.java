@@ -1,5 +1,10 @@
 package dev.swarm.core.data.volume;
 
+import dev.swarm.core.orchestration.move.CopyChoices;
+import dev.swarm.core.orchestration.move.VolumeReport;
+import java.util.Map;
+import dev.swarm.v1.NodeChoice;
+import dev.swarm.v1.VolumeCopy;
 import static dev.swarm.core.stage.ServiceSpecFixtures.replicated;
 import static dev.swarm.core.stage.ServiceSpecFixtures.volume;
 import static dev.swarm.core.stage.ServiceSpecFixtures.with;
@@ -138,5 +143,15 @@ abstract class VolumeScenario {
   void move(NodeId from, NodeId to) {
     accept(new VolumeControl("data", from).move(to));
     finishMove();
+  }
+
+  VolumeCopy listed(NodeId node) {
+    return VolumeReport.copies(cluster.snapshot(), "data", node, Map.of()).getFirst();
+  }
+
+  List<String> resolutions() {
+    return CopyChoices.resolutions(cluster.snapshot(), "data").stream()
+        .map(NodeChoice::getText)
+        .toList();
   }
 }

@@ -1,5 +1,6 @@
 package dev.swarm.manager.operation.backup;
 
+import dev.swarm.core.operation.backup.RestorePoints;
 import dev.swarm.core.api.Clock;
 import dev.swarm.core.api.IdSource;
 import dev.swarm.core.control.Refuse;
@@ -98,11 +99,14 @@ public final class BackupsService extends BackupsGrpc.BackupsImplBase {
   @Override
   public void getBackups(GetBackupsRequest request, StreamObserver<BackupStatus> observer) {
     Replies.answer(
-        requests.read().thenApply(state -> status(state, request.getVolume())), observer);
+        requests.read().thenApply(state -> status(state, request)), observer);
   }
 
-  private BackupStatus status(Snapshot state, String volume) {
-    BackupStatus status = BackupReport.status(state, volume);
+  private BackupStatus status(Snapshot state, GetBackupsRequest request) {
+    BackupStatus status =
+        BackupReport.status(state, request.getVolume()).toBuilder()
+            .addAllRestorePoints(RestorePoints.of(state, request))
+            .build();
     if (!status.hasOperation()) {
       return status;
     }

@@ -1,5 +1,6 @@
 package dev.swarm.manager.operation.volume;
 
+import dev.swarm.core.orchestration.move.CopyChoices;
 import dev.swarm.core.api.Clock;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.service.ProjectControl;
@@ -48,6 +49,9 @@ record VolumeFinder(Requests state, AgentRequests agents, Clock clock) {
   }
 
   ListVolumesResponse list(Snapshot snapshot, ListVolumesRequest request) throws RejectedException {
+    if (request.getChoices()) {
+      Refuse.ifPresent(VolumeProtocol.nameProblem(request.getName()).map(Refuse::invalid));
+    }
     NodeId selected = VolumeControl.resolveNode(snapshot, request.getNode());
     long deadline =
         clock.nanoTime() + (request.getSizes() ? TIME_LIMIT_WITH_SIZES : TIME_LIMIT).toNanos();
@@ -86,7 +90,15 @@ record VolumeFinder(Requests state, AgentRequests agents, Clock clock) {
     }
     permits.acquireUninterruptibly(CONCURRENT_REQUESTS_MAX);
     List<VolumeCopy> copies = VolumeReport.copies(snapshot, request.getName(), selected, reports);
-    return describeProject(snapshot, request.getComposeProject())
+    ListVolumesResponse.Builder response = describeProject(snapshot, request.getComposeProject());
+    if (request.getChoices()) {
+      response.addAllResolutions(CopyChoices.resolutions(snapshot, request.getName()));
+      if (!selected.isNone()) {
+        response.addAllDestinations(
+            CopyChoices.destinations(snapshot, request.getName(), selected, clock.now()));
+      }
+    }
+    return response
         .addAllCopies(
             request.getOwners()
                 ? withOwners(snapshot, request.getComposeProject(), copies)

@@ -38,7 +38,10 @@ public final class RepositoryBackupRoutes extends LeaderRoutes<BackupsBlockingSt
 
   public void status(ApiExchange exchange) throws IOException {
     GetBackupsRequest request =
-        GetBackupsRequest.newBuilder().setVolume(exchange.parameter("volume").orElse("")).build();
+        GetBackupsRequest.newBuilder().setVolume(exchange.parameter("volume").orElse(""))
+            .setNodeId(exchange.parameter("nodeId").orElse(""))
+            .setStack(exchange.parameter("stack").orElse(""))
+            .build();
     exchange.reply(200, BackupJsonMappings.STATUS.write(leader().getBackups(request)));
   }
 

@@ -59,6 +59,7 @@ public final class VolumeRoutes extends LeaderRoutes<VolumesBlockingStub> {
             .setSizes(exchange.strictFlag("sizes"))
             .setComposeProject(exchange.parameter("composeProject").orElse(""))
             .setOwners(exchange.strictFlag("owners"))
+            .setChoices(exchange.strictFlag("choices"))
             .build();
     exchange.reply(200, VolumeJsonMappings.LIST.write(slowVolumes().listVolumes(request)));
   }
