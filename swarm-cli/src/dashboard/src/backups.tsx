@@ -1,17 +1,20 @@
+import { useEffect, useRef } from "preact/hooks";
 import { get } from "./api";
-import { ask, type Choice } from "./dialog";
+import { choose, type Option } from "./choose";
+import { ask } from "./dialog";
 import { type Fetched, useFetched } from "./fetched";
 import { Empty, Facts, State } from "./parts";
 import { BackupProblems } from "./problems";
 import { mayAct } from "./swarm";
 import { Table } from "./table";
-import { ago, bytes, count, date } from "./words";
+import { ago, bytes, count } from "./words";
 
 interface VolumeBackup {
   Name: string;
   /** Both are absent if the volume no longer exists. */
   NodeID?: string;
   NodeName?: string;
+  Mode: string;
   TakenAt?: string;
   Snapshot?: { SizeBytes?: number };
   Error?: string;
@@ -28,6 +31,7 @@ interface Backup {
 }
 
 interface Operation {
+  ID: string;
   Kind: string;
   Phase: string;
   EndedAt?: string;
@@ -52,9 +56,15 @@ export interface BackupStatus {
   Volumes?: VolumeBackup[];
   NotCovered?: string[];
   Operation?: Operation;
+  /** For the request's volume or stack. The first is the default. */
+  RestorePoints?: { Text: string; Request: object }[];
 }
 
 const PAGE_REFRESH_MS = 2_000;
+const BUTTON_REFRESH_MS = 15_000;
+
+/** Writes a time as the leader's notes and the command line do. */
+const utc = (time: string): string => new Date(time).toISOString().replace(/\.\d+/, "");
 
 const KINDS: Record<string, string> = {
   "restore-volume": "Restore",
@@ -74,56 +84,48 @@ export function backUp(): void {
   });
 }
 
-const RECOMMENDED = "recommended";
+const restoreOptions = ({ RestorePoints = [] }: BackupStatus): Option[] =>
+  RestorePoints.map(({ Text, Request }) => ({ text: Text, request: { path: "swarm/backups/restore", body: Request } }));
 
-/** `hasNamesakes` says whether other nodes have a volume of the same name. */
-async function restore(volume: VolumeBackup, hasNamesakes: boolean): Promise<void> {
-  // If the list fails, the dialog offers only the leader's choice, and its preview shows the error.
-  const { Volumes: all = [] } = await get<BackupStatus>("swarm/backups", {
-    volume: volume.Name,
-  }).catch((): BackupStatus => ({}));
-  const choices = all.map(
-    ({ TakenAt = "", NodeName, Snapshot, LacksEarlierData }, at): Choice => [
-      String(at),
-      [date(TakenAt), NodeName, bytes(Snapshot?.SizeBytes ?? 0), LacksEarlierData && "without its earlier data"]
-        .filter(Boolean)
-        .join(" · "),
-    ],
-  );
-  ask({
-    title: `Restore ${volume.Name}?`,
+function restore({ Name, NodeID = "" }: VolumeBackup): void {
+  const question = {
+    title: `Restore ${Name}?`,
     body: (
       <p>
         The tasks that use this data stop, and restart with the data of the backup. Swarm keeps the
         replaced data. If a database has several volumes, use "Restore data" on its project's page instead.
       </p>
     ),
-    field: { label: "Backup", value: RECOMMENDED, choices: [[RECOMMENDED, "Recommended"], ...choices] },
     button: "Restore",
     destroys: true,
-    request: (at) => {
-      // Without a time, the leader skips an emptied volume's backups, and repeats an unfinished restore.
-      const named = at === RECOMMENDED ? undefined : all[Number(at)];
-      const FromNode = named?.NodeID ?? (hasNamesakes ? volume.NodeID : undefined);
-      return { path: "swarm/backups/restore", body: { Names: [volume.Name], At: named?.TakenAt, FromNode } };
-    },
-  });
+  };
+  void choose(question, "Backup", () =>
+    get<BackupStatus>("swarm/backups", { volume: Name, nodeId: NodeID }).then(restoreOptions),
+  );
 }
 
-export function restoreProject(stack: string): void {
-  ask({
+const backupsOf = (stack: string): Promise<BackupStatus> => get("swarm/backups", { stack });
+
+function restoreProject(stack: string): void {
+  const question = {
     title: `Restore the data of ${stack}?`,
     body: (
       <p>
-        The project's volumes and host paths all return to its last good backup, before any of their tasks
-        restarts. Swarm keeps the replaced data.
+        The project's volumes and host paths return to one backup, before any of their tasks restarts.
+        Swarm keeps the replaced data.
       </p>
     ),
     button: "Restore",
     destroys: true,
-    request: () => ({ path: "swarm/backups/restore", body: { Stack: stack } }),
     done: () => (location.hash = "#/backups"),
-  });
+  };
+  void choose(question, "Backup", () => backupsOf(stack).then(restoreOptions));
+}
+
+/** Appears if a backup has any of the project's data. */
+export function RestoreData({ stack }: { stack: string }) {
+  const { value } = useFetched(stack, () => backupsOf(stack), BUTTON_REFRESH_MS);
+  return value?.RestorePoints ? <button onClick={() => restoreProject(stack)}>Restore data</button> : null;
 }
 
 /** Shows the backups in the swarm's repository, and the data that they leave out. */
@@ -152,8 +154,13 @@ export function Backups() {
 function LastOperation({ of }: { of: Operation }) {
   const failed = of.Phase === "failed" || of.Incomplete;
   const outcome = of.Phase === "failed" ? "failed" : of.Incomplete ? "was incomplete" : "succeeded";
+  const card = useRef<HTMLDivElement>(null);
+  // A restore starts from a button that may be far below this card.
+  useEffect(() => {
+    if (KINDS[of.Kind] === "Restore") card.current?.scrollIntoView({ block: "center" });
+  }, [of.ID, failed]);
   return (
-    <div class="card operation">
+    <div class="card operation" ref={card}>
       <State look={!of.EndedAt ? "starting" : failed ? "failed" : "running"}>
         <b>
           {KINDS[of.Kind] ?? "Backup"} {of.EndedAt ? outcome : "in progress"}
@@ -185,7 +192,7 @@ function Details({ of }: { of: BackupStatus }) {
         of={[
           ["Repository", Settings.Repository],
           ["Schedule", `${Settings.Schedule} (${Settings.TimeZone})`],
-          ["Next backup", NextAt ? date(NextAt) : "suspended"],
+          ["Next backup", NextAt ? utc(NextAt) : "suspended"],
           ["Keeps", `${KeepDaily} daily, ${KeepWeekly} weekly, ${KeepMonthly} monthly`],
         ]}
       />
@@ -210,7 +217,7 @@ function Details({ of }: { of: BackupStatus }) {
         ]}
         of={Volumes}
         id={(one) => `${one.Name} ${one.NodeID ?? ""}`}
-        row={(one) => <VolumeRow of={one} hasNamesakes={Volumes.some((other) => other !== one && other.Name === one.Name)} />}
+        row={(one) => <VolumeRow of={one} />}
       />
       <h2 class="next">History</h2>
       <Table
@@ -230,7 +237,7 @@ function Details({ of }: { of: BackupStatus }) {
   );
 }
 
-function VolumeRow({ of, hasNamesakes }: { of: VolumeBackup; hasNamesakes: boolean }) {
+function VolumeRow({ of }: { of: VolumeBackup }) {
   return (
     <div class="row backup-row">
       <b>{of.Name}</b>
@@ -239,9 +246,10 @@ function VolumeRow({ of, hasNamesakes }: { of: VolumeBackup; hasNamesakes: boole
       <State look={of.Error !== undefined ? "failed" : of.Snapshot ? "running" : "waiting"}>
         {of.TakenAt ? ago(Date.parse(of.TakenAt)) : "never"}
         {of.LacksEarlierData && ", without its earlier data"}
+        {of.Mode === "live" && ", live"}
       </State>
       <div class="buttons" role="group" aria-label={`Backups of ${of.Name}`}>
-        {of.Snapshot && mayAct("admin") && <button onClick={() => void restore(of, hasNamesakes)}>Restore</button>}
+        {of.Snapshot && mayAct("admin") && <button onClick={() => restore(of)}>Restore</button>}
       </div>
       {of.Error !== undefined && <p class="row-error">The last attempt failed: {of.Error}</p>}
     </div>
@@ -251,7 +259,7 @@ function VolumeRow({ of, hasNamesakes }: { of: VolumeBackup; hasNamesakes: boole
 function HistoryRow({ of }: { of: Backup }) {
   return (
     <div class="row history-row">
-      <time dateTime={of.TakenAt}>{date(of.TakenAt)}</time>
+      <time dateTime={of.TakenAt}>{utc(of.TakenAt)}</time>
       <span>{count(of.Volumes ?? 0, "volume")}</span>
       <span class="dim">
         {bytes(of.SizeBytes ?? 0)}, {bytes(of.AddedBytes ?? 0)} uploaded

@@ -1,5 +1,5 @@
 import { useState } from "preact/hooks";
-import { restoreProject } from "./backups";
+import { RestoreData } from "./backups";
 import { ask } from "./dialog";
 import { logOfProject } from "./log-sources";
 import { Logs } from "./logs";
@@ -58,7 +58,7 @@ function SwitchButton({ stack, verb }: { stack: string; verb: keyof typeof EFFEC
   return <button onClick={confirm}>{verb}</button>;
 }
 
-function Actions({ of: { Name: stack, BackedUpAt } }: { of: Project }) {
+function Actions({ of: { Name: stack } }: { of: Project }) {
   const state = useStates().stacks.get(stack)?.State;
   return (
     <div class="buttons">
@@ -67,7 +67,7 @@ function Actions({ of: { Name: stack, BackedUpAt } }: { of: Project }) {
       {state !== "stopped" && <SwitchButton stack={stack} verb="Stop" />}
       {state !== "stopped" && <SwitchButton stack={stack} verb="Restart" />}
       <button onClick={() => rollBack(stack)}>Roll back</button>
-      {BackedUpAt && mayAct("admin") && <button onClick={() => restoreProject(stack)}>Restore data</button>}
+      {mayAct("admin") && <RestoreData stack={stack} />}
     </div>
   );
 }

@@ -1,6 +1,6 @@
-import { ask, type Choice } from "./dialog";
-import { nodeName, swarm } from "./swarm";
-import { alphabetic } from "./words";
+import { get } from "./api";
+import { choose } from "./choose";
+import { ask } from "./dialog";
 
 /** Identifies a named volume on one node. */
 export interface CopyReference {
@@ -11,12 +11,22 @@ export interface CopyReference {
 
 const path = (volume: string): string => `swarm/volumes/${encodeURIComponent(volume)}`;
 
+interface NodeChoice {
+  NodeID?: string;
+  Text: string;
+  Refused?: boolean;
+}
+
+/** The response of GET /swarm/volumes?choices=1. */
+interface Choices {
+  Destinations?: NodeChoice[];
+  Resolutions?: NodeChoice[];
+}
+
+const textOf = ({ Text, Refused }: NodeChoice): string => (Refused ? `${Text} (not possible)` : Text);
+
 export function moveCopy({ Name, NodeID, NodeName }: CopyReference): void {
-  const choices = [...swarm.nodes.keys()]
-    .filter((id) => id !== NodeID)
-    .map((id): Choice => [id, nodeName(id)])
-    .sort((a, b) => alphabetic(a[1], b[1]));
-  ask({
+  const question = {
     title: `Move ${Name} from ${NodeName}`,
     body: (
       <p>
@@ -24,9 +34,14 @@ export function moveCopy({ Name, NodeID, NodeName }: CopyReference): void {
         with all their volumes. The old copy stays until you remove it.
       </p>
     ),
-    field: { label: "Destination", value: choices[0]?.[0] ?? "", choices },
     button: "Move",
-    request: (Destination) => ({ path: `${path(Name)}/move`, query: { node: NodeID }, body: { Destination } }),
+  };
+  void choose(question, "Destination", async () => {
+    const { Destinations = [] } = await get<Choices>("swarm/volumes", { name: Name, node: NodeID, choices: 1 });
+    return Destinations.map((choice) => ({
+      text: textOf(choice),
+      request: { path: `${path(Name)}/move`, query: { node: NodeID }, body: { Destination: choice.NodeID } },
+    }));
   });
 }
 
@@ -49,19 +64,19 @@ export function removeCopy({ Name, NodeID, NodeName }: CopyReference): void {
   });
 }
 
-/** Asks whether to accept the copy in use or to return to `other`, the copy on another node. */
-export function resolve(volume: string, other?: Choice, done?: () => void): void {
-  const choices: Choice[] = [["", "The copy in use"]];
-  if (other) choices.push([other[0], `The copy on ${other[1]}`]);
-  ask({
+export function resolve(volume: string, done?: () => void): void {
+  const question = {
     title: `Resolve ${volume}`,
-    field: {
-      label: "Data to keep",
-      value: "",
-      choices,
-    },
+    body: <p>The tasks use only the data that you keep. The other copies stay on their nodes.</p>,
     button: "Resolve",
-    request: (KeepNode) => ({ path: `${path(volume)}/resolve`, body: { KeepNode } }),
+    destroys: true,
     done,
+  };
+  void choose(question, "Data to keep", async () => {
+    const { Resolutions = [] } = await get<Choices>("swarm/volumes", { name: volume, choices: 1 });
+    return Resolutions.map((choice) => ({
+      text: textOf(choice),
+      request: { path: `${path(volume)}/resolve`, body: { KeepNode: choice.NodeID ?? "" } },
+    }));
   });
 }

@@ -10,7 +10,6 @@ import { bytes, type Look } from "./words";
 
 interface Move {
   DestinationNodeName: string;
-  State: string;
   Ended: boolean;
   Message: string;
   SentBytes: number;
@@ -23,9 +22,9 @@ interface Copy extends CopyReference {
   State: string;
   Driver: string;
   Services: string[];
-  InUse: boolean;
-  /** Whether it may have writes that no other copy has. */
-  UniqueWrites?: boolean;
+  ConflictsWith?: string;
+  Notes?: string[];
+  Actions?: string[];
   /** Absent unless it was requested and the node measured it. */
   SizeBytes?: number;
   Move?: Move;
@@ -57,6 +56,13 @@ const STATE_LOOKS: Record<string, Look> = {
   incomplete: "failed",
   missing: "failed",
   conflicting: "failed",
+};
+
+const ACTIONS: Record<string, [text: string, run: (copy: Copy) => void]> = {
+  move: ["Move", moveCopy],
+  "cancel-move": ["Cancel move", cancelMove],
+  resolve: ["Resolve", (copy) => resolve(copy.Name)],
+  remove: ["Remove", removeCopy],
 };
 
 const keyOf = (copy: Copy): string => `${copy.Name} ${copy.NodeID}`;
@@ -114,7 +120,7 @@ function List({ of, measured }: { of: VolumeList; measured?: VolumeList }) {
             ["Services", (copy) => copy.Services.join()],
             ["Driver and size", (copy) => sizes.get(keyOf(copy)) ?? copy.Driver],
             ["State", (copy) => copy.State],
-            ["Move"],
+            ["Notes"],
           ]}
           of={of.Volumes}
           id={keyOf}
@@ -125,8 +131,7 @@ function List({ of, measured }: { of: VolumeList; measured?: VolumeList }) {
   );
 }
 
-/** A copy keeps its last move, even if the data has come back since. */
-const hasReturned = (copy: Copy): boolean => copy.State === "current" && copy.Move?.State === "done";
+const lookOf = (copy: Copy): Look => (copy.ConflictsWith ? "failed" : (STATE_LOOKS[copy.State] ?? "leaving"));
 
 function Row({ copy, size }: { copy: Copy; size?: number }) {
   return (
@@ -146,10 +151,14 @@ function Row({ copy, size }: { copy: Copy; size?: number }) {
       <span class="dim">
         {copy.Driver || "unknown"} driver{size !== undefined && `, ${bytes(size)}`}
       </span>
-      <State look={STATE_LOOKS[copy.State] ?? "leaving"}>{copy.State.replace("-", " ")}</State>
+      <State look={lookOf(copy)}>{copy.State.replace("-", " ")}</State>
       <span>
-        {copy.UniqueWrites && <span class="meter">may have writes that no other copy has</span>}
-        {copy.Move && !hasReturned(copy) && <MoveProgress move={copy.Move} />}
+        {copy.Notes?.map((note) => (
+          <span key={note} class="meter">
+            {note}
+          </span>
+        ))}
+        {copy.Move && !copy.Move.Ended && <MoveProgress move={copy.Move} />}
       </span>
       <div class="buttons" role="group" aria-label={`${copy.Name} on ${copy.NodeName}`}>
         <Actions copy={copy} />
@@ -158,36 +167,19 @@ function Row({ copy, size }: { copy: Copy; size?: number }) {
   );
 }
 
-/** Omits only the pointless actions. The managers decide on the others, and the dialog shows why. */
 function Actions({ copy }: { copy: Copy }) {
   if (!mayAct("admin")) return null;
-  if (copy.Move && !copy.Move.Ended) {
-    return <button onClick={() => cancelMove(copy)}>Cancel move</button>;
-  }
-  return (
-    <>
-      {["current", "unused"].includes(copy.State) && swarm.nodes.size > 1 && (
-        <button onClick={() => moveCopy(copy)}>Move</button>
-      )}
-      {["left-behind", "conflicting"].includes(copy.State) && (
-        <button onClick={() => resolve(copy.Name, [copy.NodeID, copy.NodeName])}>Resolve</button>
-      )}
-      {!copy.InUse && <button onClick={() => removeCopy(copy)}>Remove</button>}
-    </>
-  );
+  return Object.entries(ACTIONS)
+    .filter(([action]) => copy.Actions?.includes(action))
+    .map(([action, [text, run]]) => (
+      <button key={action} onClick={() => run(copy)}>
+        {text}
+      </button>
+    ));
 }
 
 function MoveProgress({ move }: { move: Move }) {
-  // A drain that finds no destination records a failed move.
-  const to = move.DestinationNodeName || "another node";
-  if (move.Ended) {
-    return (
-      <span class="meter">
-        {move.State === "done" ? `moved to ${to}` : `move to ${to} ${move.State}`}
-        {move.State === "failed" && `: ${move.Message}`}
-      </span>
-    );
-  }
+  const to = move.DestinationNodeName;
   return (
     <span class="meter">
       moving to {to}: {move.Message}
@@ -223,11 +215,7 @@ function Notice({ of, done }: { of: Loss; done: () => void }) {
       A task of {Services.join(" or ")} started on {Node}{" "}
       {Outdated ? "on an older copy of" : "without its earlier data in"} volume <b>{Volume}</b>.{" "}
       {DataLeftOn && `The data was left on ${DataLeftOn}. `}
-      {mayAct("admin") && (
-        <button onClick={() => resolve(Volume, DataLeftOn ? [DataLeftOn, DataLeftOn] : undefined, done)}>
-          Resolve
-        </button>
-      )}
+      {mayAct("admin") && <button onClick={() => resolve(Volume, done)}>Resolve</button>}
     </p>
   );
 }

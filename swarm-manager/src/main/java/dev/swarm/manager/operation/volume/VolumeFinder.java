@@ -49,10 +49,10 @@ record VolumeFinder(Requests state, AgentRequests agents, Clock clock) {
   }
 
   ListVolumesResponse list(Snapshot snapshot, ListVolumesRequest request) throws RejectedException {
-    if (request.getChoices()) {
-      Refuse.ifPresent(VolumeProtocol.nameProblem(request.getName()).map(Refuse::invalid));
-    }
     NodeId selected = VolumeControl.resolveNode(snapshot, request.getNode());
+    if (request.getChoices()) {
+      return choices(snapshot, request.getName(), selected);
+    }
     long deadline =
         clock.nanoTime() + (request.getSizes() ? TIME_LIMIT_WITH_SIZES : TIME_LIMIT).toNanos();
     Map<NodeId, List<VolumeCopy>> reports = new ConcurrentHashMap<>();
@@ -90,15 +90,7 @@ record VolumeFinder(Requests state, AgentRequests agents, Clock clock) {
     }
     permits.acquireUninterruptibly(CONCURRENT_REQUESTS_MAX);
     List<VolumeCopy> copies = VolumeReport.copies(snapshot, request.getName(), selected, reports);
-    ListVolumesResponse.Builder response = describeProject(snapshot, request.getComposeProject());
-    if (request.getChoices()) {
-      response.addAllResolutions(CopyChoices.resolutions(snapshot, request.getName()));
-      if (!selected.isNone()) {
-        response.addAllDestinations(
-            CopyChoices.destinations(snapshot, request.getName(), selected, clock.now()));
-      }
-    }
-    return response
+    return describeProject(snapshot, request.getComposeProject())
         .addAllCopies(
             request.getOwners()
                 ? withOwners(snapshot, request.getComposeProject(), copies)
@@ -107,6 +99,16 @@ record VolumeFinder(Requests state, AgentRequests agents, Clock clock) {
         .setHoldsNames(holdsNames.get())
         .addAllWarnings(warnings)
         .addAllComposeContainers(containers)
+        .build();
+  }
+
+  private ListVolumesResponse choices(Snapshot snapshot, String name, NodeId node)
+      throws RejectedException {
+    Refuse.ifPresent(VolumeProtocol.nameProblem(name).map(Refuse::invalid));
+    return ListVolumesResponse.newBuilder()
+        .addAllResolutions(CopyChoices.resolutions(snapshot, name))
+        .addAllDestinations(
+            node.isNone() ? List.of() : CopyChoices.destinations(snapshot, name, node, clock.now()))
         .build();
   }
 

@@ -378,8 +378,8 @@ async function nodesAndVolumesChange() {
   await shows('Replaces 1 task: files.1', dialog());
   await check('move');
   await confirm('Move');
-  await button(copy('manager'), 'Resolve').waitFor();
-  await act('Resolve', 'Resolve', copy('manager'));
+  await shows(`moved to ${worker}`);
+  assert.strictEqual(await button(main(), 'Resolve').count(), 0);
   await act('Remove', 'Remove', copy('manager'));
   await copy('manager').waitFor({ state: 'detached' });
   await press(button(main(), 'Measure sizes'));

@@ -197,10 +197,12 @@ async function volumeActions(page, go, drainDialog) {
   });
   const Move = { DestinationNodeName: 'worker1', Message: hostile, SentBytes: 512, TotalBytes: 2048 };
   const copies = [
-    copy('data', 'worker0', 'current', { InUse: true }),
-    copy('data', 'worker1', 'left-behind'),
-    copy('files', 'worker0', 'current', { InUse: true, Move }),
+    copy('data', 'worker0', 'current', { Actions: ['move'] }),
+    copy('data', 'worker1', 'left-behind', { Actions: ['resolve', 'remove'] }),
+    copy('files', 'worker0', 'current', { Actions: ['cancel-move'], Move }),
   ];
+  const Destinations = [{ NodeID: 'worker1id', Text: 'worker1' }];
+  const Resolutions = [{ Text: 'The copy in use, on worker0' }, { NodeID: 'worker1id', Text: 'The copy on worker1' }];
   let MissingData = [{ Volume: 'data', Node: 'worker0', Services: ['web'], DataLeftOn: 'worker1' }];
   await page.route(/\/api\/preview\/(swarm\/volumes|nodes\/\w+\/drain)/, (route) =>
     route.fulfill({ json: { Services: [], Restarts: [], Warnings: [], Notes: [] } }),
@@ -209,7 +211,7 @@ async function volumeActions(page, go, drainDialog) {
   await page.route(/\/api\/(swarm\/volumes|nodes\/\w+\/drain)/, (route) => {
     const size = route.request().url().endsWith('sizes=1') ? { SizeBytes: 0 } : {};
     const Volumes = copies.map((each) => ({ ...each, ...size }));
-    return route.fulfill({ json: { Volumes, Warnings: [] } });
+    return route.fulfill({ json: { Volumes, Warnings: [], Destinations, Resolutions } });
   });
   const dialog = page.getByRole('dialog');
   const press = (within, name) => within.getByRole('button', { name, exact: true }).click();
@@ -234,8 +236,7 @@ async function volumeActions(page, go, drainDialog) {
   await page.getByText('local driver, 0 B').first().waitFor();
   await page.screenshot({ path: `${records}/volumes.png` });
   await press(row('data on worker0'), 'Move');
-  const Destination = await choose('worker1');
-  await confirm('Move', /^POST .*\/data\/move\?node=worker0id$/, { Destination });
+  await confirm('Move', /^POST .*\/data\/move\?node=worker0id$/, { Destination: 'worker1id' });
   await press(row('files on worker0'), 'Cancel move');
   await confirm('Cancel the move', /^POST .*\/files\/cancel-move\?node=worker0id$/, {});
   await press(row('data on worker1'), 'Remove');
