@@ -153,11 +153,7 @@ function Row({ copy, size }: { copy: Copy; size?: number }) {
       </span>
       <State look={lookOf(copy)}>{copy.State.replace("-", " ")}</State>
       <span>
-        {copy.Notes?.map((note) => (
-          <span key={note} class="meter">
-            {note}
-          </span>
-        ))}
+        {copy.Notes && <span class="meter">{copy.Notes.join("; ")}</span>}
         {copy.Move && !copy.Move.Ended && <MoveProgress move={copy.Move} />}
       </span>
       <div class="buttons" role="group" aria-label={`${copy.Name} on ${copy.NodeName}`}>

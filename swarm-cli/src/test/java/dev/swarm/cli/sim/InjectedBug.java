@@ -76,6 +76,8 @@ enum InjectedBug {
   NO_HOST_PATH_AFFINITY(HostPathInvariant.LEFT_PATH),
   /** A move does not send what was written during its copy. */
   NO_LAST_PASS(VolumeAffinityInvariant.LOST_WRITE),
+  /** The leader accepts the move of a conflicting copy. */
+  CONFLICT_MOVED(VolumeConflictInvariant.MOVED),
   /** A restore adds the backup's files to those that the machine has. */
   RESTORE_KEEPS_FILES("DATA: a restored task uses its machine's old data"),
   /** A task that leaves its volume behind does not say so. */
@@ -291,7 +293,7 @@ enum InjectedBug {
           DETACH_WITHOUT_NODE,
           UNSTAGE_SKIPPED,
           MOUNT_REMEMBERED,
-          NO_LAST_PASS,
+          NO_LAST_PASS, CONFLICT_MOVED,
           RESTORE_KEEPS_FILES,
           SILENT_DRAIN,
           DRAIN_LEAVES_VOLUME,

@@ -1,5 +1,7 @@
 package dev.swarm.cli.sim;
 
+import java.util.List;
+import org.junit.jupiter.api.Test;
 import static dev.swarm.cli.sim.Feature.BAD_VERSIONS;
 import static dev.swarm.cli.sim.Feature.CANARIES;
 import static dev.swarm.cli.sim.Feature.CA_ROTATIONS;
@@ -48,6 +50,7 @@ class InjectedBugTest {
       names = {
         "UNCONFIRMED_LEASE",
         "INVENTED_CONFLICT",
+        "CONFLICT_MOVED",
         "RESTARTS_END_EARLY",
         "SILENT_DRAIN",
         "DRAIN_LEAVES_VOLUME",
@@ -164,6 +167,38 @@ class InjectedBugTest {
             SimulationFailure.class, () -> new Simulation(script.setup(), bug).simulate(script));
     assertTrue(failure.violation().contains(bug.violation()), failure::getMessage);
     new Simulation(script.setup()).simulate(script);
+  }
+
+  @Test
+  void scriptDetectsTheMoveOfAConflictingCopy() {
+    Script script =
+        Script.of(
+            """
+            cluster --seed=1 --workers=3 --feature-level=12
+            swarm node update --availability=pause host-1
+            swarm node update --availability=pause host-2
+            swarm service create --name=db --mount=target=/data,source=data db:0 serve
+            swarm node update --availability=active host-1
+            swarm backup enable s3:https://store/bucket
+            idle
+            fault power-off --for=60s host-0
+            sleep 20s
+            swarm volume restore data
+            sleep 60s
+            swarm node update --availability=active host-2
+            swarm volume move --from=host-0 data host-2
+            """);
+    Simulation faulty = new Simulation(script.setup(), InjectedBug.CONFLICT_MOVED);
+    Simulation correct = new Simulation(script.setup());
+    for (Simulation simulation : List.of(faulty, correct)) {
+      simulation.repository().fails = _ -> false;
+      simulation.repository().failsBetweenVolumes = _ -> false;
+    }
+
+    SimulationFailure failure =
+        assertThrows(SimulationFailure.class, () -> faulty.simulate(script));
+    assertTrue(failure.violation().contains(VolumeConflictInvariant.MOVED), failure::getMessage);
+    correct.simulate(script);
   }
 
   private static void simulate(long seed, InjectedBug bug) {

@@ -76,6 +76,7 @@ final class InvariantChecker {
                 new ReadinessInvariant(simulation),
                 new RescheduleInvariant(simulation),
                 volumes,
+                new VolumeConflictInvariant(simulation),
                 hostPaths,
                 new UpdateStartInvariant(simulation),
                 new CanaryInvariant(simulation),

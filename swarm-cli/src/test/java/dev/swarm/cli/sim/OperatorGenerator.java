@@ -1,5 +1,6 @@
 package dev.swarm.cli.sim;
 
+import dev.swarm.core.data.volume.VolumeConflict;
 import dev.swarm.core.base.level.FeatureLevel;
 import dev.swarm.core.data.volume.Volumes;
 import dev.swarm.core.model.Config;
@@ -127,7 +128,24 @@ final class OperatorGenerator {
         + choose.host();
   }
 
+  /** Returns a command that must leave the conflict open. */
+  private String inConflict(Snapshot state, VolumeConflict conflict) {
+    return choose
+        .of(
+            "swarm volume move --from=FOUND NAME " + choose.host(),
+            "swarm volume move --from=FIRST NAME " + choose.host(),
+            "swarm volume rm --node=FOUND NAME",
+            "swarm volume export --stop --node=FOUND NAME")
+        .replace("FOUND", state.nodeName(conflict.found().node()))
+        .replace("FIRST", state.nodeName(conflict.first().node()))
+        .replace("NAME", conflict.volume());
+  }
+
   private String volume(Snapshot state) {
+    List<VolumeConflict> conflicts = VolumeConflict.open(state);
+    if (!conflicts.isEmpty() && random.oneIn(2)) {
+      return inConflict(state, conflicts.getFirst());
+    }
     boolean onlyWritten = random.percent(80);
     String[] copy =
         choose

@@ -1,5 +1,9 @@
 package dev.swarm.cli.sim;
 
+import dev.swarm.core.store.StoredKinds;
+import dev.swarm.core.store.Change;
+import dev.swarm.core.model.VolumeOperation;
+import java.util.List;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.data.volume.Volumes;
 import dev.swarm.core.model.NodeId;
@@ -43,10 +47,23 @@ final class SimVolumesService extends VolumesGrpc.VolumesImplBase {
   @Override
   public void moveVolume(MoveVolumeRequest request, StreamObserver<VolumeMove> out) {
     VolumeControl copy = copy(request.getVolume());
+    NodeId destination = node(request.getDestination());
+    Decision<VolumeOperation> start =
+        simulation.hasBug(InjectedBug.CONFLICT_MOVED)
+            ? uncheckedMove(copy, destination)
+            : copy.move(destination);
     submit(
-        ifPresent(copy, copy.move(node(request.getDestination()))),
+        ifPresent(copy, start),
         move -> VolumeReport.move(requests.snapshot(), move, copy.name()),
         out);
+  }
+
+  private static Decision<VolumeOperation> uncheckedMove(VolumeControl copy, NodeId destination) {
+    VolumeOperation move =
+        VolumeOperation.of(
+            "unchecked", List.of(copy.name()), copy.node(), destination, VolumeOperation.Phase.COPYING);
+    return (draft, context) ->
+        Verdict.accept(List.of(new Change.Put<>(StoredKinds.VOLUME_OPERATIONS, move)), _ -> move);
   }
 
   @Override
