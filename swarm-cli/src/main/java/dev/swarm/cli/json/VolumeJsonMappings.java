@@ -1,6 +1,5 @@
 package dev.swarm.cli.json;
 
-import dev.swarm.v1.NodeChoice;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Message;
@@ -9,6 +8,7 @@ import dev.swarm.v1.HostPathState;
 import dev.swarm.v1.HostPathUse;
 import dev.swarm.v1.ListVolumesResponse;
 import dev.swarm.v1.MoveVolumeRequest;
+import dev.swarm.v1.NodeChoice;
 import dev.swarm.v1.ProjectState;
 import dev.swarm.v1.RemoveVolumeResponse;
 import dev.swarm.v1.ResolveVolumeRequest;

@@ -1,7 +1,5 @@
 package dev.swarm.cli.sim;
 
-import java.util.List;
-import org.junit.jupiter.api.Test;
 import static dev.swarm.cli.sim.Feature.BAD_VERSIONS;
 import static dev.swarm.cli.sim.Feature.CANARIES;
 import static dev.swarm.cli.sim.Feature.CA_ROTATIONS;
@@ -32,7 +30,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.e2e.lab.FullSuiteOnly;
+import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -1,7 +1,7 @@
 package dev.swarm.cli.sim;
 
-import dev.swarm.core.data.volume.VolumeConflict;
 import dev.swarm.core.base.level.FeatureLevel;
+import dev.swarm.core.data.volume.VolumeConflict;
 import dev.swarm.core.data.volume.Volumes;
 import dev.swarm.core.model.Config;
 import dev.swarm.core.model.Node;

@@ -1,16 +1,15 @@
 package dev.swarm.cli.sim;
 
-import dev.swarm.core.store.StoredKinds;
-import dev.swarm.core.store.Change;
-import dev.swarm.core.model.VolumeOperation;
-import java.util.List;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.data.volume.Volumes;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.VolumeOperation;
 import dev.swarm.core.operation.backup.PathConflicts;
 import dev.swarm.core.orchestration.move.VolumeControl;
 import dev.swarm.core.orchestration.move.VolumeReport;
+import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.plan.Decision;
 import dev.swarm.core.store.plan.Rejection;
 import dev.swarm.core.store.plan.Requests;
@@ -27,6 +26,7 @@ import dev.swarm.v1.VolumeReference;
 import dev.swarm.v1.VolumesGrpc;
 import io.grpc.stub.StreamObserver;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -61,7 +61,11 @@ final class SimVolumesService extends VolumesGrpc.VolumesImplBase {
   private static Decision<VolumeOperation> uncheckedMove(VolumeControl copy, NodeId destination) {
     VolumeOperation move =
         VolumeOperation.of(
-            "unchecked", List.of(copy.name()), copy.node(), destination, VolumeOperation.Phase.COPYING);
+            "unchecked",
+            List.of(copy.name()),
+            copy.node(),
+            destination,
+            VolumeOperation.Phase.COPYING);
     return (draft, context) ->
         Verdict.accept(List.of(new Change.Put<>(StoredKinds.VOLUME_OPERATIONS, move)), _ -> move);
   }

@@ -40,7 +40,8 @@ final class DashboardConflictIT {
 
   @Test
   void conflictAfterARestoreIsMarkedGuardedAndResolved() throws IOException {
-    Path script = NpmScriptInstaller.install(lab, getClass(), "dashboard", "conflict.js", "browser.js");
+    Path script =
+        NpmScriptInstaller.install(lab, getClass(), "dashboard", "conflict.js", "browser.js");
     SwarmDriver swarm = startSwarm();
     startDatabaseOnTheWorker(swarm);
     addRow("one");

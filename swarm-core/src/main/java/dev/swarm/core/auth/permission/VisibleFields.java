@@ -174,7 +174,7 @@ final class VisibleFields {
           ProjectDirectory.Source: name path file;
           ComposeContainer: name node_name service running binds networks id volumes never_started;
           VolumeCopy: name node_id node_name state driver services in_use size_bytes data_left_on conflicts_with
-            unique_writes move kind other_owner;
+            unique_writes move kind other_owner notes;
           VolumeMove: id name source_node_id source_node_name destination_node_id
             destination_node_name state ended message sent_bytes total_bytes started_at;
           BackupStatus: settings next_at backups volumes not_covered operation;

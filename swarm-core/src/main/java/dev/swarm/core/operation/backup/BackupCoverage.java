@@ -1,6 +1,5 @@
 package dev.swarm.core.operation.backup;
 
-import dev.swarm.core.model.wire.ReplacedVolume;
 import com.google.protobuf.UnknownFieldSet;
 import dev.swarm.core.data.volume.CopyUse;
 import dev.swarm.core.data.volume.HeldPaths;
@@ -17,6 +16,7 @@ import dev.swarm.core.model.spec.Durations;
 import dev.swarm.core.model.spec.TaskData;
 import dev.swarm.core.model.spec.VolumeBackupLabel;
 import dev.swarm.core.model.wire.Excerpt;
+import dev.swarm.core.model.wire.ReplacedVolume;
 import dev.swarm.core.orchestration.move.VolumeGroup;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.VolumeNames;

@@ -1,6 +1,5 @@
 package dev.swarm.core.operation.backup;
 
-import java.util.function.Consumer;
 import static dev.swarm.core.operation.backup.RestoreRequests.cannotRestore;
 
 import dev.swarm.core.data.volume.CopyUse;
@@ -27,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /** Plans one restore: the requested volumes, and the others that must come with them. */
 final class RestorePlanner {

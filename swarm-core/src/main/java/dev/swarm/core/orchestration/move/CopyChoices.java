@@ -1,6 +1,5 @@
 package dev.swarm.core.orchestration.move;
 
-import java.util.stream.Stream;
 import dev.swarm.core.control.volume.VolumeChanges;
 import dev.swarm.core.data.volume.UniqueWrites;
 import dev.swarm.core.data.volume.VolumeConflict;
@@ -18,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Lists the answers that a user can give to a move or a resolve. The first is the default. */
 public final class CopyChoices {
@@ -97,7 +97,8 @@ public final class CopyChoices {
             .toList();
     return nodes.isEmpty()
         ? Optional.empty()
-        : Optional.of(choice(NodeId.NONE, "The copy in use, on " + String.join(", ", nodes), false));
+        : Optional.of(
+            choice(NodeId.NONE, "The copy in use, on " + String.join(", ", nodes), false));
   }
 
   private static NodeChoice keeping(Snapshot snapshot, NodeVolume copy) {

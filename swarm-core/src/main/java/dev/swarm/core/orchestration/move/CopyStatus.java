@@ -1,6 +1,5 @@
 package dev.swarm.core.orchestration.move;
 
-import dev.swarm.core.model.VolumeOperation;
 import dev.swarm.core.data.volume.MoveObstacles;
 import dev.swarm.core.data.volume.UniqueWrites;
 import dev.swarm.core.data.volume.VolumeConflict;
@@ -9,6 +8,7 @@ import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.NodeVolume.State;
+import dev.swarm.core.model.VolumeOperation;
 import dev.swarm.core.store.NodeNames;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.VolumeCopy.Action;
@@ -65,7 +65,8 @@ record CopyStatus(Snapshot snapshot, String name, NodeId node) {
       return Optional.empty();
     }
     // A drain that finds no destination records a failed move.
-    String to = move.getDestinationNodeName().isEmpty() ? "another node" : move.getDestinationNodeName();
+    String to =
+        move.getDestinationNodeName().isEmpty() ? "another node" : move.getDestinationNodeName();
     return Optional.of("the move to %s failed: %s".formatted(to, move.getMessage()));
   }
 

@@ -68,7 +68,8 @@ public final class VolumeReport {
     return sorted;
   }
 
-  private static VolumeCopy.Builder describe(Snapshot snapshot, String name, NodeId node, boolean reportedInUse) {
+  private static VolumeCopy.Builder describe(
+      Snapshot snapshot, String name, NodeId node, boolean reportedInUse) {
     VolumeCopy.Builder copy =
         VolumeCopy.newBuilder()
             .setName(name)

@@ -1,7 +1,5 @@
 package dev.swarm.core.data.volume;
 
-import dev.swarm.v1.VolumeCopy.Action;
-import dev.swarm.v1.VolumeCopy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.swarm.core.model.Node;
@@ -9,6 +7,8 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.operation.backup.VolumeRestores;
 import dev.swarm.core.orchestration.move.VolumeControl;
 import dev.swarm.v1.RestoreVolumeRequest;
+import dev.swarm.v1.VolumeCopy;
+import dev.swarm.v1.VolumeCopy.Action;
 import dev.swarm.v1.VolumeMark;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;

@@ -1,6 +1,5 @@
 package dev.swarm.manager.operation.backup;
 
-import dev.swarm.core.operation.backup.RestorePoints;
 import dev.swarm.core.api.Clock;
 import dev.swarm.core.api.IdSource;
 import dev.swarm.core.control.Refuse;
@@ -8,6 +7,7 @@ import dev.swarm.core.operation.backup.BackupCatalog;
 import dev.swarm.core.operation.backup.BackupControl;
 import dev.swarm.core.operation.backup.BackupDates;
 import dev.swarm.core.operation.backup.BackupReport;
+import dev.swarm.core.operation.backup.RestorePoints;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.plan.Rejection;
 import dev.swarm.core.store.plan.Requests;
@@ -98,8 +98,7 @@ public final class BackupsService extends BackupsGrpc.BackupsImplBase {
 
   @Override
   public void getBackups(GetBackupsRequest request, StreamObserver<BackupStatus> observer) {
-    Replies.answer(
-        requests.read().thenApply(state -> status(state, request)), observer);
+    Replies.answer(requests.read().thenApply(state -> status(state, request)), observer);
   }
 
   private BackupStatus status(Snapshot state, GetBackupsRequest request) {

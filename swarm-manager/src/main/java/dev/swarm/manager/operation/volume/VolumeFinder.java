@@ -1,6 +1,5 @@
 package dev.swarm.manager.operation.volume;
 
-import dev.swarm.core.orchestration.move.CopyChoices;
 import dev.swarm.core.api.Clock;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.service.ProjectControl;
@@ -13,6 +12,7 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.spec.Durations;
 import dev.swarm.core.model.wire.VolumeProtocol;
+import dev.swarm.core.orchestration.move.CopyChoices;
 import dev.swarm.core.orchestration.move.VolumeControl;
 import dev.swarm.core.orchestration.move.VolumeReport;
 import dev.swarm.core.store.Snapshot;

@@ -38,7 +38,8 @@ public final class RepositoryBackupRoutes extends LeaderRoutes<BackupsBlockingSt
 
   public void status(ApiExchange exchange) throws IOException {
     GetBackupsRequest request =
-        GetBackupsRequest.newBuilder().setVolume(exchange.parameter("volume").orElse(""))
+        GetBackupsRequest.newBuilder()
+            .setVolume(exchange.parameter("volume").orElse(""))
             .setNodeId(exchange.parameter("nodeId").orElse(""))
             .setStack(exchange.parameter("stack").orElse(""))
             .build();
