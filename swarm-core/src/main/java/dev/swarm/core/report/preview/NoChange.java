@@ -4,6 +4,7 @@ import dev.swarm.core.model.Deploy;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.RolloutHistory;
 import dev.swarm.core.model.Service;
+import dev.swarm.core.model.spec.Schedule;
 import dev.swarm.core.operation.deploy.DeployReport;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
@@ -63,6 +64,8 @@ final class NoChange {
   /** An update to the same spec still runs a job again, and resumes a paused update. */
   private static boolean runsAlike(Service old, Service next) {
     return old.spec().equals(next.spec())
+        && !Schedule.runsOnChange(next.spec())
+        && old.specVersion() == next.specVersion()
         && old.job().equals(next.job())
         && unfinishedUpdate(old).equals(unfinishedUpdate(next));
   }

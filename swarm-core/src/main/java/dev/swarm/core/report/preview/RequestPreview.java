@@ -125,6 +125,13 @@ public final class RequestPreview {
       // A deployer is denied the requests that only administrators may send.
       run(operation.getRequestCase(), caller.admit(Role.DEPLOYER, inner, staged.snapshot()));
     }
+    if (NoChange.isOutcomeOf(request, before, staged.changes())) {
+      return preview
+          .setNothingToDo(true)
+          .clearNotes()
+          .addNotes("Nothing to do: this would change nothing.")
+          .build();
+    }
     Prediction prediction = WhatIf.requests(backlog, staged, managers, timedOut);
     return preview
         .addAllServices(changedServices())

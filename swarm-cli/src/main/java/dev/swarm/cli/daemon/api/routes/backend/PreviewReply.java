@@ -51,6 +51,7 @@ public final class PreviewReply {
         .forEach(effect -> effects.add(WhatIfJsonMappings.EFFECT.write(effect)));
     reply.put("UnlistedEffects", preview.getUnlistedEffects());
     reply.put("IncompleteReason", preview.getIncompleteReason());
+    reply.put("NothingToDo", preview.getNothingToDo());
     reply.put("Confirmation", preview.getConfirmation());
     exchange.reply(200, reply);
   }
