@@ -212,7 +212,7 @@ function AccessLogs({ of }: { of: Domain }) {
   const services = logged.flatMap((route) => serviceNamed(route.Service) ?? []);
   return (
     <>
-      <h2 class="next">Access log of the last hour</h2>
+      <h2 class="next">Access log</h2>
       {!services[0] ? (
         <Empty title="The access log is off.">
           To turn it on, give the service the label <code>dev.swarm.domain.access-log=true</code>.

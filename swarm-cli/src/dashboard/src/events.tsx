@@ -1,6 +1,7 @@
 import { useRef, useState } from "preact/hooks";
 import { get } from "./api";
 import { useFetched } from "./fetched";
+import { FullText } from "./full-text";
 import { Empty, Search } from "./parts";
 import { Table } from "./table";
 import { date } from "./words";
@@ -90,9 +91,7 @@ export function Events() {
               <span class="clip" title={event.User}>
                 {event.User}
               </span>
-              <code class="dim clip" title={details(event)}>
-                {details(event)}
-              </code>
+              <FullText class="dim" text={details(event)} />
             </div>
           )}
         />

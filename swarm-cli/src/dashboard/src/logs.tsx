@@ -1,124 +1,75 @@
 import { useEffect, useLayoutEffect, useRef, useState } from "preact/hooks";
-import { stream } from "./api";
+import type { LogLine, MissingLines } from "./log-buffer";
+import { LogReader, type LogRequest } from "./log-reader";
 import type { LogSource } from "./log-sources";
 import { Empty, Search } from "./parts";
-import { clock, count } from "./words";
+import { nodeName } from "./swarm";
+import { count } from "./words";
 
-const LINES_MAX = 5000;
 const LINE_HEIGHT = 20;
 const DRAW_MS = 80;
-const HEADER_BYTES = 8;
+const TYPING_MS = 400;
 
-interface Line {
-  number: number;
-  task: string;
-  service: string;
-  slot: number;
-  time: string;
-  text: string;
-  stream: number;
-}
+const PERIODS: [seconds: number, text: string][] = [
+  [0, "any time"],
+  [24 * 3600, "last 24 hours"],
+  [3600, "last hour"],
+];
 
 /** Colours and cursor movements of terminals, and what else cannot be seen. */
-const CONTROL = /\x1b\[[0-9;?]*[ -/]*[@-~]|\x1b\][^\x07\x1b]*(?:\x07|\x1b\\)|[\x00-\x08\x0b-\x1f\x7f]/g;
+const CONTROL = /\x1b\[[0-9;?]*[ -/]*[@-~]|\x1b\][^\x07\x1b]*(?:\x07|\x1b\\)|[\x00-\x08\x0a-\x1f\x7f]/g;
 
-/** Takes frames apart as they come: a byte for the stream, four for the length, the line. */
-export async function* logLines(pieces: AsyncGenerator<Uint8Array>): AsyncGenerator<Line[]> {
-  const decoder = new TextDecoder();
-  let rest = new Uint8Array(0);
-  let number = 0;
-  for await (const piece of pieces) {
-    const bytes = new Uint8Array(rest.length + piece.length);
-    bytes.set(rest);
-    bytes.set(piece, rest.length);
-    const view = new DataView(bytes.buffer);
-    const found: Line[] = [];
-    let at = 0;
-    while (at + HEADER_BYTES <= bytes.length) {
-      const end = at + HEADER_BYTES + view.getUint32(at + 4);
-      if (end > bytes.length) break;
-      const text = decoder.decode(bytes.subarray(at + HEADER_BYTES, end));
-      found.push(parse(text, bytes[at]!, number++));
-      at = end;
-    }
-    rest = bytes.slice(at);
-    if (found.length > 0) yield found;
-  }
+/** Swedish has the ISO form, whose width is constant: 2027-01-09 19:46:04. */
+const LOCAL_TIME = new Intl.DateTimeFormat("sv", { dateStyle: "short", timeStyle: "medium" });
+
+/** Starts again when the request or `attempt` changes. */
+function useLog(request: LogRequest, attempt: number): LogReader | undefined {
+  const [state, setState] = useState<{ reader?: LogReader }>({});
+  useEffect(() => {
+    let timer = 0;
+    let isOpen = true;
+    const draw = (): void => {
+      timer = 0;
+      if (isOpen) setState({ reader });
+    };
+    const reader = new LogReader(request, () => (timer ||= window.setTimeout(draw, DRAW_MS)));
+    draw();
+    void reader.run();
+    return () => {
+      isOpen = false;
+      reader.close();
+    };
+  }, [JSON.stringify(request), attempt]);
+  return state.reader;
 }
 
-/** "time key=value,key=value text"; errors of the stream itself have neither. */
-function parse(text: string, from: number, number: number): Line {
-  const parts = /^(\S+) (\S*) ([^]*)$/.exec(text.replace(/\r?\n$/, ""));
-  if (from > 2 || !parts) {
-    return { number, task: "", service: "", slot: 0, time: "", text: text.trimEnd(), stream: from };
-  }
-  const task = /com\.docker\.swarm\.task\.id=([a-z0-9]+)/.exec(parts[2]!)?.[1] ?? "";
-  const service = /com\.docker\.swarm\.service\.id=([a-z0-9]+)/.exec(parts[2]!)?.[1] ?? "";
-  const slot = Number(/dev\.swarm\.task\.slot=(\d+)/.exec(parts[2]!)?.[1] ?? 0);
-  return { number, task, service, slot, time: parts[1]!, text: parts[3]!.replace(CONTROL, ""), stream: from };
-}
-
-/** Each node tells its past at once, so they come one after the other. */
-function inOrder(lines: Line[]): Line[] {
-  const isSorted = lines.every((line, at) => at === 0 || lines[at - 1]!.time <= line.time);
-  return isSorted
-    ? lines
-    : lines.sort((a, b) => (a.time < b.time ? -1 : a.time > b.time ? 1 : a.number - b.number));
+function useAfterTyping(text: string): string {
+  const [settled, setSettled] = useState(text);
+  useEffect(() => {
+    const timer = setTimeout(() => setSettled(text), TYPING_MS);
+    return () => clearTimeout(timer);
+  }, [text]);
+  return settled;
 }
 
 export function Logs({ source }: { source: LogSource }) {
-  const [all, setAll] = useState<Line[]>([]);
-  const [ended, setEnded] = useState("");
   const [text, setText] = useState("");
   const [chosen, setChosen] = useState("");
-  const [again, setAgain] = useState(0);
-
-  useEffect(() => {
-    const abort = new AbortController();
-    let waiting: Line[] = [];
-    let timer = 0;
-    const draw = (): void => {
-      timer = 0;
-      const fresh = waiting;
-      waiting = [];
-      setAll((lines) => inOrder([...lines, ...fresh]).slice(-LINES_MAX));
-    };
-    const read = async (): Promise<void> => {
-      const query = {
-        ...{ follow: true, stdout: true, stderr: true, timestamps: true, details: true, kept: true },
-        ...source.query(),
-      };
-      for await (const lines of logLines(
-        stream(source.path, query, abort.signal),
-      )) {
-        for (const line of lines) {
-          const text = source.format ? source.format(line.text) : line.text;
-          if (text !== undefined) waiting.push({ ...line, text });
-        }
-        timer ||= window.setTimeout(draw, DRAW_MS);
-      }
-      setEnded("The log stream ended.");
-    };
-    setAll([]);
-    setEnded("");
-    read().catch((failure: Error) => {
-      if (!abort.signal.aborted) setEnded(failure.message);
-    });
-    return () => {
-      abort.abort();
-      clearTimeout(timer);
-    };
-  }, [source.path, again]);
-
+  const [period, setPeriod] = useState({ seconds: 0, since: 0 });
+  const [attempt, setAttempt] = useState(0);
+  const search = useAfterTyping(text);
+  const { path, query } = source.request(chosen);
+  const times = source.period ?? (period.seconds ? { since: period.since } : undefined);
+  const reader = useLog({ path, query: { ...query, ...times, search } }, attempt);
+  const { buffer, failure } = reader ?? {};
   const { choice } = source;
-  const wanted = text.toLowerCase();
-  const shown = all.filter(
-    (line) => (!chosen || choice?.idOf(line) === chosen) && (!wanted || line.text.toLowerCase().includes(wanted)),
-  );
+  const choosePeriod = (seconds: number): void =>
+    setPeriod({ seconds, since: Math.floor(Date.now() / 1000) - seconds });
+  const again = <button onClick={() => setAttempt(attempt + 1)}>Load again</button>;
   return (
     <section aria-label="Logs">
       <div class="tools">
-        <Search label="Filter lines" value={text} set={setText} />
+        <Search label="Search the log" value={text} set={setText} />
         {choice && (
           <select
             aria-label={choice.label}
@@ -133,38 +84,92 @@ export function Logs({ source }: { source: LogSource }) {
             ))}
           </select>
         )}
-        <span class="dim">
-          {shown.length < all.length && `${shown.length} of `}
-          {count(all.length, "line")}
-        </span>
+        {!source.period && (
+          <select
+            aria-label="Period"
+            value={period.seconds}
+            onChange={(event) => choosePeriod(Number(event.currentTarget.value))}
+          >
+            {PERIODS.map(([seconds, name]) => (
+              <option key={seconds} value={seconds}>
+                {name}
+              </option>
+            ))}
+          </select>
+        )}
+        {buffer?.hasEarlier && (
+          <button aria-disabled={reader?.isLoadingEarlier} onClick={() => void reader?.loadEarlier()}>
+            {reader?.isLoadingEarlier ? "Loading…" : "Load earlier lines"}
+          </button>
+        )}
+        {buffer && (
+          <span class="dim">
+            {buffer.hasEarlier && "the last "}
+            {count(buffer.lines.length, search ? "matching line" : "line")}
+          </span>
+        )}
       </div>
-      {source.downNodes?.map((node) => (
-        <p key={node} class="notice">
-          Node {node} is down, so its lines are missing.
-        </p>
-      ))}
-      {ended && (
+      {buffer && buffer.missing.length > 0 && (
+        <div role="status" class="notice">
+          {describeMissing(buffer.missing).map((sentence) => (
+            <span key={sentence} class="line">
+              {sentence}
+            </span>
+          ))}
+          {again}
+        </div>
+      )}
+      {failure && (
         <p role="status" class="notice">
-          {ended} <button onClick={() => setAgain(again + 1)}>Reconnect</button>
+          {failure.retries ? `Reconnecting… (${failure.text})` : <>Cannot read the log: {failure.text} {again}</>}
         </p>
       )}
-      {shown.length === 0 ? (
-        <Empty title={all.length === 0 ? "No log lines yet." : "None of these recent lines matches."} />
+      {reader?.earlierFailure && (
+        <p role="alert" class="refusal">
+          Cannot load earlier lines: {reader.earlierFailure}
+        </p>
+      )}
+      {!buffer ? (
+        !failure && <Empty title={search ? "Searching…" : "Loading…"} />
+      ) : buffer.lines.length === 0 ? (
+        <Empty title={search ? "No line matches." : "No log lines."} />
       ) : (
-        <Scroll lines={shown} origin={source.origin} />
+        <Scroll lines={buffer.lines} pages={buffer.pages} origin={source.origin} />
       )}
     </section>
   );
 }
 
+/** One sentence for each node. */
+function describeMissing(missing: MissingLines[]): string[] {
+  return [...new Set(missing.map(({ NodeID }) => NodeID))].map((node) => {
+    const reasons = missing.filter(({ NodeID }) => NodeID === node).map(({ Reason }) => Reason);
+    return `Lines ${node ? `from ${nodeName(node)} ` : ""}may be missing: ${reasons.join("; ")}.`;
+  });
+}
+
 /** Stays at the end while one is there; only lines in sight are drawn. */
-function Scroll({ lines, origin }: { lines: Line[]; origin: LogSource["origin"] }) {
+function Scroll({ lines, pages, origin }: { lines: LogLine[]; pages: number; origin: LogSource["origin"] }) {
   const box = useRef<HTMLDivElement>(null);
   const atEnd = useRef(true);
+  const drawn = useRef(lines);
+  const drawnPages = useRef(pages);
   const [top, setTop] = useState(0);
   useLayoutEffect(() => {
-    const view = box.current;
-    if (view && atEnd.current) view.scrollTop = view.scrollHeight;
+    const view = box.current!;
+    const old = drawn.current;
+    drawn.current = lines;
+    if (pages !== drawnPages.current) {
+      // Earlier lines have arrived. Show where they end.
+      drawnPages.current = pages;
+      atEnd.current = false;
+      view.scrollTop = lines.indexOf(old[0]!) * LINE_HEIGHT - view.clientHeight / 2;
+    } else if (atEnd.current) {
+      view.scrollTop = view.scrollHeight;
+    } else {
+      const row = Math.floor(view.scrollTop / LINE_HEIGHT);
+      view.scrollTop += (Math.max(0, lines.indexOf(old[row]!)) - row) * LINE_HEIGHT;
+    }
   }, [lines]);
   const height = box.current?.clientHeight ?? 600;
   const from = Math.max(0, Math.floor(top / LINE_HEIGHT) - 10);
@@ -186,9 +191,11 @@ function Scroll({ lines, origin }: { lines: Line[]; origin: LogSource["origin"] 
       <div style={{ height: `${lines.length * LINE_HEIGHT}px` }}>
         <div style={{ transform: `translateY(${from * LINE_HEIGHT}px)` }}>
           {shown.map((line) => (
-            <div key={line.number} class={line.stream > 1 ? "err" : ""}>
-              <span class="dim">{line.time && clock(Date.parse(line.time))}</span>{" "}
-              <span class="from">{origin(line)}</span> {line.text}
+            <div key={line} class={line.Stderr ? "err" : ""}>
+              <time class="dim" dateTime={line.Time} title={line.Time}>
+                {LOCAL_TIME.format(Date.parse(line.Time))}
+              </time>{" "}
+              <span class="from">{origin(line)}</span> {line.Text.replace(CONTROL, "")}
             </div>
           ))}
         </div>

@@ -1,5 +1,6 @@
 import { get } from "./api";
 import { useFetched } from "./fetched";
+import { FullText } from "./full-text";
 import { State } from "./parts";
 import { mayOperate } from "./swarm";
 import type { Service } from "./types";
@@ -51,9 +52,7 @@ export function ServiceProgress({ service }: { service: Service }) {
         value={value.Done ?? 0}
         max={value.Total ?? 1}
       />
-      <span class="dim clip" title={value.Progress.Message}>
-        {value.Progress.Message}
-      </span>
+      <FullText class="dim" text={value.Progress.Message} />
     </span>
   );
 }

@@ -1,8 +1,13 @@
+import { useEffect, useRef } from "preact/hooks";
 import { edit } from "./edits";
 import { get } from "./api";
 import { ask } from "./dialog";
 import { useFetched } from "./fetched";
-import { Facts, State } from "./parts";
+import { FullText } from "./full-text";
+import { logOfService } from "./log-sources";
+import { Logs } from "./logs";
+import { Empty, Facts, Link, State } from "./parts";
+import { periodOfRun } from "./run-period";
 import { mayOperate } from "./swarm";
 import { Table } from "./table";
 import type { Service, ServiceSpec } from "./types";
@@ -60,7 +65,7 @@ function suspend(service: Service, suspended: boolean): void {
   });
 }
 
-function RunRow({ run }: { run: Run }) {
+function RunRow({ service, run }: { service: Service; run: Run }) {
   const millis = Date.parse(run.EndedAt ?? "") - Date.parse(run.StartedAt ?? "");
   return (
     <div class="row service-row">
@@ -72,8 +77,13 @@ function RunRow({ run }: { run: Run }) {
         {run.State}
         {(run.Times ?? 0) > 1 && ` ×${run.Times}`}
       </State>
-      <span class="dim clip">{run.Message}</span>
-      <span>{Number.isNaN(millis) ? "" : `${Math.round(millis / 1000)} s`}</span>
+      <FullText class="dim" text={run.Message} />
+      <span>
+        {Number.isNaN(millis) ? "" : `${Math.round(millis / 1000)} s `}
+        {run.StartedAt && mayOperate(stackOf(service.Spec.Labels)) && (
+          <Link to={`services/${service.ID}/run-${run.Number}`}>Output</Link>
+        )}
+      </span>
     </div>
   );
 }
@@ -98,6 +108,30 @@ export function RunSummary({ service }: { service: Service }) {
         <span class="clip">{text}</span>
       </State>
     </span>
+  );
+}
+
+/** The number of the run whose output a service's tab shows. */
+export const runOfTab = (tab: string): number | undefined => Number(/^run-(\d+)$/.exec(tab)?.[1]) || undefined;
+
+export function RunOutput({ service, number }: { service: Service; number: number }) {
+  const { value, error } = useRuns(service);
+  const heading = useRef<HTMLHeadingElement>(null);
+  // The runs' table can push the output off the screen.
+  useEffect(() => heading.current?.focus(), [number]);
+  const period = periodOfRun(value?.Runs ?? [], number);
+  const started = value?.Runs?.find((run) => run.Number === number)?.StartedAt;
+  return (
+    <>
+      <h2 ref={heading} tabIndex={-1}>
+        Output of run {number} <span class="dim">{local(started)}</span>
+      </h2>
+      {period ? (
+        <Logs source={{ ...logOfService(service), choice: undefined, period }} />
+      ) : (
+        <Empty title={error ?? (value ? "This run did not start, or is no longer listed." : "Loading…")} />
+      )}
+    </>
   );
 }
 
@@ -133,7 +167,7 @@ export function Runs({ service }: { service: Service }) {
           of={value.Runs}
           heights={[44, 62]}
           id={(each) => String(each.Number)}
-          row={(each) => <RunRow run={each} />}
+          row={(each) => <RunRow service={service} run={each} />}
         />
       ) : null}
     </section>

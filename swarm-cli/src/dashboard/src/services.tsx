@@ -7,7 +7,7 @@ import { labelTexts } from "./filter";
 import { Empty, type Fact, Facts, Labels, Link, Missing, Search, Tabs, useClock, useSwarm } from "./parts";
 import { ObjectProblems } from "./problems";
 import { ServiceProgress } from "./progress";
-import { isScheduled, Runs, RunSummary } from "./runs";
+import { isScheduled, runOfTab, RunOutput, Runs, RunSummary } from "./runs";
 import { belongsToProxy } from "./sites";
 import { Spec } from "./spec";
 import { useStateWord } from "./state-pill";
@@ -169,6 +169,7 @@ export function ServicePage({ id, tab = "tasks" }: { id: string; tab?: string })
   const status = service.UpdateStatus;
   const stack = stackOf(spec.Labels);
   const operates = mayOperate(stack);
+  const run = runOfTab(tab);
   const isJob = mode(spec).endsWith("job");
   return (
     <>
@@ -232,10 +233,12 @@ export function ServicePage({ id, tab = "tasks" }: { id: string; tab?: string })
         label={`About ${spec.Name}`}
         page={`services/${id}`}
         of={{ tasks: "Tasks", logs: "Logs", spec: "Spec" }}
-        current={tab}
+        current={run ? "logs" : tab}
       />
-      {tab === "logs" && !operates ? (
+      {(tab === "logs" || run) && !operates ? (
         <p class="dim">Only administrators and the stack's deployers can read these logs.</p>
+      ) : run ? (
+        <RunOutput service={service} number={run} />
       ) : tab === "logs" ? (
         <Logs source={logOfService(service)} />
       ) : tab === "spec" ? (

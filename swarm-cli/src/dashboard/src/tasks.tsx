@@ -1,3 +1,4 @@
+import { FullText } from "./full-text";
 import { Link, NodeLink, TaskState, useSwarm } from "./parts";
 import { nodeName } from "./swarm";
 import { type Column, Table } from "./table";
@@ -19,9 +20,7 @@ function TaskRow({ task, of }: { task: Task; of: "node" | "service" }) {
         </span>
       )}
       <TaskState task={task} />
-      <span class="why" title={why(task)}>
-        {why(task)}
-      </span>
+      <FullText class="why" text={why(task)} />
     </div>
   );
 }

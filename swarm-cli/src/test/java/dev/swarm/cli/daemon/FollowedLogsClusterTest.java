@@ -1,5 +1,12 @@
 package dev.swarm.cli.daemon;
 
+import java.io.UncheckedIOException;
+import dev.swarm.cli.connection.StreamingHttpExchange;
+import dev.swarm.cli.connection.RequestTarget;
+import dev.swarm.cli.connection.Endpoint;
+import dev.swarm.cli.connection.Json;
+import com.fasterxml.jackson.databind.JsonNode;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static dev.swarm.cli.daemon.InProcessNodes.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -99,6 +106,49 @@ class FollowedLogsClusterTest {
     for (Command tail : tails) {
       assertEquals(1, tail.code().get());
       assertTrue(tail.err().toString(UTF_8).contains("the daemon"), tail::toString);
+    }
+  }
+
+  @Test
+  void dashboardsRoutesSearchTheLogNameALostNodeAndHideValues() throws Exception {
+    String address = InProcessNodes.freeAddress();
+    SwarmNode manager = start("manager", address);
+    manager.init(address);
+    SwarmNode worker = start("worker", InProcessNodes.freeAddress());
+    worker.join(manager.client().joinTokens().worker(), address);
+    String node =
+        manager
+            .client()
+            .services()
+            .create(inStack("web").env("DB_PW", "hunter2").constraint("node.hostname==worker"))
+            .awaitRunning(LIMIT)
+            .getFirst()
+            .getNodeId();
+    serve(manager);
+    output.add("an Error\nfine");
+    RequestTarget search = RequestTarget.of("stacks", "shop", "log-lines").with("search", "error");
+    await("the line is found", () -> !get(search).path("Lines").isEmpty());
+
+    assertEquals(List.of("an Error\n"), get(search).findValuesAsText("Text"));
+    for (String list : List.of("services", "tasks")) {
+      String json = get(RequestTarget.of(list).with("hideValues", "1")).toString();
+      assertTrue(json.contains("DB_PW=(hidden)"), json);
+      assertFalse(json.contains("hunter2"), json);
+    }
+
+    worker.close();
+    await(
+        "the page names the node",
+        () -> get(search).findValuesAsText("Reason").contains("the node is not available"));
+    assertEquals(List.of(node), get(search).findValuesAsText("NodeID"));
+  }
+
+  private JsonNode get(RequestTarget target) {
+    Endpoint daemon = new Endpoint.Unix(directory.resolve("api.sock"));
+    try (var exchange = StreamingHttpExchange.begin(daemon, "GET", target, Map.of(), null)) {
+      return Json.read(exchange.reply().body());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 

@@ -50,6 +50,7 @@ final class DashboardApiProxy {
       List.of(
           AllowedRoute.of("GET", "info|events|nodes|services|tasks|networks|secrets|configs"),
           AllowedRoute.of("GET", "(services|tasks)/ID/logs|services/ID/(progress|runs)"),
+          AllowedRoute.of("GET", "(services/ID|tasks/ID|stacks/NAME)/log-lines"),
           AllowedRoute.of("GET", "volumes|stacks|stacks/NAME/(revisions|deploy|logs)"),
           AllowedRoute.of("GET", "swarm/(backups|events|health|proxy|states|stats|volumes|whoami)"),
           AllowedRoute.of("POST", "swarm/confirmations/withdraw"),

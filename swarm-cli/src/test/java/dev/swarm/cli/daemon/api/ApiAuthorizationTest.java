@@ -50,6 +50,9 @@ class ApiAuthorizationTest {
           POST /swarm/maintenance/resume
           POST /swarm/maintenance/abort
           GET /stacks/{name}/logs
+          GET /stacks/{name}/log-lines
+          GET /services/{id}/log-lines
+          GET /tasks/{id}/log-lines
           POST /swarm/whatif
           GET /swarm/alerts
           POST /swarm/alerts

@@ -43,6 +43,12 @@ class BadRequestsTest {
       POST /swarm/maintenance/advance | /swarm/maintenance/advance | {} | 400 | ClientID: must be set
       POST /swarm/maintenance/resume | /swarm/maintenance/resume | {"Options":{"Reboot":"yes"}} | 400 | Options.Reboot
       POST /swarm/maintenance/abort | /v1.9/swarm/maintenance/abort | | 400 | client version 1.9 is too old
+      GET /stacks/{name}/log-lines | /stacks/nope/log-lines | | 404 | nothing found in stack: nope
+      GET /services/{id}/log-lines | /services/taken/log-lines?seen=-1 | | 400 | invalid value for seen
+      GET /services/{id}/log-lines | /services/taken/log-lines?before=x | | 400 | is not a Unix time
+      GET /services/{id}/log-lines | /services/taken/log-lines?follow=1&until=5 | | 400 | cannot follow
+      GET /services/{id}/log-lines | /services/taken/log-lines?domain=a.test | | 400 | it is off
+      GET /tasks/{id}/log-lines | /tasks/nope/log-lines | | 404 | task nope not found
       GET /stacks/{name}/logs | /stacks/nope/logs?stdout=1 | | 404 | nothing found in stack: nope
       POST /swarm/whatif | /swarm/whatif | {} | 400 | the what-if request is empty
       POST /swarm/whatif | /swarm/whatif | {"Lose":["nope"]} | 404 | node nope not found

@@ -1,5 +1,6 @@
 package dev.swarm.manager.operation.logs;
 
+import dev.swarm.core.model.wire.LogSearch;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import dev.swarm.core.model.Node;
@@ -63,6 +64,7 @@ final class ClientLogSubscription {
   final Instant openedAt;
   final SortedMap<NodeId, NodeLogRequest> parts = new TreeMap<>();
   private final ServiceLogReader reader;
+  private final LogSearch search;
   private final Set<String> requestedServices;
   private final Set<String> services;
   private final Set<String> tasks;
@@ -87,6 +89,7 @@ final class ClientLogSubscription {
     this.options = options;
     this.openedAt = openedAt;
     this.reader = reader;
+    search = new LogSearch(options.getSearch());
     requestedServices = new HashSet<>(requested.getServiceIdsList());
     services = new HashSet<>(selector.getServiceIdsList());
     tasks = new HashSet<>(selector.getTaskIdsList());
@@ -105,13 +108,12 @@ final class ClientLogSubscription {
     if (requestedServices.isEmpty()) {
       return;
     }
-    String anyService = Collections.min(requestedServices);
     if (isFollowing()) {
       nodes.stream()
           .flatMap(id -> state.nodes().find(id).stream())
           .filter(Node::isDown)
           .limit(REASONS_MAX)
-          .forEach(node -> notice(anyService, node.id(), "the node is down"));
+          .forEach(node -> noticeDown(node.id()));
       return;
     }
     Instant oldest = openedAt.minus(KeptLogs.RETENTION);
@@ -123,6 +125,13 @@ final class ClientLogSubscription {
           .filter(service -> service.meta().createdAt().isBefore(oldest))
           .findFirst()
           .ifPresent(service -> notice(service.id().value(), NodeId.NONE, why));
+    }
+  }
+
+  /** A followed log has no end at which it could name the node. */
+  void noticeDown(NodeId node) {
+    if (isFollowing() && options.getKept() && !requestedServices.isEmpty()) {
+      notice(Collections.min(requestedServices), node, "the node is down");
     }
   }
 
@@ -158,13 +167,31 @@ final class ClientLogSubscription {
 
   /** Whether the client gets the line. The proxy's output mixes the access logs of all services. */
   boolean accept(LogMessage line) {
+    if (!search.passes(line)) {
+      return false; // An older node ignores the search.
+    }
     if (!options.getAccessLog()) {
       return true;
     }
     if (LogCursor.isGap(line)) {
+      if (options.getKept()) {
+        return true;
+      }
       problem("node " + line.getContext().getNodeId() + " could not read all of the proxy's log");
     }
     return AccessLogLine.serviceId(line).filter(requestedServices::contains).isPresent();
+  }
+
+  /** Makes a notice about the proxy's log one about a requested service, for its deployers. */
+  LogMessage forClient(LogMessage line) {
+    if (!options.getAccessLog() || !LogCursor.isGap(line)) {
+      return line;
+    }
+    LogContext.Builder origin =
+        LogContext.newBuilder()
+            .setServiceId(Collections.min(requestedServices))
+            .setNodeId(line.getContext().getNodeId());
+    return line.toBuilder().setContext(origin).build();
   }
 
   boolean selects(Task task) {

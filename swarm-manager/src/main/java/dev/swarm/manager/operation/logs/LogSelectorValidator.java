@@ -1,5 +1,6 @@
 package dev.swarm.manager.operation.logs;
 
+import dev.swarm.core.model.wire.LogSearch;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.TaskId;
@@ -46,6 +47,11 @@ final class LogSelectorValidator {
   }
 
   static Optional<Rejection> check(LogSubscriptionOptions options) {
+    if (options.getSearch().length() > LogSearch.CHARS_MAX) {
+      return Optional.of(
+          Rejection.invalid(
+              "cannot search the logs for over %d characters".formatted(LogSearch.CHARS_MAX)));
+    }
     if (!options.hasUntil()) {
       return Optional.empty();
     }

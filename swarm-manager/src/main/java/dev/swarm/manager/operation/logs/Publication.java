@@ -132,7 +132,7 @@ public final class Publication implements AgentLink.LogPublication {
         SubscribeLogsMessage.newBuilder().addAllTasks(message.getTasksList());
     for (LogMessage line : message.getMessagesList()) {
       if (nodeRequest.cursor.advance(line) && nodeRequest.subscription.accept(line)) {
-        fresh.addMessages(line);
+        fresh.addMessages(nodeRequest.subscription.forClient(line));
       }
     }
     ClientLogSubscription clientLogSubscription = nodeRequest.subscription;

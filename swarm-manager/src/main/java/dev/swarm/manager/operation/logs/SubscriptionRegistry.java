@@ -216,7 +216,14 @@ final class SubscriptionRegistry {
               part -> part.subscription.isFollowing() && part.state != NodeLogRequest.State.ASKED)
           .forEach(this::ask);
     } else {
-      parts.filter(part -> part.state == NodeLogRequest.State.ASKED).forEach(this::unavailable);
+      parts.forEach(this::wentDown);
+    }
+  }
+
+  private void wentDown(NodeLogRequest part) {
+    part.subscription.noticeDown(part.node);
+    if (part.state == NodeLogRequest.State.ASKED) {
+      unavailable(part);
     }
   }
 

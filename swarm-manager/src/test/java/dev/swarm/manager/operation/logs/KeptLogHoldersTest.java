@@ -1,5 +1,9 @@
 package dev.swarm.manager.operation.logs;
 
+import dev.swarm.core.model.wire.LogCursor;
+import docker.swarmkit.v1.LogContext;
+import docker.swarmkit.v1.LogMessage;
+import com.google.protobuf.ByteString;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -89,6 +93,46 @@ final class KeptLogHoldersTest {
         subscribe(kept().setFollow(true)).lines);
     loop.pass(Duration.ofHours(49));
     assertEquals(Optional.of(""), subscribe(kept()).end);
+  }
+
+  @Test
+  void followedLogNamesANodeThatGoesDown() throws RejectedException {
+    agent("n1");
+    agent("n2");
+    cluster.task("t1", "web", 1, "n1", TaskState.RUNNING);
+    FakeReader reader = subscribe(kept().setFollow(true));
+    FakeReader docker = subscribe(LogSubscriptionOptions.newBuilder().setFollow(true));
+    node("n1", Node.State.DOWN);
+    assertEquals(List.of("(some output is missing: the node is down)\n"), reader.lines);
+    assertEquals(List.of(), docker.lines);
+  }
+
+  @Test
+  void followedAccessLogReportsAGapAsANoticeAboutTheRequestedService() {
+    LogSelector proxy = LogSelector.newBuilder().addServiceIds("proxy").build();
+    LogSubscriptionOptions options = kept().setAccessLog(true).setFollow(true).build();
+    var subscription = new ClientLogSubscription(WEB, proxy, options, loop.now(), new FakeReader());
+    LogMessage.Builder gap =
+        LogMessage.newBuilder().setData(ByteString.copyFromUtf8(LogCursor.GAP_PREFIX + "rotated)"));
+    gap.getContextBuilder().setServiceId("proxy").setTaskId("t1").setNodeId("n1");
+
+    assertTrue(subscription.accept(gap.build()));
+    assertEquals(
+        LogContext.newBuilder().setServiceId("web").setNodeId("n1").build(),
+        subscription.forClient(gap.build()).getContext());
+  }
+
+  @Test
+  void leaderSearchesForAnOlderNodeAndLimitsTheText() throws RejectedException {
+    FakeAgent n1 = agent("n1");
+    cluster.task("t1", "web", 1, "n1", TaskState.RUNNING);
+    FakeReader reader = subscribe(kept().setSearch("error"));
+    Publication publication = broker.publish(n1.node, () -> {});
+    publication.send(n1.line("an ERROR"));
+    publication.send(n1.line("fine"));
+    loop.run();
+    assertEquals(List.of("an ERROR"), reader.lines);
+    assertThrows(RejectedException.class, () -> subscribe(kept().setSearch("x".repeat(257))));
   }
 
   @Test

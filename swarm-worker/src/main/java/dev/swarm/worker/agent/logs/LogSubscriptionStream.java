@@ -1,5 +1,6 @@
 package dev.swarm.worker.agent.logs;
 
+import dev.swarm.core.model.wire.LogSearch;
 import com.google.protobuf.Timestamp;
 import dev.swarm.core.api.Cancellable;
 import dev.swarm.core.api.EventLoop;
@@ -56,6 +57,7 @@ final class LogSubscriptionStream {
   private final Engine engine;
   private final EventLoop loop;
   private final Runnable done;
+  private final LogSearch search;
   private final LinkedHashMap<String, TaskSource> sources = new LinkedHashMap<>();
   private final Queue<Line> queue = new ConcurrentLinkedQueue<>();
 
@@ -86,6 +88,7 @@ final class LogSubscriptionStream {
     this.engine = engine;
     this.loop = loop;
     this.done = done;
+    search = new LogSearch(message.getOptions().getSearch());
   }
 
   LogSelector selector() {
@@ -218,10 +221,11 @@ final class LogSubscriptionStream {
         lines++) {
       Line line = queue.remove();
       taken.merge(line.source(), 1, Integer::sum);
-      if (!line.source().sends(line.message())) {
+      // A dropped line counts too, so that a search never holds the event loop for long.
+      bytes += line.message().getData().size();
+      if (!line.source().sends(line.message()) || !search.passes(line.message())) {
         continue;
       }
-      bytes += line.message().getData().size();
       batch.addMessages(line.message());
       if (line.task().isPresent() && described.add(line.task().get().getId())) {
         bytes += line.task().get().getSerializedSize();

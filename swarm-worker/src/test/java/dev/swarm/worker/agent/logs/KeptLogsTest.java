@@ -64,6 +64,13 @@ final class KeptLogsTest {
   }
 
   @Test
+  void nodeSendsOnlyTheLinesThatASearchFinds() {
+    node.runAndRemove("web", "t1", "Error 1", "fine");
+    node.run("web", "t2", List.of("fine", "error 2"));
+    assertEquals(List.of("Error 1", "error 2"), node.read("web", options().setSearch("ERROR")));
+  }
+
+  @Test
   void dockerClientGetsOnlyTheTasksOfTheHistory() {
     node.runAndRemove("web", "t1", "a");
     node.run("web", "t2", List.of("b"));

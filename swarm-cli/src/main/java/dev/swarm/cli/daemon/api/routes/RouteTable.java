@@ -127,7 +127,7 @@ public final class RouteTable {
     NetworkAttachmentRoutes attachmentRoutes = new NetworkAttachmentRoutes(node, engine);
     EventRoutes events = new EventRoutes(swarmEventWatcher, engine, clock, serving);
     DistributionRoute registries = new DistributionRoute(advertisedApiVersions.engine());
-    LogRoutes logs = new LogRoutes(client, serving);
+    LogRoutes logs = new LogRoutes(client, clock, serving);
     return List.of(
         Route.of("GET", "/_ping", VIEWER, system::ping),
         Route.of("HEAD", "/_ping", VIEWER, system::pingHead),
@@ -259,6 +259,9 @@ public final class RouteTable {
         Route.of("GET", "/tasks/{id}", VIEWER, tasks::inspect),
         Route.of("GET", "/tasks/{id}/logs", DEPLOYER, logs::ofTask),
         Route.extension("GET", "/stacks/{name}/logs", DEPLOYER, logs::ofStack),
+        Route.extension("GET", "/stacks/{name}/log-lines", DEPLOYER, logs::linesOfStack),
+        Route.extension("GET", "/services/{id}/log-lines", DEPLOYER, logs::linesOfService),
+        Route.extension("GET", "/tasks/{id}/log-lines", DEPLOYER, logs::linesOfTask),
         Route.of("GET", "/secrets", VIEWER, secrets::list).since(SECRETS_SINCE),
         Route.of("POST", "/secrets/create", DEPLOYER, secrets::create).since(SECRETS_SINCE),
         Route.of("GET", "/secrets/{id}", VIEWER, secrets::inspect).since(SECRETS_SINCE),

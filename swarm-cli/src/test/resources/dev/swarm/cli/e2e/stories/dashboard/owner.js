@@ -159,7 +159,7 @@ async function projectLogsAreCombined() {
   const log = main().getByRole('log');
   await shows('db.1 checkpoint complete', log);
   await shows('mailer.1 mail sent', log);
-  await type(main().getByLabel('Filter lines'), 'mail');
+  await type(main().getByLabel('Search the log'), 'mail');
   await log.getByText('checkpoint').first().waitFor({ state: 'detached' });
   await shows('mail sent', log);
 }

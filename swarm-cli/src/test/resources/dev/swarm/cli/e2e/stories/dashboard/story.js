@@ -69,8 +69,8 @@ async function main() {
     (old) => ![...document.querySelectorAll('.log div')].at(-1).textContent.includes(old),
     before,
   );
-  await page.getByLabel('Filter lines').fill('no such line');
-  await main_.getByText('None of these recent lines matches.').waitFor();
+  await page.getByLabel('Search the log').fill('no such line');
+  await main_.getByText('No line matches.').waitFor();
   console.log('logs stream');
 
   await open('hostile');

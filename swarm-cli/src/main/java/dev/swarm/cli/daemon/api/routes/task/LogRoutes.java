@@ -1,5 +1,13 @@
 package dev.swarm.cli.daemon.api.routes.task;
 
+import java.util.concurrent.TimeUnit;
+import io.grpc.Deadline;
+import dev.swarm.core.report.log.LogPager;
+import dev.swarm.core.report.log.LogPage;
+import dev.swarm.core.api.Clock;
+import dev.swarm.cli.json.ApiTimeFormatter;
+import dev.swarm.cli.daemon.api.http.ClientDisconnectDetector;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Timestamp;
 import dev.swarm.cli.daemon.api.http.ApiErrorException;
 import dev.swarm.cli.daemon.api.http.ApiExchange;
@@ -31,10 +39,15 @@ public final class LogRoutes {
   private static final int MULTIPLEXED_TYPE_SINCE = 42;
   private static final Duration PERMISSION_TIMEOUT = Duration.ofMillis(500);
 
+  /** How far a node's clock may lag before a client that follows a page misses its lines. */
+  private static final Duration CLOCK_LAG_MAX = Duration.ofMinutes(5);
+
   private final LeaderGrpcClient swarm;
+  private final Clock clock;
   private final Context serving;
 
-  public LogRoutes(LeaderGrpcClient swarm, Context serving) {
+  public LogRoutes(LeaderGrpcClient swarm, Clock clock, Context serving) {
+    this.clock = clock;
     this.swarm = swarm;
     this.serving = serving;
   }
@@ -58,6 +71,26 @@ public final class LogRoutes {
   /** Streams the logs of the stack's current services. Always multiplexed, even with a TTY. */
   public void ofStack(ApiExchange apiExchange) throws IOException {
     var options = options(apiExchange);
+    stream(apiExchange, TaskSpec.getDefaultInstance(), servicesOfStack(apiExchange), options);
+  }
+
+  public void linesOfService(ApiExchange apiExchange) throws IOException {
+    LogLinesRequest request = LogLinesRequest.of(apiExchange);
+    String id = swarm.service(apiExchange.variable("id"), false).getId();
+    lines(apiExchange, request, LogSelector.newBuilder().addServiceIds(id).build());
+  }
+
+  public void linesOfTask(ApiExchange apiExchange) throws IOException {
+    LogLinesRequest request = LogLinesRequest.of(apiExchange);
+    String id = swarm.task(apiExchange.variable("id")).getId();
+    lines(apiExchange, request, LogSelector.newBuilder().addTaskIds(id).build());
+  }
+
+  public void linesOfStack(ApiExchange apiExchange) throws IOException {
+    lines(apiExchange, LogLinesRequest.of(apiExchange), servicesOfStack(apiExchange).build());
+  }
+
+  private LogSelector.Builder servicesOfStack(ApiExchange apiExchange) {
     String stack = apiExchange.variable("name");
     if (stack.isBlank()) {
       throw ApiErrorException.missingName("stack");
@@ -74,7 +107,40 @@ public final class LogRoutes {
     if (selector.getServiceIdsCount() == 0) {
       throw ApiErrorException.notFound("nothing found in stack: " + stack);
     }
-    stream(apiExchange, TaskSpec.getDefaultInstance(), selector, options);
+    return selector;
+  }
+
+  private void lines(ApiExchange apiExchange, LogLinesRequest request, LogSelector selector)
+      throws IOException {
+    if (request.options().getFollow()) {
+      SubscribeLogsRequest.Builder followed =
+          SubscribeLogsRequest.newBuilder().setSelector(selector).setOptions(request.options());
+      followed.getOptionsBuilder().setSearch(request.view().searchOnNodes());
+      copy(apiExchange, followed.build(), new JsonLogEncoder(request.view()), "application/jsonl");
+      return;
+    }
+    Instant now = clock.now();
+    LogPage page = readPage(apiExchange, request, selector, now);
+    ObjectNode reply =
+        JsonLogEncoder.json(page.lines(), page.missing())
+            .put("HasEarlier", page.hasEarlier())
+            .put("FollowSince", ApiTimeFormatter.rfc3339Padded(timestamp(now.minus(CLOCK_LAG_MAX))));
+    apiExchange.reply(200, reply);
+  }
+
+  private LogPage readPage(
+      ApiExchange apiExchange, LogLinesRequest request, LogSelector selector, Instant now) {
+    Context.CancellableContext call = serving.withCancellation();
+    ClientDisconnectDetector watch =
+        new ClientDisconnectDetector(apiExchange.request(), () -> call.cancel(null));
+    watch.start();
+    try (call) {
+      Deadline deadline = Deadline.after(LogPager.TIME_LIMIT.toSeconds(), TimeUnit.SECONDS);
+      LogPager.Source source = new LeaderLogSource(swarm, selector, call, deadline);
+      return new LogPager(source, request.options(), request.view(), request.before()).read(now);
+    } finally {
+      watch.stop();
+    }
   }
 
   private void stream(
@@ -92,16 +158,22 @@ public final class LogRoutes {
     ServiceLogEncoder.Style style =
         new ServiceLogEncoder.Style(
             multiplexed, apiExchange.flag("timestamps"), apiExchange.flag("details"));
-    if (apiExchange.caller().role() != Role.ADMIN) {
-      requirePermission(request);
-    }
     String type =
         multiplexed && apiExchange.apiMinor() >= MULTIPLEXED_TYPE_SINCE
             ? "application/vnd.docker.multiplexed-stream"
             : "application/vnd.docker.raw-stream";
+    copy(apiExchange, request, new ServiceLogEncoder(style), type);
+  }
+
+  private void copy(
+      ApiExchange apiExchange, SubscribeLogsRequest request, LogEncoder encoder, String type)
+      throws IOException {
+    if (apiExchange.caller().role() != Role.ADMIN) {
+      requirePermission(request);
+    }
     try (var batches = LogMessages.open(swarm.channels(), request)) {
-      new ServiceLogStreamer(batches, options.getFollow(), serving)
-          .copy(apiExchange.request(), new ServiceLogEncoder(style), apiExchange.stream(type));
+      new ServiceLogStreamer(batches, request.getOptions().getFollow(), serving)
+          .copy(apiExchange.request(), encoder, apiExchange.stream(type));
     }
   }
 

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Encodes service log messages in Docker's raw or multiplexed log stream format. */
-record ServiceLogEncoder(Style style) {
+record ServiceLogEncoder(Style style) implements LogEncoder {
   private static final String CONTEXT = "com.docker.swarm";
 
   /**
@@ -24,8 +24,9 @@ record ServiceLogEncoder(Style style) {
    */
   record Style(boolean multiplexed, boolean timestamps, boolean details) {}
 
-  /** Encodes a batch of messages for one write. Consecutive lines mostly have the same details. */
-  byte[] frames(List<LogMessage> messages) {
+  /** Consecutive lines mostly have the same details. */
+  @Override
+  public byte[] frames(List<LogMessage> messages) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     LogMessage previous = null;
     byte[] details = {};
@@ -58,10 +59,16 @@ record ServiceLogEncoder(Style style) {
    * Encodes an error that interrupts a log stream. In a multiplexed stream, clients print it and
    * fail; in a raw stream, it is an ordinary line.
    */
-  byte[] error(String message) {
+  @Override
+  public byte[] error(String message) {
     return frame(
         LogFrame.Stream.SYSTEM_ERROR,
         ("Error grabbing logs: " + message + "\n").getBytes(StandardCharsets.UTF_8));
+  }
+
+  @Override
+  public boolean marksErrors() {
+    return style.multiplexed();
   }
 
   private byte[] frame(LogFrame.Stream stream, byte[] line) {

@@ -25,12 +25,12 @@ record ServiceLogStreamer(Feed<List<LogMessage>> batches, boolean follows, Conte
    *
    * @throws IOException if the client disconnected, or the response must be aborted
    */
-  void copy(Request client, ServiceLogEncoder frames, OutputStream out) throws IOException {
+  void copy(Request client, LogEncoder frames, OutputStream out) throws IOException {
     Optional<String> failure = copyLines(client, frames, out);
     if (failure.isPresent()) {
       // The HTTP status was already sent, so report the error in the stream.
       out.write(frames.error(failure.get()));
-      if (!frames.style().multiplexed() && (follows || serving.isCancelled())) {
+      if (!frames.marksErrors() && (follows || serving.isCancelled())) {
         // A raw stream has no error frame, so only an aborted response makes the client fail.
         throw new IOException(failure.get());
       }
@@ -39,7 +39,7 @@ record ServiceLogStreamer(Feed<List<LogMessage>> batches, boolean follows, Conte
   }
 
   /** Returns why the logs ended early, if they did. */
-  private Optional<String> copyLines(Request client, ServiceLogEncoder frames, OutputStream out)
+  private Optional<String> copyLines(Request client, LogEncoder frames, OutputStream out)
       throws IOException {
     Context.CancellableContext call = serving.withCancellation();
     call.addListener(_ -> batches.close(), Runnable::run);
