@@ -35,7 +35,10 @@ final class ProcessLogReader {
   /** The beginning of a line that was only partly written at the last read. */
   private final ByteArrayOutputStream line = new ByteArrayOutputStream();
 
+  private final byte[] buffer = new byte[8192];
   private Timestamp newest = Timestamp.getDefaultInstance();
+  private String lastTimeText = Instant.EPOCH.toString();
+  private Instant lastTime = Instant.EPOCH;
 
   ProcessLogReader(ProcessLog log, LogOptions options, Flow.Subscriber<LogMessage> subscriber) {
     this.log = log;
@@ -90,17 +93,28 @@ final class ProcessLogReader {
   }
 
   private void readLines(InputStream in, boolean tailing) throws IOException, InterruptedException {
-    for (int next = in.read(); next >= 0 && !permits.isCancelled(); next = in.read()) {
-      line.write(next);
-      if (next == '\n') {
-        Optional<LogMessage> message = parse(line.toByteArray());
-        line.reset();
-        if (message.isPresent()) {
-          newest = message.get().getTimestamp();
-          if (wanted(message.get())) {
-            take(message.get(), tailing);
-          }
+    for (int length = in.read(buffer);
+        length >= 0 && !permits.isCancelled();
+        length = in.read(buffer)) {
+      int start = 0;
+      for (int i = 0; i < length; i++) {
+        if (buffer[i] == '\n') {
+          line.write(buffer, start, i + 1 - start);
+          start = i + 1;
+          endLine(tailing);
         }
+      }
+      line.write(buffer, start, length - start);
+    }
+  }
+
+  private void endLine(boolean tailing) throws InterruptedException {
+    Optional<LogMessage> message = parse(line.toByteArray());
+    line.reset();
+    if (message.isPresent()) {
+      newest = message.get().getTimestamp();
+      if (wanted(message.get())) {
+        take(message.get(), tailing);
       }
     }
   }
@@ -136,14 +150,14 @@ final class ProcessLogReader {
             .orElse(true);
   }
 
-  private static Optional<LogMessage> parse(byte[] record) {
+  private Optional<LogMessage> parse(byte[] record) {
     String text = new String(record, StandardCharsets.ISO_8859_1);
     int space = text.indexOf(' ');
     if (space < 0 || text.length() < space + 4) {
       return Optional.empty();
     }
     try {
-      Instant time = Instant.parse(text.substring(0, space));
+      Instant time = parseTime(text.substring(0, space));
       return Optional.of(
           LogMessage.newBuilder()
               .setTimestamp(
@@ -157,5 +171,14 @@ final class ProcessLogReader {
     } catch (DateTimeParseException e) {
       return Optional.empty();
     }
+  }
+
+  /** Parsing takes longer than the rest of a line's work, and many lines have the same time. */
+  private Instant parseTime(String text) {
+    if (!text.equals(lastTimeText)) {
+      lastTime = Instant.parse(text);
+      lastTimeText = text;
+    }
+    return lastTime;
   }
 }
