@@ -1,19 +1,18 @@
 package dev.swarm.cli.daemon;
 
-import java.io.UncheckedIOException;
-import dev.swarm.cli.connection.StreamingHttpExchange;
-import dev.swarm.cli.connection.RequestTarget;
-import dev.swarm.cli.connection.Endpoint;
-import dev.swarm.cli.connection.Json;
-import com.fasterxml.jackson.databind.JsonNode;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static dev.swarm.cli.daemon.InProcessNodes.await;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.command.CommandDispatcher;
 import dev.swarm.cli.client.command.framework.CommandContext.ClientEnvironment;
+import dev.swarm.cli.connection.Endpoint;
+import dev.swarm.cli.connection.Json;
+import dev.swarm.cli.connection.RequestTarget;
+import dev.swarm.cli.connection.StreamingHttpExchange;
 import dev.swarm.cli.daemon.api.EngineApiServer;
 import dev.swarm.cli.daemon.api.routes.backend.SwarmNodeApiAdapter;
 import dev.swarm.cli.terminal.Sleeper;
@@ -29,6 +28,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;

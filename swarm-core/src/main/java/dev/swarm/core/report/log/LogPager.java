@@ -19,7 +19,9 @@ public final class LogPager {
 
   /** Requests logs from the leader. */
   public interface Source {
-    /** Adds the lines to the page. Returns false if the {@link #TIME_LIMIT} has ended the request. */
+    /**
+     * Adds the lines to the page. Returns false if the {@link #TIME_LIMIT} has ended the request.
+     */
     boolean read(LogSubscriptionOptions options, LogPage page);
   }
 

@@ -94,7 +94,8 @@ class LogPagerTest {
     String json =
         """
         {"request":{"client_ip":"192.0.2.1","method":"GET","host":"HOST","uri":"/x"},
-         "status":404,"size":7,"duration":0.012}"""
+         "status":404,"size":7,"duration":0.012}\
+        """
             .replace("HOST", host);
     LogView view = new LogView(search, Optional.of(domain));
     assertEquals(

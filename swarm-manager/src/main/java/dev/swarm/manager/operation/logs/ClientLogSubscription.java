@@ -1,6 +1,5 @@
 package dev.swarm.manager.operation.logs;
 
-import dev.swarm.core.model.wire.LogSearch;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import dev.swarm.core.model.Node;
@@ -14,6 +13,7 @@ import dev.swarm.core.model.spec.AccessLogLine;
 import dev.swarm.core.model.spec.Durations;
 import dev.swarm.core.model.wire.KeptLogs;
 import dev.swarm.core.model.wire.LogCursor;
+import dev.swarm.core.model.wire.LogSearch;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.LogContext;
 import docker.swarmkit.v1.LogMessage;

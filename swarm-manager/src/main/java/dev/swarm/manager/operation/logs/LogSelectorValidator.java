@@ -1,10 +1,10 @@
 package dev.swarm.manager.operation.logs;
 
-import dev.swarm.core.model.wire.LogSearch;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.spec.Durations;
+import dev.swarm.core.model.wire.LogSearch;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.plan.Rejection;
 import docker.swarmkit.v1.LogSelector;

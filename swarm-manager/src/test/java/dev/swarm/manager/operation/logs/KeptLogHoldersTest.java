@@ -1,25 +1,25 @@
 package dev.swarm.manager.operation.logs;
 
-import dev.swarm.core.model.wire.LogCursor;
-import docker.swarmkit.v1.LogContext;
-import docker.swarmkit.v1.LogMessage;
-import com.google.protobuf.ByteString;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import dev.swarm.core.base.level.FeatureLevel;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.model.wire.LogCursor;
 import dev.swarm.core.sim.VirtualTime;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.plan.Rejection.RejectedException;
 import dev.swarm.v1.SyncKeptLogsRequest;
 import dev.swarm.v1.SyncKeptLogsResponse;
+import docker.swarmkit.v1.LogContext;
+import docker.swarmkit.v1.LogMessage;
 import docker.swarmkit.v1.LogSelector;
 import docker.swarmkit.v1.LogSubscriptionOptions;
 import docker.swarmkit.v1.NodeDescription;

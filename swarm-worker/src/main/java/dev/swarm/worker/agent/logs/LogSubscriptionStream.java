@@ -1,6 +1,5 @@
 package dev.swarm.worker.agent.logs;
 
-import dev.swarm.core.model.wire.LogSearch;
 import com.google.protobuf.Timestamp;
 import dev.swarm.core.api.Cancellable;
 import dev.swarm.core.api.EventLoop;
@@ -9,6 +8,7 @@ import dev.swarm.core.base.io.Reason;
 import dev.swarm.core.model.spec.Durations;
 import dev.swarm.core.model.wire.KeptLogs;
 import dev.swarm.core.model.wire.LogCursor;
+import dev.swarm.core.model.wire.LogSearch;
 import dev.swarm.v1.LoggedTask;
 import dev.swarm.worker.engine.Engine;
 import dev.swarm.worker.engine.LogGap;

@@ -522,13 +522,14 @@ async function viewerIsRefused() {
   for (const [name, route, text] of pages()) {
     await go(route);
     await shows(text);
-    const buttons = await page.locator('main :not(.headings) > button').allTextContents();
+    const buttons = await page.locator('main :not(.headings, .full-text) > button').allTextContents();
     assert.deepStrictEqual(buttons.filter((each) => !/^(JSON|Measure sizes|Show the proxy's)/.test(each)), [], name);
   }
   const others = [
     { method: 'POST', url: '/api/swarm/volumes/files/cancel-move', body: '{}' },
     { method: 'GET', url: '/api/stacks/shop/logs?stdout=1' },
     { method: 'GET', url: '/api/stacks/shop/logs?stdout=1&access=1' },
+    { method: 'GET', url: '/api/stacks/shop/log-lines' },
   ];
   for (const request of [...sent, ...others]) {
     assert.strictEqual(await statusOf(request), 403, `${request.method} ${request.url}`);

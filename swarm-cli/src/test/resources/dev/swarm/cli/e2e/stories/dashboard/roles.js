@@ -56,7 +56,7 @@ async function act(page, name, confirmation = name) {
 }
 
 async function offersNoAction(page, stack) {
-  const actions = page.locator('main :not(.headings) > button');
+  const actions = page.locator('main :not(.headings, .full-text) > button');
   await open(page, 'Projects', stack);
   await page.getByText('Deploy running').waitFor();
   await page.getByText('runtime settings, replicas 1 → 2').waitFor();

@@ -69,6 +69,7 @@ async function main() {
     (old) => ![...document.querySelectorAll('.log div')].at(-1).textContent.includes(old),
     before,
   );
+  assert.match(before, /^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d /);
   await page.getByLabel('Search the log').fill('no such line');
   await main_.getByText('No line matches.').waitFor();
   console.log('logs stream');

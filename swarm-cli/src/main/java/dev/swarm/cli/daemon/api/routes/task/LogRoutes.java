@@ -1,20 +1,18 @@
 package dev.swarm.cli.daemon.api.routes.task;
 
-import java.util.concurrent.TimeUnit;
-import io.grpc.Deadline;
-import dev.swarm.core.report.log.LogPager;
-import dev.swarm.core.report.log.LogPage;
-import dev.swarm.core.api.Clock;
-import dev.swarm.cli.json.ApiTimeFormatter;
-import dev.swarm.cli.daemon.api.http.ClientDisconnectDetector;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Timestamp;
 import dev.swarm.cli.daemon.api.http.ApiErrorException;
 import dev.swarm.cli.daemon.api.http.ApiExchange;
+import dev.swarm.cli.daemon.api.http.ClientDisconnectDetector;
 import dev.swarm.cli.daemon.api.http.UnixTimestampCodec;
 import dev.swarm.cli.daemon.api.routes.backend.LeaderGrpcClient;
+import dev.swarm.cli.json.ApiTimeFormatter;
+import dev.swarm.core.api.Clock;
 import dev.swarm.core.auth.Role;
 import dev.swarm.core.operation.deploy.StackNamespace;
+import dev.swarm.core.report.log.LogPage;
+import dev.swarm.core.report.log.LogPager;
 import dev.swarm.node.client.LogMessages;
 import docker.swarmkit.v1.ListServicesRequest;
 import docker.swarmkit.v1.LogSelector;
@@ -26,6 +24,7 @@ import docker.swarmkit.v1.SubscribeLogsRequest;
 import docker.swarmkit.v1.Task;
 import docker.swarmkit.v1.TaskSpec;
 import io.grpc.Context;
+import io.grpc.Deadline;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -33,6 +32,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /** Serves the logs of services, tasks and stacks. */
 public final class LogRoutes {
@@ -124,7 +124,8 @@ public final class LogRoutes {
     ObjectNode reply =
         JsonLogEncoder.json(page.lines(), page.missing())
             .put("HasEarlier", page.hasEarlier())
-            .put("FollowSince", ApiTimeFormatter.rfc3339Padded(timestamp(now.minus(CLOCK_LAG_MAX))));
+            .put(
+                "FollowSince", ApiTimeFormatter.rfc3339Padded(timestamp(now.minus(CLOCK_LAG_MAX))));
     apiExchange.reply(200, reply);
   }
 
