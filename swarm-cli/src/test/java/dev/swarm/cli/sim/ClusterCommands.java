@@ -61,6 +61,10 @@ record ClusterCommands(SimClient client) {
       case "swarm whatif" -> {
         WhatIfRequest.Builder request =
             WhatIfRequest.newBuilder().addAllDrain(line.values("drain"));
+        request
+            .getDrainOptionsBuilder()
+            .setAllowPending(line.has("allow-pending"))
+            .setLeaveVolumes(line.has("leave-volumes"));
         line.value("scale")
             .map(scale -> scale.split("="))
             .ifPresent(scale -> request.putScale(scale[0], Long.parseLong(scale[1])));

@@ -46,6 +46,8 @@ enum Feature {
   RELEASES,
   /** Needs {@link #NETWORKS}. */
   FIXED_ADDRESSES,
+  /** Each command is previewed. Never drawn, but see {@link PreviewSimulationTest}. */
+  PREVIEWS,
 
   // The cluster.
   /** Default settings, no Compose projects, and mostly Docker's clients. */
@@ -155,6 +157,7 @@ enum Feature {
                 SIDECARS,
                 RELEASES,
                 FIXED_ADDRESSES,
+                PREVIEWS,
                 DEFAULTS,
                 APPLICATIONS,
                 ENGINE_OUTAGES))) {

@@ -122,6 +122,8 @@ enum InjectedBug {
   NEEDED_IMAGE_COLLECTED(PushedImageInvariant.MISSING),
   /** A deploy succeeds without waiting for its tasks. */
   DEPLOY_SUCCEEDS_EARLY("TRUTH: a reported success is false"),
+  /** The preview of a drain ignores {@code --leave-volumes}. */
+  PREVIEW_IGNORES_OPTIONS("TRUTH: a preview is wrong"),
   /** A repeated declaration does nothing, although its secret has a new value. */
   APPLY_KEEPS_OLD_SECRET("TRUTH: an apply succeeds, but something else runs"),
   /** A repeated declaration does nothing, although its rollout has failed. */
@@ -297,6 +299,7 @@ enum InjectedBug {
           CONFLICT_MOVED,
           RESTORE_KEEPS_FILES,
           SILENT_DRAIN,
+          PREVIEW_IGNORES_OPTIONS,
           DRAIN_LEAVES_VOLUME,
           DRAIN_LEAVES_PATH,
           PARTITIONED_WRITER_REPLACED,

@@ -53,6 +53,7 @@ class InjectedBugTest {
         "CONFLICT_MOVED",
         "RESTARTS_END_EARLY",
         "SILENT_DRAIN",
+        "PREVIEW_IGNORES_OPTIONS",
         "DRAIN_LEAVES_VOLUME",
         "DRAIN_LEAVES_PATH",
         "PARTITIONED_WRITER_REPLACED",

@@ -89,7 +89,8 @@ final class OperatorGenerator {
   Optional<String> predictAndAct(Snapshot state) {
     if (random.oneIn(2)) {
       return Optional.of(
-          "swarm whatif --drain=%1$s\nswarm node drain --wait --allow-pending --leave-volumes %1$s"
+          ("swarm whatif --allow-pending --leave-volumes --drain=%1$s\n"
+                  + "swarm node drain --wait --allow-pending --leave-volumes %1$s")
               .formatted(choose.host()));
     }
     return choose

@@ -179,7 +179,8 @@ final class ScriptGenerator {
             ? "\nidle" + choose.maybe(30, "\nswarm health")
             : "\nsleep "
                 + (choose.random().oneIn(8) ? choose.seconds(0, 50) : choose.seconds(200, 5000)));
-    return Script.of(text.toString()).lines();
+    List<ScriptLine> lines = Script.of(text.toString()).lines();
+    return choose.has(Feature.PREVIEWS) ? PreviewGenerator.around(lines) : lines;
   }
 
   private String request(Snapshot state) {

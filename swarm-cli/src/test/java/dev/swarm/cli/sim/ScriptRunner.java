@@ -51,12 +51,19 @@ final class ScriptRunner {
         simulation.runFor(Duration.ofSeconds(1));
         Result result = await(this::isIdle) ? Result.SUCCEEDED : Result.FAILED;
         idle.end(result, simulation.elapsed());
+        simulation.history().countedVoters(voters(), simulation.elapsed());
       }
       default -> {
         Operation command = simulation.start(line);
         await(() -> line.isBackground() || command.hasEnded());
       }
     }
+  }
+
+  private long voters() {
+    return simulation.managers().stream()
+        .filter(one -> simulation.raft().votes(one.index()))
+        .count();
   }
 
   /** A slow start or shutdown writes nothing, but an update continues after it. */

@@ -26,11 +26,14 @@ import dev.swarm.manager.rpc.api.ControlSettings;
 import dev.swarm.manager.rpc.api.DeploysService;
 import dev.swarm.manager.rpc.api.DrainService;
 import dev.swarm.manager.rpc.api.JobsService;
+import dev.swarm.manager.rpc.api.PreviewsService;
 import dev.swarm.manager.rpc.api.RevisionsService;
 import dev.swarm.manager.rpc.api.TaskMovesService;
 import dev.swarm.manager.rpc.api.UpdatesService;
 import dev.swarm.manager.rpc.api.WhatIfService;
 import dev.swarm.v1.DescribeRestoreResponse;
+import docker.swarmkit.v1.ManagerStatus;
+import docker.swarmkit.v1.RaftMemberStatus.Reachability;
 import io.grpc.BindableService;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -71,8 +74,7 @@ final class SimApi {
     this.clock = clock;
     ControlLoop control = process.control();
     Executor direct = Runnable::run;
-    WhatIfService whatIf =
-        new WhatIfService(control::backlog, _ -> Optional.empty(), clock, direct);
+    WhatIfService whatIf = new WhatIfService(control::backlog, this::voterStatus, clock, direct);
     Stream.<BindableService>of(
             new ControlService(
                 control,
@@ -86,6 +88,7 @@ final class SimApi {
                 ManagedPlugins.NONE,
                 new SimHostPaths(simulation).agents()::ask),
             whatIf,
+            new PreviewsService(whatIf, simulation.raft().asVoters(), clock),
             new DeploysService(
                 control,
                 whatIf,
@@ -117,6 +120,14 @@ final class SimApi {
             new SimVolumesService(simulation, control))
         .flatMap(service -> service.bindService().getMethods().stream())
         .forEach(method -> methods.put(method.getMethodDescriptor().getFullMethodName(), method));
+  }
+
+  private Optional<ManagerStatus> voterStatus(NodeId node) {
+    return simulation.managers().stream()
+        .filter(one -> one.nodeId().equals(node) && simulation.raft().votes(one.index()))
+        .findFirst()
+        .map(one -> one.process().isPresent() ? Reachability.REACHABLE : Reachability.UNREACHABLE)
+        .map(reachability -> ManagerStatus.newBuilder().setReachability(reachability).build());
   }
 
   /** Sends one request. The call fails with UNAVAILABLE if the process dies first. */

@@ -106,7 +106,7 @@ record SimClient(Simulation simulation, Operation operation) implements ObjectId
         || status.getCause() instanceof ReplicatedLog.NotLeaderException;
   }
 
-  private static boolean isRefusal(Throwable error) {
+  static boolean isRefusal(Throwable error) {
     return switch (Status.fromThrowable(error).getCode()) {
       case INVALID_ARGUMENT,
           NOT_FOUND,
@@ -133,6 +133,15 @@ record SimClient(Simulation simulation, Operation operation) implements ObjectId
   }
 
   <Q extends Message, R extends Message> CompletionStage<R> call(
+      MethodDescriptor<Q, R> method, Q request) {
+    SimPreviews previews = new SimPreviews(this);
+    return previews
+        .operation(method, request)
+        .map(asked -> previews.record(asked).thenCompose(_ -> exchange(method, request)))
+        .orElseGet(() -> exchange(method, request));
+  }
+
+  private <Q extends Message, R extends Message> CompletionStage<R> exchange(
       MethodDescriptor<Q, R> method, Q request) {
     operation.exchanged(request);
     return send(method, request)

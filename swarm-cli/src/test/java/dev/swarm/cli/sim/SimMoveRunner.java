@@ -147,7 +147,10 @@ final class SimMoveRunner implements CommitListener {
               submit(
                   steps.commit(),
                   _ -> {
-                    simulation.history().moveFinished(move.id());
+                    simulation
+                        .history()
+                        .moveFinished(
+                            move.id(), state.nodeName(move.destination()), simulation.elapsed());
                     end();
                   }));
     }

@@ -259,6 +259,11 @@ final class Simulation {
     timesLed++;
   }
 
+  /** Lets moves, backups and tasks succeed from now on, as a preview assumes. */
+  void endRandomFailures() {
+    calm = true;
+  }
+
   boolean faultsAreOn() {
     return !calm;
   }

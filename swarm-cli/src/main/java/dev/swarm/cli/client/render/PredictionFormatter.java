@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Formats the output of {@code swarm whatif}: a verdict, the quorum, and tables of tasks. */
+/** Formats the output of {@code swarm whatif}: a verdict, the quorum, tasks, data and sites. */
 public final class PredictionFormatter {
   private static final int CHANGES_MAX = 50;
   private static final int NAMES_MAX = 3;
@@ -39,15 +39,21 @@ public final class PredictionFormatter {
     out.lineIf(
         unlisted > 0,
         "and the tasks of %s; 'swarm health' lists all".formatted(count(unlisted, "more service")));
-    table(
-        "VOLUME LEFT BEHIND\tNODE\tTASK",
-        list(prediction, "VolumesLeft"),
-        left -> List.of(volumes(left), cell(left, "Node"), cell(left, "Task")));
+    table("DATA AND SITES", dataAndSites(prediction), List::of);
     table(
         "LOST NODE\tMOVED\tNOT RUNNING\tVOLUMES LEFT\tQUORUM\tRESULT",
         list(prediction, "Losses"),
         PredictionFormatter::loss);
     return ColumnAligner.align(out.toString());
+  }
+
+  /** Returns the texts of the effects that the tables of tasks do not show. */
+  static List<String> dataAndSites(JsonNode prediction) {
+    return list(prediction, "Effects").stream()
+        .filter(effect -> !cell(effect, "Kind").startsWith("task-"))
+        .map(effect ->
+            (effect.path("Harmful").asBoolean() ? "Warning: " : "") + cell(effect, "Text"))
+        .toList();
   }
 
   private static String verdict(JsonNode prediction) {
@@ -198,12 +204,6 @@ public final class PredictionFormatter {
   private static String summary(List<String> names) {
     return names.stream().limit(NAMES_MAX).collect(Collectors.joining(", "))
         + (names.size() > NAMES_MAX ? " and " + (names.size() - NAMES_MAX) + " more" : "");
-  }
-
-  private static String volumes(JsonNode left) {
-    return list(left, "Volumes").stream()
-        .map(PredictionFormatter::cell)
-        .collect(Collectors.joining(", "));
   }
 
   private static List<JsonNode> list(JsonNode object, String field) {

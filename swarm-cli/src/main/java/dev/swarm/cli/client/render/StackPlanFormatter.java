@@ -167,16 +167,7 @@ public final class StackPlanFormatter {
                       text(volume, "Kind"),
                       nodes.isEmpty() ? "" : ", on " + nodes)));
     }
-    for (JsonNode left : report.path("VolumesLeft")) {
-      String volumes =
-          left.path("Volumes")
-              .valueStream()
-              .map(JsonNode::asText)
-              .collect(Collectors.joining(", "));
-      out.line(
-          "Warning: task %s would leave local volumes behind on %s: %s"
-              .formatted(text(left, "Task"), text(left, "Node"), volumes));
-    }
+    PredictionFormatter.dataAndSites(report).forEach(out::line);
     verdict();
   }
 

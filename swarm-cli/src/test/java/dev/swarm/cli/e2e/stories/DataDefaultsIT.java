@@ -112,7 +112,7 @@ final class DataDefaultsIT {
     step("a drain moves the volume and the task on shared storage; the host path's task waits");
     String prediction = manager.swarm("whatif", "--drain", worker.name()).out();
     assertTrue(prediction.contains("host path " + hostPath), prediction);
-    assertFalse(prediction.contains("VOLUME LEFT BEHIND"), prediction);
+    assertFalse(prediction.contains("left behind"), prediction);
     run("node update --availability drain " + worker).ok();
     assertHasData(manager, "local");
     assertHasData(manager, "shared");

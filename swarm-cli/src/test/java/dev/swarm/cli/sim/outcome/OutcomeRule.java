@@ -23,7 +23,11 @@ public enum OutcomeRule {
                       new UnmountCheck(history).violations())
                   .flatMap(all -> all);
           case TRUTH ->
-              Stream.concat(ApplyCheck.violations(history), new TruthCheck(history).violations());
+              Stream.of(
+                      ApplyCheck.violations(history),
+                      new TruthCheck(history).violations(),
+                      new PreviewCheck(history).violations())
+                  .flatMap(all -> all);
           case NO_HARM ->
               Stream.concat(
                   new NoHarmCheck(history).violations(),

@@ -8,8 +8,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Everything that the user could observe in one run. Times count from the start of the run. */
@@ -21,6 +23,9 @@ public final class RunHistory {
   private final List<Container.Write> writes = new ArrayList<>();
 
   private final Map<Container.Write, Set<String>> destinations = new HashMap<>();
+  private final List<PreviewedRequest> previews = new ArrayList<>();
+  private final List<Move> moves = new ArrayList<>();
+  private final NavigableMap<Duration, Long> voters = new TreeMap<>(Map.of(Duration.ZERO, 0L));
   private final List<Restore> restores = new ArrayList<>();
   private final Map<String, Duration> joins = new HashMap<>();
   private final List<BackupFailure> backupFailures = new ArrayList<>();
@@ -371,8 +376,35 @@ public final class RunHistory {
     unfinishedMoves.put(id, volumes);
   }
 
-  public void moveFinished(String id) {
+  public void moveFinished(String id, String host, Duration at) {
+    unfinishedMoves
+        .getOrDefault(id, List.of())
+        .forEach(name -> moves.add(new Move(name, host, at)));
     unfinishedMoves.remove(id);
+  }
+
+  /** A volume that has arrived on a host. */
+  record Move(String volume, String host, Duration at) {}
+
+  Stream<Move> moves() {
+    return moves.stream();
+  }
+
+  public void previewed(PreviewedRequest request) {
+    previews.add(request);
+  }
+
+  Stream<PreviewedRequest> previews() {
+    return previews.stream();
+  }
+
+  /** Records how many members the Raft group of an idle swarm has. */
+  public void countedVoters(long count, Duration at) {
+    voters.put(at, count);
+  }
+
+  long votersAt(Duration at) {
+    return voters.floorEntry(at).getValue();
   }
 
   public boolean hasUnfinishedMove(String volume) {

@@ -6,6 +6,7 @@ import dev.swarm.core.loop.Rules;
 import dev.swarm.core.operation.deploy.DeployController;
 import dev.swarm.core.orchestration.ScheduleController;
 import dev.swarm.core.store.Delta;
+import dev.swarm.core.store.Indexes;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.plan.Key;
 import dev.swarm.core.store.plan.Plan;
@@ -29,15 +30,15 @@ final class SimulatedRules implements Rules {
 
   private static final int BACKOFF_FACTOR = 8;
 
-  private final List<Key> activeKeys;
+  private final Simulation.Start start;
   private final Set<Key> quarantined = new HashSet<>();
   private final Map<Key, Timer> timers = new HashMap<>();
 
   /** A key's timer, and how often in a row it has fired without a command. */
   private record Timer(Instant at, int idleFirings) {}
 
-  SimulatedRules(List<Key> activeKeys) {
-    this.activeKeys = activeKeys;
+  SimulatedRules(Simulation.Start start) {
+    this.start = start;
   }
 
   /**
@@ -62,7 +63,7 @@ final class SimulatedRules implements Rules {
 
   @Override
   public Stream<Key> all(Snapshot snapshot) {
-    return activeKeys.stream();
+    return start.activeKeys().stream();
   }
 
   @Override
@@ -72,11 +73,7 @@ final class SimulatedRules implements Rules {
 
   @Override
   public Plan reconcile(Snapshot snapshot, Key key, Instant now) {
-    // A simulated job never completes, so a deploy that waits for one would time out.
-    // A scheduled run is no effect of the simulated change.
-    if (quarantined.contains(key)
-        || key instanceof DeployController.StackKey
-        || key instanceof ScheduleController.ScheduleKey) {
+    if (quarantined.contains(key) || isSkipped(snapshot, key, now)) {
       return Plan.NOTHING;
     }
     Plan plan = Controllers.ALL.reconcile(snapshot, key, now);
@@ -95,5 +92,24 @@ final class SimulatedRules implements Rules {
     Instant wakeAt = now.plus(wait);
     timers.put(key, new Timer(wakeAt, idleFirings));
     return new Plan(plan.commands(), wakeAt, plan.more());
+  }
+
+  private boolean isSkipped(Snapshot snapshot, Key key, Instant now) {
+    return switch (key) {
+      // A run that was asked for starts immediately. A later run is no effect of the change.
+      case ScheduleController.ScheduleKey _ -> !start.followsRequests() || now.isAfter(start.now());
+      // A simulated job never completes, so a deploy that waits for one would time out.
+      case DeployController.StackKey(String stack) ->
+          !start.followsRequests() || runsJob(snapshot, stack);
+      default -> false;
+    };
+  }
+
+  private static boolean runsJob(Snapshot snapshot, String stack) {
+    return snapshot
+        .services()
+        .in(Indexes.SERVICES_BY_STACK, stack)
+        .filter(service -> service.mode().isJob())
+        .anyMatch(job -> !snapshot.tasksOf(job.id()).runnable().isEmpty());
   }
 }

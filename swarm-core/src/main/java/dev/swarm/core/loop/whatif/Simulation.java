@@ -72,8 +72,19 @@ final class Simulation {
    *
    * @param activeKeys the objects whose controller has commands or a deadline
    * @param unreported the tasks that their agent has yet to start or stop
+   * @param followsRequests whether stored deploys continue and requested job runs start. A plan
+   *     must not do that, because its deploy supersedes the stored one
    */
-  record Start(Snapshot snapshot, Instant now, List<Key> activeKeys, List<TaskId> unreported) {
+  record Start(
+      Snapshot snapshot,
+      Instant now,
+      List<Key> activeKeys,
+      List<TaskId> unreported,
+      boolean followsRequests) {
+    Start followingRequests() {
+      return new Start(snapshot, now, activeKeys, unreported, true);
+    }
+
     static Start of(Backlog backlog, Instant now) {
       Snapshot snapshot = backlog.snapshot();
       Instant at = now.isBefore(snapshot.at()) ? snapshot.at() : now;
@@ -85,7 +96,8 @@ final class Simulation {
               .filter(task -> nextState(task).isPresent())
               .map(Task::id)
               .sorted()
-              .toList());
+              .toList(),
+          false);
     }
   }
 
@@ -94,7 +106,7 @@ final class Simulation {
     now = start.now();
     lastTaskChange = now;
     unreported = new LinkedHashSet<>(start.unreported());
-    rules = new SimulatedRules(start.activeKeys());
+    rules = new SimulatedRules(start);
     keys = new KeyQueue(rules, new FailureListener());
     keys.wakeAll(snapshot);
   }

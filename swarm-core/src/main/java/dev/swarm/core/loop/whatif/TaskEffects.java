@@ -14,6 +14,9 @@ final class TaskEffects {
 
   /** The text of a task that waits or stays lacks the reason, which is expensive to find. */
   static Optional<Effect> of(SlotOutcome slot) {
+    if (slot.isEmpty()) {
+      return Optional.empty();
+    }
     if (slot.stuckTask().isPresent()) {
       return Optional.of(stuck(slot));
     }
@@ -27,7 +30,7 @@ final class TaskEffects {
           .map(_ -> Effects.of(Kind.TASK_STOPS, name, from, "", name + " stops on " + from));
     }
     String to = slot.nameOf(next.node());
-    if (current == null || current.state() != TaskState.RUNNING) {
+    if (current == null || !hasStarted(current, next)) {
       return Optional.of(Effects.of(Kind.TASK_STARTS, name, "", to, name + " starts on " + to));
     }
     if (current.id().equals(next.id())) {
@@ -47,6 +50,12 @@ final class TaskEffects {
             from,
             to,
             mayFinish ? text + ", unless it finishes before the drain's deadline" : text));
+  }
+
+  /** A container that is not yet healthy counts only if it is replaced. */
+  private static boolean hasStarted(Task current, Task next) {
+    return current.state() == TaskState.RUNNING
+        || (current.state() == TaskState.STARTING && !current.id().equals(next.id()));
   }
 
   private static Effect stuck(SlotOutcome slot) {

@@ -81,9 +81,13 @@ public final class WhatIf {
 
   private WhatIf(
       Backlog backlog, Map<NodeId, Boolean> managers, Instant now, BooleanSupplier timedOut) {
+    this(Simulation.Start.of(backlog, now), managers, timedOut);
+  }
+
+  private WhatIf(Simulation.Start start, Map<NodeId, Boolean> managers, BooleanSupplier timedOut) {
     this.managers = managers;
     this.timedOut = timedOut;
-    start = Simulation.Start.of(backlog, now);
+    this.start = start;
     Simulation baseline = new Simulation(start);
     settled = baseline.settle(timedOut) ? Optional.of(baseline.snapshot()) : Optional.empty();
     touchedAnyway = baseline.changedSlots();
@@ -114,7 +118,8 @@ public final class WhatIf {
       String reason = pause.get().refusal("simulate");
       return Prediction.newBuilder().setIncomplete(true).setIncompleteReason(reason).build();
     }
-    WhatIf whatIf = new WhatIf(backlog, managers, staged.now(), timedOut);
+    Simulation.Start start = Simulation.Start.of(backlog, staged.now()).followingRequests();
+    WhatIf whatIf = new WhatIf(start, managers, timedOut);
     Scenario scenario = Scenario.requesting(backlog.snapshot(), staged);
     return whatIf.predict(scenario, new Simulation(whatIf.start), Detail.EFFECTS);
   }

@@ -20,9 +20,11 @@ import dev.swarm.core.control.service.MountWarnings;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.spec.Durations;
 import dev.swarm.core.model.spec.RescheduleDelay;
+import dev.swarm.core.orchestration.move.Daemons;
 import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.core.store.plan.Rejection.RejectedException;
 import dev.swarm.v1.DrainNodeRequest;
+import dev.swarm.v1.Effect;
 import dev.swarm.v1.PendingTask;
 import dev.swarm.v1.Prediction;
 import dev.swarm.v1.VolumeLeft;
@@ -95,6 +97,24 @@ class WhatIfTest {
                 .build()),
         prediction.getVolumesLeftList());
     assertTrue(prediction.getFits());
+  }
+
+  @Test
+  void drainHasTheDefaultsAndOptionsOfARealDrain() throws RejectedException {
+    Daemons.install(cluster, a);
+    cluster.running(volume(replicated("db", 1), "data"));
+    String refusal = predict(request().addDrain("a")).getErrors(0).getMessage();
+    assertTrue(refusal.contains("--allow-pending"), refusal);
+
+    Daemons.install(cluster, cluster.node("b"));
+    Prediction moved = predict(request().addDrain("a"));
+    assertTrue(moved.getFits());
+    assertEquals(List.of(), moved.getVolumesLeftList());
+    assertEquals("volume data moves from a to b", moved.getEffects(0).getText());
+
+    var leave = DrainNodeRequest.newBuilder().setLeaveVolumes(true);
+    Prediction left = predict(request().addDrain("a").setDrainOptions(leave));
+    assertEquals(Effect.Kind.DATA_LEFT_BEHIND, left.getEffects(0).getKind());
   }
 
   @Test

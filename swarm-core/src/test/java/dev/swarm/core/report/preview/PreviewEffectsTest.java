@@ -275,6 +275,16 @@ class PreviewEffectsTest {
   }
 
   @Test
+  void activatedNodeStartsTheGlobalTasks() throws RejectedException {
+    cluster.availability(h1, NodeSpec.Availability.PAUSE);
+    cluster.running(global("agent"));
+
+    assertEquals(
+        List.of("agent.h1 starts on h1"),
+        effects(updateNode(h1, spec -> spec.setAvailability(NodeSpec.Availability.ACTIVE))));
+  }
+
+  @Test
   void workInProgressIsNoEffectOfTheRequest() throws RejectedException {
     ServiceId web = cluster.running(replicated("web", 1));
     cluster.running(constraint(replicated("stuck", 1), "node.labels.gpu==yes"));

@@ -5,15 +5,14 @@ import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.spec.DrainFlags;
 import dev.swarm.cli.client.render.HumanReadableUnitFormatter;
 import dev.swarm.cli.client.render.InspectOutputFormatter;
 import dev.swarm.cli.client.render.OutputTemplate;
 import dev.swarm.cli.connection.Json;
 import dev.swarm.cli.connection.RequestTarget;
-import dev.swarm.cli.json.ApiTimeFormatter;
 import dev.swarm.cli.json.DrainJsonMappings;
 import dev.swarm.cli.terminal.Flag;
-import dev.swarm.core.base.text.DurationParser;
 import dev.swarm.core.base.text.Printable;
 import dev.swarm.core.model.spec.Durations;
 import dev.swarm.core.progress.DrainProgress;
@@ -23,10 +22,18 @@ import dev.swarm.v1.DrainedTask;
 import dev.swarm.v1.Progress;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Implements {@code swarm node drain}. Exits with 1 if it waits and the deadline stops a task. */
 public final class NodeDrainCommand {
+  private static final List<Flag> OWN_FLAGS =
+      List.of(
+          Flag.value("format", "string", "\"json\" or a Go template").withLetter('f'),
+          Flag.toggle("status", "Show the progress of a drain without starting one"),
+          Flag.toggle("wait", "Show progress until the drain is complete"));
+
   private NodeDrainCommand() {}
 
   public static Command command() {
@@ -36,32 +43,15 @@ public final class NodeDrainCommand {
         1,
         1,
         "Move a node's tasks to other nodes under each service's update policy",
-        List.of(
-            Flag.toggle("allow-pending", "Also stop tasks that fit on no other node"),
-            Flag.value(
-                "deadline",
-                "duration",
-                "Stop the tasks that have not moved after this time (default 5m, or 24h if"
-                    + " volumes move)"),
-            Flag.value("format", "string", "\"json\" or a Go template").withLetter('f'),
-            Flag.toggle(
-                "leave-volumes",
-                "Move tasks without the data in their local volumes and host paths"),
-            Flag.toggle(
-                "move-volumes",
-                "Move tasks together with their local volumes (the default if they can move)"),
-            Flag.toggle("status", "Show the progress of a drain without starting one"),
-            Flag.toggle(
-                "stop-pinned",
-                "Stop tasks that are pinned to the node or have local volumes, until the node is"
-                    + " active again"),
-            Flag.toggle("wait", "Show progress until the drain is complete")),
+        Stream.concat(DrainFlags.ALL.stream(), OWN_FLAGS.stream())
+            .sorted(Comparator.comparing(Flag::name))
+            .toList(),
         NodeDrainCommand::run);
   }
 
   private static int run(CommandContext context, ParsedFlags flags, List<String> operands)
       throws IOException {
-    DrainNodeRequest request = request(flags);
+    DrainNodeRequest request = DrainFlags.request(flags);
     if (flags.on("status") && !request.equals(DrainNodeRequest.getDefaultInstance())) {
       throw UsageError.conflict(
           "--status does not start a drain, so it can be combined only with --wait and --format");
@@ -98,20 +88,6 @@ public final class NodeDrainCommand {
               .formatted(String.join(", ", forced)));
     }
     return 0;
-  }
-
-  private static DrainNodeRequest request(ParsedFlags flags) {
-    DrainNodeRequest.Builder request =
-        DrainNodeRequest.newBuilder()
-            .setAllowPending(flags.on("allow-pending"))
-            .setLeaveVolumes(flags.on("leave-volumes"))
-            .setMoveVolumes(flags.on("move-volumes"))
-            .setStopPinned(flags.on("stop-pinned"));
-    flags
-        .value("deadline", DurationParser::parseNanos)
-        .map(ApiTimeFormatter::duration)
-        .ifPresent(request::setDeadline);
-    return request.build();
   }
 
   /**

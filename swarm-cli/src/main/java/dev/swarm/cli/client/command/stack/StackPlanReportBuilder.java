@@ -64,7 +64,7 @@ final class StackPlanReportBuilder {
     }
     JsonNode prediction = WhatIfJsonMappings.PREDICTION.write(plan.getPrediction());
     report.set("Tasks", prediction.path("Changes"));
-    List.of("Pending", "VolumesLeft", "Errors")
+    List.of("Pending", "VolumesLeft", "Effects", "Errors")
         .forEach(section -> report.set(section, prediction.path(section)));
     return report;
   }

@@ -6,25 +6,38 @@ import dev.swarm.cli.client.command.flag.ParsedFlags;
 import dev.swarm.cli.client.command.flag.UsageError;
 import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.client.command.framework.CommandContext;
+import dev.swarm.cli.client.command.spec.DrainFlags;
 import dev.swarm.cli.client.render.InspectOutputFormatter;
 import dev.swarm.cli.client.render.PredictionFormatter;
 import dev.swarm.cli.connection.Json;
 import dev.swarm.cli.connection.RequestTarget;
 import dev.swarm.cli.json.ApiViews;
+import dev.swarm.cli.json.DrainJsonMappings;
 import dev.swarm.cli.json.RecordJson;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.base.text.InvalidValueException;
 import dev.swarm.core.base.text.NumberParser;
 import dev.swarm.core.base.text.TextSplitter;
+import dev.swarm.v1.DrainNodeRequest;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Implements {@code swarm whatif}. Exits with 1 if a task would not run or data would be lost. */
 public final class WhatIfCommand {
+  private static final List<Flag> OWN_FLAGS =
+      List.of(
+          Flag.list("lose", "node", "Assume that this node fails").notEmpty(),
+          Flag.toggle("lose-any", "Check the failure of each node, one at a time"),
+          Flag.list("drain", "node", "Assume 'swarm node drain' of this node, with its options")
+              .notEmpty(),
+          Flag.list("scale", "service=replicas", "Assume that a service is scaled"),
+          Flag.value("format", "string", "\"json\" or a Go template").withLetter('f'));
+
   private WhatIfCommand() {}
 
   public static Command command() {
@@ -34,12 +47,7 @@ public final class WhatIfCommand {
         0,
         0,
         "Predict the effect of a node failure, a drain or scaling",
-        List.of(
-            Flag.list("lose", "node", "Assume that this node fails").notEmpty(),
-            Flag.toggle("lose-any", "Check the failure of each node, one at a time"),
-            Flag.list("drain", "node", "Assume that this node is drained").notEmpty(),
-            Flag.list("scale", "service=replicas", "Assume that a service is scaled"),
-            Flag.value("format", "string", "\"json\" or a Go template").withLetter('f')),
+        Stream.concat(OWN_FLAGS.stream(), DrainFlags.ALL.stream()).toList(),
         WhatIfCommand::run);
   }
 
@@ -74,7 +82,14 @@ public final class WhatIfCommand {
     if (request.isEmpty()) {
       throw UsageError.conflict("'swarm whatif' needs --lose, --lose-any, --drain or --scale");
     }
-    return request;
+    DrainNodeRequest options = DrainFlags.request(flags);
+    if (options.equals(DrainNodeRequest.getDefaultInstance())) {
+      return request;
+    }
+    if (flags.all("drain").isEmpty()) {
+      throw UsageError.conflict("the options of a drain need --drain");
+    }
+    return request.set("DrainOptions", DrainJsonMappings.REQUEST.write(options));
   }
 
   private static Map.Entry<String, Long> scale(String text) {

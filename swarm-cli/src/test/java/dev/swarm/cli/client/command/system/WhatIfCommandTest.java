@@ -20,7 +20,10 @@ class WhatIfCommandTest {
       'Pending':[{'Service':'web','Task':'web.1','Reason':'no room'},
                  {'Service':'web','Task':'web.2','Reason':'no room'},
                  {'Service':'gpu','Task':'gpu.1','Reason':'no GPU','AlreadyPending':true}],
-      'VolumesLeft':[{'Task':'db.1','Node':'n1','Volumes':['data']}]
+      'VolumesLeft':[{'Task':'db.1','Node':'n1','Volumes':['data']}],
+      'Effects':[{'Kind':'data-left-behind','Text':'volume data is left behind','Harmful':true},
+                 {'Kind':'data-moves','Text':'volume logs moves from n1 to n2'},
+                 {'Kind':'task-moves','Text':'db.1 moves from n1 to n2'}]
       """;
 
   @TempDir private Path folder;
@@ -51,8 +54,9 @@ class WhatIfCommandTest {
         ALREADY NOT RUNNING   REASON
         gpu.1                 no GPU
 
-        VOLUME LEFT BEHIND   NODE      TASK
-        data                 n1        db.1
+        DATA AND SITES
+        Warning: volume data is left behind
+        volume logs moves from n1 to n2
         """,
         outcome.out());
     assertEquals(1, outcome.code());
@@ -66,6 +70,14 @@ class WhatIfCommandTest {
     assertEquals("Fits: no task would change\n", outcome.out());
     assertEquals(0, outcome.code());
     assertEquals("{\"Fits\":true}\n", run("'Fits':true", "whatif --drain n1 -f json").out());
+  }
+
+  @Test
+  void drainTakesTheOptionsOfARealDrain() throws IOException {
+    assertEquals(
+        "POST /swarm/whatif {\"Drain\":[\"n1\"],\"DrainOptions\":{\"LeaveVolumes\":true}}",
+        run("'Fits':true", "whatif --drain n1 --leave-volumes").changes());
+    assertEquals(List.of(), run("", "whatif --lose n1 --leave-volumes").requests());
   }
 
   @Test
