@@ -1,6 +1,7 @@
 package dev.swarm.core.pki;
 
 import docker.swarmkit.v1.NodeRole;
+import java.io.IOException;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
@@ -10,9 +11,27 @@ import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Date;
 import java.util.HexFormat;
 import java.util.List;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x500.X500NameBuilder;
+import org.bouncycastle.asn1.x500.style.BCStyle;
+import org.bouncycastle.asn1.x509.AuthorityKeyIdentifier;
+import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
+import org.bouncycastle.asn1.x509.KeyUsage;
+import org.bouncycastle.asn1.x509.SubjectKeyIdentifier;
+import org.bouncycastle.cert.X509v3CertificateBuilder;
+import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.operator.OperatorCreationException;
 
 /**
  * A root CA certificate with its private key, which issues node certificates. Immutable. The key is
@@ -21,6 +40,8 @@ import java.util.List;
 public final class CertificateAuthority {
   private static final Duration ROOT_LIFETIME = Duration.ofDays(20 * 365);
   private static final Duration BACKDATE = Duration.ofHours(1);
+  // One bit less than 20 octets, top bit set: always positive, never longer than 20 octets.
+  private static final int SERIAL_BITS = 159;
 
   private final RootCertificate root;
   private final X509Certificate certificate;
@@ -38,22 +59,18 @@ public final class CertificateAuthority {
   /** Creates a root CA named swarm-ca, with an ECDSA P-256 key and 20 years of validity. */
   public static CertificateAuthority create(Instant now, SecureRandom random) {
     KeyPair keys = PrivateKeys.generate(random);
-    byte[] name = Der.sequence(NamePart.COMMON_NAME.encode(PeerIdentity.CA_NAME));
+    X500Name name = new X500NameBuilder().addRDN(BCStyle.CN, PeerIdentity.CA_NAME).build();
     Instant from = now.minus(BACKDATE);
     try {
-      var draft =
-          new CertificateDraft(
-              name,
-              keys.getPublic(),
-              from,
-              from.plus(ROOT_LIFETIME),
-              CertificateDraft.randomSerial(random),
-              Extensions.ofAuthority(Extensions.keyId(keys.getPublic())));
-      X509Certificate root = draft.selfSign(keys.getPrivate(), random);
+      var builder =
+          builder(name, name, keys.getPublic(), from, from.plus(ROOT_LIFETIME), serial(random));
+      addAuthorityExtensions(
+          builder, new JcaX509ExtensionUtils().createSubjectKeyIdentifier(keys.getPublic()));
+      X509Certificate root = sign(builder, keys.getPrivate(), random);
       return load(
           PemCodec.encode(PemCodec.CERTIFICATE, CertificateChain.der(root)),
           PrivateKeys.encode(keys.getPrivate()));
-    } catch (CredentialException | GeneralSecurityException e) {
+    } catch (CredentialException | IOException | GeneralSecurityException e) {
       throw new IllegalStateException("cannot create a valid root certificate", e);
     }
   }
@@ -111,7 +128,7 @@ public final class CertificateAuthority {
       SecureRandom random) {
     Instant from = now.minus(validity.backdate());
     BigInteger serial =
-        CertificateDraft.randomSerial(random)
+        serial(random)
             .shiftRight(Integer.SIZE)
             .shiftLeft(Integer.SIZE)
             .add(BigInteger.valueOf(generation));
@@ -143,14 +160,13 @@ public final class CertificateAuthority {
       SecureRandom random) {
     Instant end = earlier(until, certificate.getNotAfter().toInstant());
     try {
-      var draft =
-          new CertificateDraft(
-              name(subject), publicKey, from, end, serial, leafExtensions(publicKey, subject));
+      var builder = builder(issuer(), name(subject), publicKey, from, end, serial);
+      addLeafExtensions(builder, publicKey, subject);
       List<X509Certificate> chain = new ArrayList<>();
-      chain.add(draft.sign(certificate, key, random));
+      chain.add(sign(builder, key, random));
       chain.addAll(intermediates);
       return new CertificateChain(chain).pem();
-    } catch (GeneralSecurityException | CredentialException e) {
+    } catch (IOException | GeneralSecurityException | CredentialException e) {
       throw new IllegalStateException("cannot encode the newly issued certificate", e);
     }
   }
@@ -164,20 +180,19 @@ public final class CertificateAuthority {
   public byte[] crossSign(RootCertificate next, Instant now, SecureRandom random) {
     X509Certificate other = next.certificates().getFirst();
     Instant until = earlier(certificate.getNotAfter().toInstant(), other.getNotAfter().toInstant());
+    X500Name subject = X500Name.getInstance(other.getSubjectX500Principal().getEncoded());
     try {
-      List<byte[]> extensions = new ArrayList<>(Extensions.ofAuthority(Extensions.keyId(other)));
-      extensions.add(Extensions.authorityKeyId(certificate));
-      var draft =
-          new CertificateDraft(
-              other.getSubjectX500Principal().getEncoded(),
-              other.getPublicKey(),
-              now.minus(BACKDATE),
-              until,
-              CertificateDraft.randomSerial(random),
-              extensions);
+      var builder =
+          builder(
+              issuer(), subject, other.getPublicKey(), now.minus(BACKDATE), until, serial(random));
+      addAuthorityExtensions(builder, keyIdentifier(other));
+      builder.addExtension(
+          Extension.authorityKeyIdentifier,
+          false,
+          new AuthorityKeyIdentifier(keyIdentifier(certificate).getKeyIdentifier()));
       return PemCodec.encode(
-          PemCodec.CERTIFICATE, CertificateChain.der(draft.sign(certificate, key, random)));
-    } catch (GeneralSecurityException | CredentialException e) {
+          PemCodec.CERTIFICATE, CertificateChain.der(sign(builder, key, random)));
+    } catch (IOException | GeneralSecurityException | CredentialException e) {
       throw new IllegalStateException("cannot encode the cross-signed root CA certificate", e);
     }
   }
@@ -204,33 +219,100 @@ public final class CertificateAuthority {
     return "CertificateAuthority[" + root.digest() + "]";
   }
 
-  private static byte[] name(PeerIdentity subject) {
-    return Der.sequence(
-        NamePart.ORGANIZATION.encode(subject.clusterId()),
-        NamePart.UNIT.encode(PeerIdentity.roleName(subject.role())),
-        NamePart.COMMON_NAME.encode(subject.nodeId()));
+  /**
+   * Returns the certificate's subject key identifier, or derives one from its public key. An
+   * external CA may have chosen any identifier.
+   */
+  private static SubjectKeyIdentifier keyIdentifier(X509Certificate certificate)
+      throws IOException, GeneralSecurityException {
+    byte[] extension = certificate.getExtensionValue(Extension.subjectKeyIdentifier.getId());
+    return extension == null
+        ? new JcaX509ExtensionUtils().createSubjectKeyIdentifier(certificate.getPublicKey())
+        : SubjectKeyIdentifier.getInstance(JcaX509ExtensionUtils.parseExtensionValue(extension));
   }
 
-  private List<byte[]> leafExtensions(PublicKey publicKey, PeerIdentity subject)
-      throws CredentialException {
-    return List.of(
-        Extensions.keyUsage(Extensions.DIGITAL_SIGNATURE | Extensions.KEY_ENCIPHERMENT),
-        Extensions.extendedKeyUsage(Extensions.SERVER_AUTH, Extensions.CLIENT_AUTH),
-        Extensions.notAuthority(),
-        Extensions.subjectKeyId(Extensions.keyId(publicKey)),
-        Extensions.authorityKeyId(certificate),
-        Extensions.alternativeNames(names(subject)));
+  private X500Name issuer() {
+    return X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded());
+  }
+
+  private static X500Name name(PeerIdentity subject) {
+    return new X500NameBuilder()
+        .addRDN(BCStyle.O, subject.clusterId())
+        .addRDN(BCStyle.OU, PeerIdentity.roleName(subject.role()))
+        .addRDN(BCStyle.CN, subject.nodeId())
+        .build();
+  }
+
+  static void addAuthorityExtensions(
+      X509v3CertificateBuilder builder, SubjectKeyIdentifier keyIdentifier) throws IOException {
+    builder.addExtension(
+        Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
+    builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(true));
+    builder.addExtension(Extension.subjectKeyIdentifier, false, keyIdentifier);
+  }
+
+  private void addLeafExtensions(
+      X509v3CertificateBuilder builder, PublicKey publicKey, PeerIdentity subject)
+      throws IOException, GeneralSecurityException {
+    var extensions = new JcaX509ExtensionUtils();
+    builder.addExtension(
+        Extension.keyUsage,
+        true,
+        new KeyUsage(KeyUsage.digitalSignature | KeyUsage.keyEncipherment));
+    builder.addExtension(
+        Extension.extendedKeyUsage,
+        false,
+        new ExtendedKeyUsage(
+            new KeyPurposeId[] {KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth}));
+    builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(false));
+    builder.addExtension(
+        Extension.subjectKeyIdentifier, false, extensions.createSubjectKeyIdentifier(publicKey));
+    builder.addExtension(
+        Extension.authorityKeyIdentifier,
+        false,
+        new AuthorityKeyIdentifier(keyIdentifier(certificate).getKeyIdentifier()));
+    builder.addExtension(Extension.subjectAlternativeName, false, names(subject));
   }
 
   /** Returns a node certificate's DNS names: role, node ID and, for managers, the CA's name. */
-  private static List<byte[]> names(PeerIdentity subject) {
-    List<byte[]> names = new ArrayList<>();
-    names.add(Extensions.dnsName(PeerIdentity.roleName(subject.role())));
-    names.add(Extensions.dnsName(subject.nodeId()));
+  private static GeneralNames names(PeerIdentity subject) {
+    List<GeneralName> names = new ArrayList<>();
+    names.add(new GeneralName(GeneralName.dNSName, PeerIdentity.roleName(subject.role())));
+    names.add(new GeneralName(GeneralName.dNSName, subject.nodeId()));
     if (subject.role() == NodeRole.MANAGER) {
-      names.add(Extensions.dnsName(PeerIdentity.CA_NAME));
+      names.add(new GeneralName(GeneralName.dNSName, PeerIdentity.CA_NAME));
     }
-    return names;
+    return new GeneralNames(names.toArray(new GeneralName[0]));
+  }
+
+  static X509v3CertificateBuilder builder(
+      X500Name issuer,
+      X500Name subject,
+      PublicKey publicKey,
+      Instant from,
+      Instant until,
+      BigInteger serial) {
+    return new JcaX509v3CertificateBuilder(
+        issuer,
+        serial,
+        Date.from(from.truncatedTo(ChronoUnit.SECONDS)),
+        Date.from(until.truncatedTo(ChronoUnit.SECONDS)),
+        subject,
+        publicKey);
+  }
+
+  static BigInteger serial(SecureRandom random) {
+    return new BigInteger(SERIAL_BITS, random).setBit(SERIAL_BITS - 1);
+  }
+
+  static X509Certificate sign(X509v3CertificateBuilder builder, PrivateKey key, SecureRandom random)
+      throws IOException, CredentialException {
+    try {
+      var signer = Signatures.signer(key, random);
+      return PemCodec.certificate(builder.build(signer).getEncoded(), "the new certificate");
+    } catch (OperatorCreationException e) {
+      throw new IllegalStateException("cannot sign a certificate with the root CA key", e);
+    }
   }
 
   private static Instant earlier(Instant one, Instant other) {

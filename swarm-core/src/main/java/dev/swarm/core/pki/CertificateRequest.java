@@ -1,12 +1,19 @@
 package dev.swarm.core.pki;
 
-import java.math.BigInteger;
+import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.PublicKey;
 import java.security.SecureRandom;
+import java.security.interfaces.ECPublicKey;
+import java.security.interfaces.RSAPublicKey;
 import java.time.Instant;
 import java.util.List;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.operator.OperatorCreationException;
+import org.bouncycastle.pkcs.PKCSException;
+import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequest;
+import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequestBuilder;
 
 /**
  * A certificate signing request (CSR) with a verified signature. Only its public key is used: the
@@ -16,7 +23,7 @@ public final class CertificateRequest {
   /** The largest request accepted, in bytes; a P-256 one takes about 330. */
   public static final int BYTES_MAX = 16 * 1024;
 
-  static final String WHAT = "the certificate request";
+  private static final String WHAT = "the certificate request";
 
   private final byte[] pem;
   private final PublicKey publicKey;
@@ -28,15 +35,12 @@ public final class CertificateRequest {
 
   public static CertificateRequest create(KeyPair keys, SecureRandom random) {
     try {
-      byte[] version = Der.integer(BigInteger.ZERO);
-      byte[] emptySubject = Der.sequence();
-      byte[] noAttributes = Der.wrapped(0);
-      byte[] content =
-          Der.sequence(version, emptySubject, keys.getPublic().getEncoded(), noAttributes);
-      byte[] der = Signatures.sign(content, keys.getPrivate(), random);
+      var signer = Signatures.signer(keys.getPrivate(), random);
+      var builder = new JcaPKCS10CertificationRequestBuilder(new X500Name(""), keys.getPublic());
+      byte[] der = builder.build(signer).getEncoded();
       return new CertificateRequest(
           PemCodec.encode(PemCodec.CERTIFICATE_REQUEST, der), keys.getPublic());
-    } catch (GeneralSecurityException e) {
+    } catch (OperatorCreationException | IOException e) {
       throw new IllegalArgumentException(
           "cannot sign a certificate signing request with the private key", e);
     }
@@ -53,8 +57,22 @@ public final class CertificateRequest {
     if (blocks.size() != 1 || !blocks.getFirst().type().equals(PemCodec.CERTIFICATE_REQUEST)) {
       throw new CredentialException(WHAT + " must be one PEM certificate request");
     }
-    return new CertificateRequest(
-        pem.clone(), RequestVerifier.verifiedKey(blocks.getFirst().der()));
+    try {
+      var request = new JcaPKCS10CertificationRequest(blocks.getFirst().der());
+      PublicKey key = request.getPublicKey();
+      requireStrong(key);
+      if (!request.isSignatureValid(Signatures.verifier(key))) {
+        throw new CredentialException(WHAT + " is not signed by its own key");
+      }
+      return new CertificateRequest(pem.clone(), key);
+    } catch (IOException
+        | PKCSException
+        | OperatorCreationException
+        | GeneralSecurityException
+        | RuntimeException e) {
+      // ASN.1 readers report malformed input with unchecked types.
+      throw new CredentialException(WHAT + " is malformed", e);
+    }
   }
 
   /** Returns the exact PEM bytes, which a node compares to recognize its own certificate. */
@@ -87,5 +105,18 @@ public final class CertificateRequest {
 
   public PublicKey publicKey() {
     return publicKey;
+  }
+
+  private static void requireStrong(PublicKey key) throws CredentialException {
+    boolean strong =
+        switch (key) {
+          case ECPublicKey ec -> !Signatures.hasUnsupportedCurve(ec);
+          case RSAPublicKey rsa ->
+              rsa.getModulus().bitLength() >= 2048 && rsa.getModulus().bitLength() <= 8192;
+          default -> false;
+        };
+    if (!strong) {
+      throw new CredentialException(WHAT + " has an unsupported key type or size");
+    }
   }
 }

@@ -3,9 +3,14 @@ package dev.swarm.core.pki;
 import dev.swarm.core.PublicApi;
 import docker.swarmkit.v1.NodeRole;
 import java.security.cert.X509Certificate;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import javax.security.auth.x500.X500Principal;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.x500.RDN;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x500.style.BCStyle;
+import org.bouncycastle.asn1.x500.style.IETFUtils;
 
 /**
  * The cluster ID, role and node ID in a node certificate's subject.
@@ -39,16 +44,14 @@ public record PeerIdentity(String clusterId, NodeRole role, String nodeId) {
    * @throws CredentialException if it lacks a single valid cluster, role or node
    */
   public static PeerIdentity of(X509Certificate leaf) throws CredentialException {
-    X500Principal subject = leaf.getSubjectX500Principal();
-    String unit = part(subject, NamePart.UNIT, "a role");
+    X500Name subject = subject(leaf);
+    String unit = part(subject, BCStyle.OU, "a role");
     NodeRole role =
         role(unit)
             .orElseThrow(
                 () -> new CredentialException("the certificate names an unknown role: " + unit));
     return new PeerIdentity(
-        part(subject, NamePart.ORGANIZATION, "a cluster"),
-        role,
-        part(subject, NamePart.COMMON_NAME, "a node"));
+        part(subject, BCStyle.O, "a cluster"), role, part(subject, BCStyle.CN, "a node"));
   }
 
   /** Reads the identity from the leaf of a TLS peer's chain. */
@@ -78,9 +81,23 @@ public record PeerIdentity(String clusterId, NodeRole role, String nodeId) {
     };
   }
 
-  private static String part(X500Principal subject, NamePart type, String what)
+  private static X500Name subject(X509Certificate leaf) {
+    return X500Name.getInstance(leaf.getSubjectX500Principal().getEncoded());
+  }
+
+  private static String part(X500Name subject, ASN1ObjectIdentifier type, String what)
       throws CredentialException {
-    List<String> values = type.valuesIn(subject);
+    RDN[] named = subject.getRDNs(type);
+    if (Arrays.stream(named).anyMatch(RDN::isMultiValued)) {
+      throw new CredentialException(
+          "the node certificate's subject has a multi-valued name component (RDN), which"
+              + " is not supported");
+    }
+    List<String> values =
+        Arrays.stream(named)
+            .map(RDN::getFirst)
+            .map(value -> IETFUtils.valueToString(value.getValue()))
+            .toList();
     if (values.size() != 1) {
       throw new CredentialException(
           "the certificate must name exactly one " + what.substring(what.indexOf(' ') + 1));

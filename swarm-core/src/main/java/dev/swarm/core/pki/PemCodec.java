@@ -4,13 +4,16 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.StringReader;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.Iterator;
 import java.util.List;
+import org.bouncycastle.util.io.pem.PemObject;
+import org.bouncycastle.util.io.pem.PemReader;
 
 /** Parses and encodes PEM certificates, CSRs and keys. Headers inside a block are skipped. */
 final class PemCodec {
@@ -20,9 +23,6 @@ final class PemCodec {
   static final String ENCRYPTED_KEY = "ENCRYPTED PRIVATE KEY";
 
   private static final int BLOCKS_MAX = 64;
-  private static final String DASHES = "-----";
-  private static final String BEGIN = DASHES + "BEGIN ";
-  private static final String END = DASHES + "END ";
 
   private PemCodec() {}
 
@@ -37,46 +37,21 @@ final class PemCodec {
     }
     List<Block> blocks = new ArrayList<>();
     // ISO 8859-1 maps every byte, so that garbage is refused by the parser and not by the charset.
-    Iterator<String> lines = new String(text, ISO_8859_1).lines().iterator();
-    while (lines.hasNext()) {
-      String line = lines.next().strip();
-      if (!line.startsWith(BEGIN) || !line.endsWith(DASHES)) {
-        continue;
+    try (PemReader reader = new PemReader(new StringReader(new String(text, ISO_8859_1)))) {
+      for (PemObject o = reader.readPemObject(); o != null; o = reader.readPemObject()) {
+        if (blocks.size() == BLOCKS_MAX) {
+          throw new CredentialException(what + " has more than " + BLOCKS_MAX + " PEM blocks");
+        }
+        blocks.add(new Block(o.getType(), o.getContent()));
       }
-      if (blocks.size() == BLOCKS_MAX) {
-        throw new CredentialException(what + " has more than " + BLOCKS_MAX + " PEM blocks");
-      }
-      String type = line.substring(BEGIN.length(), line.length() - DASHES.length());
-      blocks.add(new Block(type, readBody(lines, type, what)));
+    } catch (IOException | RuntimeException e) {
+      // The parser reports bad base 64 with several unchecked types; all mean malformed input.
+      throw new CredentialException(what + " is not well-formed PEM", e);
     }
     if (blocks.isEmpty()) {
       throw new CredentialException(what + " has no PEM block");
     }
     return List.copyOf(blocks);
-  }
-
-  private static byte[] readBody(Iterator<String> lines, String type, String what)
-      throws CredentialException {
-    StringBuilder body = new StringBuilder();
-    while (lines.hasNext()) {
-      String line = lines.next().strip();
-      if (line.startsWith(END + type + DASHES)) {
-        return decode(body.toString(), what);
-      }
-      boolean isHeader = line.contains(":");
-      if (!isHeader) {
-        body.append(line);
-      }
-    }
-    throw new CredentialException(what + " is not well-formed PEM");
-  }
-
-  private static byte[] decode(String base64, String what) throws CredentialException {
-    try {
-      return Base64.getDecoder().decode(base64.replace(" ", "").replace("\t", ""));
-    } catch (IllegalArgumentException e) {
-      throw new CredentialException(what + " is not well-formed PEM", e);
-    }
   }
 
   /**
@@ -107,7 +82,7 @@ final class PemCodec {
 
   static byte[] encode(String type, byte[] der) {
     String body = Base64.getMimeEncoder(64, new byte[] {'\n'}).encodeToString(der);
-    return (BEGIN + type + DASHES + "\n" + body + "\n" + END + type + DASHES + "\n")
+    return ("-----BEGIN " + type + "-----\n" + body + "\n-----END " + type + "-----\n")
         .getBytes(US_ASCII);
   }
 }

@@ -1,7 +1,7 @@
 package dev.swarm.core.pki;
 
 import dev.swarm.core.net.IpLiteral;
-import java.math.BigInteger;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
@@ -11,12 +11,23 @@ import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.bouncycastle.asn1.DEROctetString;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x500.X500NameBuilder;
+import org.bouncycastle.asn1.x500.style.BCStyle;
+import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
+import org.bouncycastle.asn1.x509.KeyUsage;
+import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
 import org.bouncycastle.util.IPAddress;
 
 /**
@@ -48,18 +59,16 @@ public final class UserAuthority {
   /** Creates a CA with an ECDSA P-256 key. */
   public static UserAuthority create(SecureRandom random) {
     KeyPair keys = PrivateKeys.generate(random);
-    byte[] name = Der.sequence(NamePart.COMMON_NAME.encode("swarm-users-ca"));
+    X500Name name = new X500NameBuilder().addRDN(BCStyle.CN, "swarm-users-ca").build();
     try {
-      var draft =
-          new CertificateDraft(
-              name,
-              keys.getPublic(),
-              FROM,
-              UNTIL,
-              CertificateDraft.randomSerial(random),
-              Extensions.ofAuthority(Extensions.keyId(keys.getPublic())));
-      return new UserAuthority(draft.selfSign(keys.getPrivate(), random), keys.getPrivate());
-    } catch (CredentialException | GeneralSecurityException e) {
+      var builder =
+          CertificateAuthority.builder(
+              name, name, keys.getPublic(), FROM, UNTIL, CertificateAuthority.serial(random));
+      CertificateAuthority.addAuthorityExtensions(
+          builder, new JcaX509ExtensionUtils().createSubjectKeyIdentifier(keys.getPublic()));
+      return new UserAuthority(
+          CertificateAuthority.sign(builder, keys.getPrivate(), random), keys.getPrivate());
+    } catch (CredentialException | IOException | GeneralSecurityException e) {
       throw new IllegalStateException("cannot create the certificate of the users' CA", e);
     }
   }
@@ -87,8 +96,10 @@ public final class UserAuthority {
         : Optional.empty();
   }
 
-  private static byte[] alternativeName(String name) {
-    return address(name).map(Extensions::ipAddress).orElseGet(() -> Extensions.dnsName(name));
+  private static GeneralName alternativeName(String name) {
+    return address(name)
+        .map(bytes -> new GeneralName(GeneralName.iPAddress, new DEROctetString(bytes)))
+        .orElseGet(() -> new GeneralName(GeneralName.dNSName, name));
   }
 
   public X509Certificate certificate() {
@@ -109,15 +120,18 @@ public final class UserAuthority {
    */
   public X509Certificate issueUser(
       String name, PublicKey publicKey, Instant now, Instant until, SecureRandom random) {
-    byte[] subject =
-        Der.sequence(NamePart.UNIT.encode(UserCertificate.UNIT), NamePart.COMMON_NAME.encode(name));
-    return issue(subject, publicKey, Extensions.CLIENT_AUTH, List.of(), now, until, random);
+    X500Name subject =
+        new X500NameBuilder()
+            .addRDN(BCStyle.OU, UserCertificate.UNIT)
+            .addRDN(BCStyle.CN, name)
+            .build();
+    return issue(subject, publicKey, KeyPurposeId.id_kp_clientAuth, List.of(), now, until, random);
   }
 
   /** Creates a manager's key and server certificate, for those {@code names} that are valid. */
   public UserServerKeys issueServer(Collection<String> names, Instant now, SecureRandom random) {
     KeyPair keys = PrivateKeys.generate(random);
-    List<byte[]> alternatives =
+    List<GeneralName> alternatives =
         Stream.concat(Stream.of(SERVER_NAME), names.stream())
             .filter(UserAuthority::isServerName)
             .distinct()
@@ -125,9 +139,9 @@ public final class UserAuthority {
             .toList();
     X509Certificate leaf =
         issue(
-            Der.sequence(NamePart.COMMON_NAME.encode(SERVER_NAME)),
+            new X500NameBuilder().addRDN(BCStyle.CN, SERVER_NAME).build(),
             keys.getPublic(),
-            Extensions.SERVER_AUTH,
+            KeyPurposeId.id_kp_serverAuth,
             alternatives,
             now,
             now.plus(SERVER_LIFETIME),
@@ -136,27 +150,38 @@ public final class UserAuthority {
   }
 
   private X509Certificate issue(
-      byte[] subject,
+      X500Name subject,
       PublicKey publicKey,
-      byte[] purpose,
-      List<byte[]> names,
+      KeyPurposeId purpose,
+      List<GeneralName> names,
       Instant now,
       Instant until,
       SecureRandom random) {
+    X500Name issuer = X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded());
     try {
-      List<byte[]> extensions = new ArrayList<>();
-      extensions.add(Extensions.keyUsage(Extensions.DIGITAL_SIGNATURE));
-      extensions.add(Extensions.extendedKeyUsage(purpose));
-      extensions.add(Extensions.notAuthority());
-      extensions.add(Extensions.authorityKeyId(certificate));
+      var builder =
+          CertificateAuthority.builder(
+              issuer,
+              subject,
+              publicKey,
+              now.minus(BACKDATE),
+              until,
+              CertificateAuthority.serial(random));
+      builder.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature));
+      builder.addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(purpose));
+      builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(false));
+      builder.addExtension(
+          Extension.authorityKeyIdentifier,
+          false,
+          new JcaX509ExtensionUtils().createAuthorityKeyIdentifier(certificate.getPublicKey()));
       if (!names.isEmpty()) {
-        extensions.add(Extensions.alternativeNames(names));
+        builder.addExtension(
+            Extension.subjectAlternativeName,
+            false,
+            new GeneralNames(names.toArray(new GeneralName[0])));
       }
-      BigInteger serial = CertificateDraft.randomSerial(random);
-      return new CertificateDraft(
-              subject, publicKey, now.minus(BACKDATE), until, serial, extensions)
-          .sign(certificate, key, random);
-    } catch (CredentialException | GeneralSecurityException e) {
+      return CertificateAuthority.sign(builder, key, random);
+    } catch (CredentialException | IOException | GeneralSecurityException e) {
       throw new IllegalStateException("cannot encode a certificate of the users' CA", e);
     }
   }
