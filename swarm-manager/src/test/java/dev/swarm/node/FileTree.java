@@ -5,6 +5,7 @@ import dev.swarm.worker.os.ForeignTree;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +14,20 @@ import java.util.stream.Stream;
 
 /** The regular files below a directory at one moment, by relative path. */
 record FileTree(Map<Path, ByteString> files) {
+  /** Starts again if a running node renames or deletes a file during the copy. */
   static FileTree of(Path directory) {
+    while (true) {
+      try {
+        return read(directory);
+      } catch (UncheckedIOException e) {
+        if (!(e.getCause() instanceof NoSuchFileException) || !Files.exists(directory)) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private static FileTree read(Path directory) {
     Map<Path, ByteString> files = new TreeMap<>();
     try (Stream<Path> paths = Files.walk(directory)) {
       for (Path file : paths.filter(Files::isRegularFile).toList()) {

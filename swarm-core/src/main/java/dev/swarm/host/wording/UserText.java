@@ -9,7 +9,8 @@ import java.util.regex.Pattern;
 final class UserText {
   /**
    * A message quotes a value after a noun that says what the value is, or as a sentence's subject.
-   * A task's error follows the task's name, and ends with the line.
+   * A task's error follows the task's name, and ends with the line. In parentheses, it ends before
+   * the remedy.
    */
   private static final Pattern FOREIGN =
       Pattern.compile(
@@ -20,7 +21,8 @@ final class UserText {
           | (?:^|(?<=:\\ )) (?:'[^\\n]*?'|"[^\\n]*?") \\ is\\ (?:not|neither|a\\ reserved)\\b
           | (?: (?<!previous\\ )\\b(?:task|canary)\\ [\\w.-]+(?:\\ on\\ node\\ [\\w.-]+|\\ failed)?:\\x20
               | \\ failed\\ on\\ [\\w.-]+:\\x20
-              | \\ tasks\\ running\\ \\( ) (?<error>[^\\n]*)
+              | \\ tasks\\ running\\ \\( )
+            (?<error> (?<=\\() [^\\n]* (?=\\):\\ ) | [^\\n]* )
           """,
           Pattern.COMMENTS);
 
