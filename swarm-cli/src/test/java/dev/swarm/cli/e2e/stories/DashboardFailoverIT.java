@@ -87,24 +87,28 @@ final class DashboardFailoverIT {
     Path certificate = manager.disk().resolve("dashboard.crt");
     Path key = manager.disk().resolve("dashboard.key");
     TestCa.selfSign(manager, "IP:127.0.0.1", certificate, key);
-    String[] dashboard = {
-      "--dashboard-addr=127.0.0.1:8443",
-      "--dashboard-tlscert=" + certificate,
-      "--dashboard-tlskey=" + key
-    };
+    List<String> dashboard =
+        List.of(
+            "--dashboard-addr=127.0.0.1:8443",
+            "--dashboard-tlscert=" + certificate,
+            "--dashboard-tlskey=" + key);
     Concurrently.forEach(
         List.of(manager, first, spare),
         host -> {
           host.engine().sharingMounts();
           host.engine().start();
+          List<String> options = new ArrayList<>(host.equals(manager) ? dashboard : List.of());
+          options.add("--engine=" + host.engine().url());
           host.daemon()
               .with(DockerEngine.PREFER_OFFLINE_IMAGE, "1")
-              .start(host.equals(manager) ? dashboard : new String[0]);
+              .start(options.toArray(String[]::new));
           plugins.installDisks(host, "a");
         });
     run("init --availability drain --advertise-addr " + manager.address());
-    swarm.join(first);
-    swarm.join(spare);
+    for (Host worker : List.of(first, spare)) {
+      worker.swarm("join", "--token", swarm.workerToken(), swarm.endpoint()).ok();
+      swarm.awaitReady(worker);
+    }
     run("user enable");
     run("user create ann --role admin -o " + manager.disk().resolve("admin.pem"));
   }

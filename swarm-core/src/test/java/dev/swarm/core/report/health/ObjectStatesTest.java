@@ -12,17 +12,22 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.core.auth.Principal;
+import dev.swarm.core.auth.Role;
+import dev.swarm.core.auth.permission.ResponseFilter;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.model.TaskStatus;
 import dev.swarm.core.model.spec.Schedule;
 import dev.swarm.core.model.spec.StackLabel;
 import dev.swarm.core.operation.image.ImageCopies;
 import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.core.stage.ServiceSpecFixtures;
+import dev.swarm.core.store.Change;
 import dev.swarm.v1.ObjectState;
 import dev.swarm.v1.ObjectState.State;
 import dev.swarm.v1.RemedyAction;
@@ -206,6 +211,21 @@ class ObjectStatesTest {
     assertEquals(List.of("NodeDown", "TasksWaiting"), problems(of(b)));
     assertEquals(State.DOWN, shop().getState());
     assertEquals(State.READY, of(a).getState());
+  }
+
+  @Test
+  void viewerSeesTheStatesButNotATasksError() {
+    ServiceId web = cluster.running(restart(WEB, RestartCondition.NONE, Duration.ZERO));
+    TaskStatus failed = TaskStatus.of(TaskState.FAILED, cluster.now(), "").withErr("pw=hunter2");
+    cluster.apply(Change.AdvanceTask.report(cluster.liveTasks(web).getFirst().id(), failed));
+    cluster.settle();
+    assertTrue(report().toString().contains("hunter2"));
+
+    var viewer = new Principal("v", Role.VIEWER, List.of(), List.of());
+    var seen =
+        (StateReport) new ResponseFilter(viewer, cluster.snapshot()).apply(Role.VIEWER, report());
+    assertEquals(report().getServicesList(), seen.getServicesList());
+    assertFalse(seen.toString().contains("hunter2"));
   }
 
   @Test
