@@ -30,9 +30,11 @@ export function PlanView({ of }: { of: Plan }) {
   const groups = grouped(of.Effects ?? []);
   return (
     <>
+      {of.IncompleteReason && <p class="refusal">The effects could not be fully predicted: {of.IncompleteReason}</p>}
       {groups.map((group) => (
         <Effects key={`${group.topic} ${group.harmful}`} of={group} />
       ))}
+      {!!of.UnlistedEffects && <p class="dim">And {count(of.UnlistedEffects, "more effect")}.</p>}
       <Warnings of={of.Warnings} />
       {of.Notes.map((note) => (
         <p key={note}>{note}</p>

@@ -14,6 +14,9 @@ export interface Plan {
   Warnings: string[];
   Notes: string[];
   Effects?: Effect[];
+  UnlistedEffects?: number;
+  /** Why the effects are unknown or unreliable. */
+  IncompleteReason?: string;
   NothingToDo?: boolean;
   Confirmation?: string;
 }
@@ -57,7 +60,7 @@ export const hidesValues = (plan: Plan): boolean =>
   plan.Services.some((service) => service.Fields.some((field) => field.Hidden));
 
 export const isHarmless = (plan: Plan): boolean =>
-  plan.Warnings.length === 0 && !plan.Effects?.some((effect) => effect.Harmful);
+  plan.Warnings.length === 0 && !plan.IncompleteReason && !plan.Effects?.some((effect) => effect.Harmful);
 
 /** Ignores numbers, because a warning may quote an error with a port or a time. */
 const gist = (warning: string): string => warning.replace(/\d+/g, "0");

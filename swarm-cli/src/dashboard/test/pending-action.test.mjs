@@ -114,6 +114,7 @@ test("Enter before a harmless plan arrives sends the request", async () => {
 
 for (const [name, shown] of [
   ["a harmful effect", plan({ Effects: [STOPS] })],
+  ["unknown effects", plan({ IncompleteReason: "the simulation took too long" })],
   ["a warning", plan({ Warnings: ["the volume is split"] })],
 ]) {
   test(`Enter before a plan with ${name} arrives asks again`, async () => {

@@ -56,6 +56,11 @@ final class AcknowledgedWrites {
     }
   }
 
+  /** Records a request that has succeeded, and that changes no object. */
+  void add(MethodDescriptor<?, ?> method) {
+    methods.add(method.getFullMethodName());
+  }
+
   /** Returns the full names of the methods that have succeeded. */
   Set<String> methods() {
     return methods;

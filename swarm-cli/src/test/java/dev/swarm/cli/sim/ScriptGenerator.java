@@ -25,6 +25,7 @@ final class ScriptGenerator {
   private final ReleaseGenerator releases;
   private final FixedAddressGenerator fixedAddresses;
   private final Choices proxy;
+  private final Choices confirmations;
   private final ClientGenerator clients;
   private final ClusterVolumeGenerator clusterVolumes;
   private final Optional<AlertGenerator> alerts;
@@ -54,6 +55,7 @@ final class ScriptGenerator {
         new ReleaseGenerator(new Choices(SimRandom.of(seed + 121), features, choose.setup()));
     fixedAddresses =
         new FixedAddressGenerator(new Choices(SimRandom.of(seed + 136), features, choose.setup()));
+    confirmations = new Choices(SimRandom.of(seed + 138).split(), features, choose.setup());
     proxy = new Choices(SimRandom.of(seed + 4), features, choose.setup());
     backups = new BackupGenerator(new Choices(SimRandom.of(seed + 2), features, choose.setup()));
     clusterVolumes = new ClusterVolumeGenerator(SimRandom.of(seed + 10), features, choose.setup());
@@ -143,7 +145,7 @@ final class ScriptGenerator {
 
   /** Returns the next request or requests, with the faults and the pause that follow. */
   List<ScriptLine> next(Snapshot state, String leader) {
-    StringBuilder text = new StringBuilder(clients.adapt(request(state)));
+    StringBuilder text = new StringBuilder(ConfirmingClient.adapt(confirmations, clients.adapt(request(state))));
     if (!text.isEmpty() && text.indexOf("\n") < 0) {
       text.append(choose.maybe(overlapPercent, "&"));
     }

@@ -1,5 +1,8 @@
 package dev.swarm.cli.sim;
 
+import dev.swarm.core.model.spec.StackLabel;
+import dev.swarm.v1.ConfirmationsGrpc;
+import dev.swarm.v1.ChangeStackRequest;
 import dev.swarm.cli.client.command.flag.CommandLineParser;
 import dev.swarm.cli.client.command.framework.RollbackAccessFlags;
 import dev.swarm.cli.client.command.spec.ServiceFlags;
@@ -119,16 +122,7 @@ record ServiceCommands(SimClient client) {
                   .setServiceId(id)
                   .setRequestId(client.simulation().ids().next())
                   .build());
-      case "swarm service restart", "client service start" ->
-          client
-              .call(
-                  TaskMovesGrpc.getRestartServiceMethod(),
-                  RestartServiceRequest.newBuilder()
-                      .setServiceId(id)
-                      .setExited(line.name().equals("client service start"))
-                      .setNodeId(line.value("node").map(client::nodeId).orElse(""))
-                      .build())
-              .thenCompose(this::awaitMoves);
+      case "swarm service restart", "client service start" -> restart(id);
       case "client task rm" ->
           client.submit(
               ControlGrpc.getRemoveTaskMethod(),
@@ -240,6 +234,27 @@ record ServiceCommands(SimClient client) {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  private CompletionStage<Result> restart(String id) {
+    ScriptLine line = client.line();
+    RestartServiceRequest request =
+        RestartServiceRequest.newBuilder()
+            .setServiceId(id)
+            .setExited(line.name().equals("client service start"))
+            .setNodeId(line.value("node").map(client::nodeId).orElse(""))
+            .build();
+    String stack =
+        client.state().services().find(new ServiceId(id))
+            .map(service -> StackLabel.of(service.spec().getAnnotations()))
+            .orElse("");
+    if (!request.getExited() || stack.isEmpty() || !new ConfirmingClient(client).confirms()) {
+      return client.call(TaskMovesGrpc.getRestartServiceMethod(), request).thenCompose(this::awaitMoves);
+    }
+    // The dashboard starts a stack's services in this way.
+    ChangeStackRequest.Builder change = ChangeStackRequest.newBuilder().setStack(stack);
+    change.addOperationsBuilder().setRestartService(request);
+    return client.submit(ConfirmationsGrpc.getChangeStackMethod(), change.build());
   }
 
   private CompletionStage<Result> awaitMoves(MovePlan plan) {

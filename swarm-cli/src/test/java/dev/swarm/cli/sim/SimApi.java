@@ -1,5 +1,9 @@
 package dev.swarm.cli.sim;
 
+import dev.swarm.manager.rpc.api.ConfirmedCalls;
+import dev.swarm.manager.rpc.api.PreviewsService;
+import dev.swarm.manager.rpc.api.ConfirmationsService;
+import io.grpc.ServerInterceptors;
 import dev.swarm.core.api.Clock;
 import dev.swarm.core.base.io.ReplicatedLog;
 import dev.swarm.core.health.Diagnosis;
@@ -26,7 +30,6 @@ import dev.swarm.manager.rpc.api.ControlSettings;
 import dev.swarm.manager.rpc.api.DeploysService;
 import dev.swarm.manager.rpc.api.DrainService;
 import dev.swarm.manager.rpc.api.JobsService;
-import dev.swarm.manager.rpc.api.PreviewsService;
 import dev.swarm.manager.rpc.api.RevisionsService;
 import dev.swarm.manager.rpc.api.TaskMovesService;
 import dev.swarm.manager.rpc.api.UpdatesService;
@@ -74,7 +77,10 @@ final class SimApi {
     this.clock = clock;
     ControlLoop control = process.control();
     Executor direct = Runnable::run;
-    WhatIfService whatIf = new WhatIfService(control::backlog, this::voterStatus, clock, direct);
+    WhatIfService whatIf =
+        new WhatIfService(control::backlog, this::voterStatus, clock, direct);
+    PreviewsService previews = new PreviewsService(whatIf, simulation.raft().asVoters(), clock);
+    ConfirmedCalls confirmed = new ConfirmedCalls(whatIf, previews);
     Stream.<BindableService>of(
             new ControlService(
                 control,
@@ -88,7 +94,8 @@ final class SimApi {
                 ManagedPlugins.NONE,
                 new SimHostPaths(simulation).agents()::ask),
             whatIf,
-            new PreviewsService(whatIf, simulation.raft().asVoters(), clock),
+            previews,
+            new ConfirmationsService(control, new SimHostPaths(simulation).agents()::ask),
             new DeploysService(
                 control,
                 whatIf,
@@ -118,7 +125,7 @@ final class SimApi {
             new MaintenanceService(control, Facts::new, clock, simulation.ids(), direct),
             new RecoveryService(control, log, process.dispatcher()::returned, clock),
             new SimVolumesService(simulation, control))
-        .flatMap(service -> service.bindService().getMethods().stream())
+        .flatMap(service -> ServerInterceptors.intercept(service, confirmed).getMethods().stream())
         .forEach(method -> methods.put(method.getMethodDescriptor().getFullMethodName(), method));
   }
 
@@ -131,15 +138,19 @@ final class SimApi {
   }
 
   /** Sends one request. The call fails with UNAVAILABLE if the process dies first. */
-  @SuppressWarnings("unchecked") // the name determines the types
   <Q, R> CompletionStage<R> call(MethodDescriptor<Q, R> method, Q request) {
+    return call(method, request, new Metadata());
+  }
+
+  @SuppressWarnings("unchecked") // the name determines the types
+  <Q, R> CompletionStage<R> call(MethodDescriptor<Q, R> method, Q request, Metadata headers) {
     Call<Q, R> call = new Call<>(method);
     var handler =
         (ServerCallHandler<Q, R>)
             Objects.requireNonNull(methods.get(method.getFullMethodName())).getServerCallHandler();
     process.atDeath(call);
     process.arrives(() -> {
-      ServerCall.Listener<Q> listener = handler.startCall(call, new Metadata());
+      ServerCall.Listener<Q> listener = handler.startCall(call, headers);
       listener.onMessage(request);
       listener.onHalfClose();
     });

@@ -86,6 +86,13 @@ public record Confirmation(String requestId, List<String> shown) {
         all.add(consequence(effect));
       }
     }
+    if (preview.getUnlistedEffects() > 0) {
+      String more = "and %d more effects".formatted(preview.getUnlistedEffects());
+      all.add(new Consequence(digest(List.of(more)), more));
+    }
+    if (!preview.getIncompleteReason().isEmpty()) {
+      all.add(new Consequence(digest(List.of("incomplete")), preview.getIncompleteReason()));
+    }
     preview.getServicesList().forEach(outcome -> all.add(consequence(outcome)));
     for (String warning : preview.getWarningsList()) {
       // A warning may quote an error with a port or a time.

@@ -63,6 +63,12 @@ class ConfirmationTest {
   }
 
   @Test
+  void effectsThatAreNowUnknownAreRefused() throws RejectedException {
+    assertFalse(covers(stops(1), stops(0).toBuilder().setIncompleteReason("timeout").build()));
+    assertFalse(covers(stops(1), stops(1).toBuilder().setUnlistedEffects(1).build()));
+  }
+
+  @Test
   void largePreviewFitsIntoAHeaderAndMustStayEqual() throws RejectedException {
     assertTrue(Confirmation.of(ID, stops(400)).text().length() < 4 << 10);
     assertTrue(Confirmation.of(ID, stops(1_000)).text().length() < 4 << 10);

@@ -44,9 +44,13 @@ public final class ConfirmedCalls implements ServerInterceptor {
 
   /** Returns an interceptor that sends a preview's confirmation with all its calls. */
   public static ClientInterceptor with(String confirmation) {
+    return MetadataUtils.newAttachHeadersInterceptor(headers(confirmation));
+  }
+
+  public static Metadata headers(String confirmation) {
     Metadata headers = new Metadata();
     headers.put(HEADER, confirmation);
-    return MetadataUtils.newAttachHeadersInterceptor(headers);
+    return headers;
   }
 
   @Override
@@ -100,7 +104,7 @@ public final class ConfirmedCalls implements ServerInterceptor {
   }
 
   /** Each field of {@link PreviewedOperation} is named after the method that it previews. */
-  static @Nullable PreviewRequest previewOf(MethodDescriptor<?, ?> method, Message request) {
+  public static @Nullable PreviewRequest previewOf(MethodDescriptor<?, ?> method, Message request) {
     if (request instanceof ChangeStackRequest change) {
       return PreviewRequest.newBuilder().addAllOperations(change.getOperationsList()).build();
     }
