@@ -181,17 +181,18 @@ async function projectRollsBackWithItsDifferences() {
 async function cancelledActionIsNotSentWhenTheLeaderReturns() {
   await go('stacks/shop');
   await press(button(main(), 'Stop'));
-  await shows('will be updated', dialog());
-  const held = new Promise((resolve) => page.route('**/preview/stacks/shop/stop', resolve, { times: 1 }));
+  await shows('will be stopped', dialog());
+  const noLeader = (route) => route.fulfill({ status: 503, json: { message: 'The swarm has no leader.' } });
+  await page.route('**/api/stacks/shop/stop', noLeader);
+  const refused = page.waitForResponse('**/api/stacks/shop/stop');
   await press(button(dialog(), 'Stop'));
-  const route = await held;
+  await refused;
+  const withdrawn = page.waitForResponse('**/confirmations/withdraw');
   await press(button(dialog(), 'Cancel'));
+  await page.unroute('**/api/stacks/shop/stop', noLeader);
+  assert.deepStrictEqual(await (await withdrawn).json(), { AlreadyApplied: false });
   await dialog().waitFor({ state: 'hidden' });
-  const answered = page.waitForResponse('**/preview/stacks/shop/stop');
-  await route.continue();
-  await (await answered).finished();
-  await page.waitForResponse('**/api/stacks');
-  assert.ok(!sent.some(({ url }) => url.endsWith('/api/stacks/shop/stop')));
+  assert.strictEqual(inspect('service', 'shop_db').Spec.Labels['swarm.compose.stopped'], undefined);
 }
 
 async function silentLeaderMarksThePageAsStale() {
@@ -306,7 +307,7 @@ async function servicesChange() {
   create('cache', '--update-monitor=1s', '--rollback-monitor=1s', 'busybox:latest', 'sleep', '100000');
   await open('service', 'cache');
   await press(button(main(), 'Restart'));
-  await shows('Replaces 1 task: cache.1', dialog());
+  await shows(/^cache\.1 (restarts|moves)/, dialog());
   await confirm('Restart');
   await page.locator('.task-row.over').waitFor();
   await tallyIs('1/1');
@@ -375,7 +376,7 @@ async function nodesAndVolumesChange() {
   const copy = (node) => main().getByRole('group', { name: `files on ${node}`, exact: true });
   await press(button(copy('manager'), 'Move'));
   await shows(`Moves files from node manager to node ${worker}.`, dialog());
-  await shows('Replaces 1 task: files.1', dialog());
+  await shows(`files.1 moves from manager to ${worker}`, dialog());
   await check('move');
   await confirm('Move');
   await shows(`moved to ${worker}`);
@@ -387,13 +388,13 @@ async function nodesAndVolumesChange() {
 
   await open('node', worker);
   await press(button(main(), 'Drain'));
-  await shows('files.1 to manager', dialog());
+  await shows(`files.1 moves from ${worker} to manager`, dialog());
   await check('drain');
   await tabTo(dialog().getByRole('combobox'));
   await page.keyboard.press('ArrowDown');
-  await shows('without their volumes', dialog());
+  await shows('is left behind', dialog());
   await page.keyboard.press('ArrowUp');
-  await dialog().getByText('without their volumes').waitFor({ state: 'detached' });
+  await dialog().getByText('is left behind').waitFor({ state: 'detached' });
   await confirm('Drain');
   await go('volumes');
   await shows('moved to manager');
@@ -566,7 +567,7 @@ async function run() {
   browser = await launch();
   await signIn('admin');
   page.on('request', (request) => {
-    if (request.method() !== 'GET' && !request.url().endsWith('/whatif')) {
+    if (request.method() !== 'GET') {
       sent.push({ method: request.method(), url: request.url(), body: request.postData() });
     }
   });

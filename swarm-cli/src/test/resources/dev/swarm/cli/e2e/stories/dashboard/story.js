@@ -90,14 +90,14 @@ async function main() {
     await go('nodes');
     await main_.getByRole('link', { name: 'worker0' }).click();
     await main_.getByRole('button', { name: 'Drain' }).click();
-    await page.getByRole('list', { name: /would move/ }).waitFor();
+    await page.getByRole('list', { name: 'Tasks', exact: true }).waitFor();
   };
   await drainDialog();
   await page
-    .getByRole('list', { name: '1 task would not run' })
-    .getByText(/shop_till\.1 no suitable node/)
+    .getByRole('list', { name: 'Warning: Tasks' })
+    .getByText(/shop_till\.1 stops on worker0.*no suitable node/)
     .waitFor();
-  await page.getByRole('list', { name: /would move/ }).getByText(/web\.\d to \w+/).first().waitFor();
+  await page.getByRole('dialog').getByText(/web\.\d moves from worker0 to \w+/).first().waitFor();
   await page.screenshot({ path: `${records}/drain.png` });
   await page.getByRole('dialog').getByRole('button', { name: 'Cancel' }).click();
   console.log('the drain dialog shows the prediction');
