@@ -37,8 +37,9 @@ export function Dialog() {
       void current?.cancel();
       current = undefined;
     };
-    addEventListener("hashchange", leave);
-    return () => removeEventListener("hashchange", leave);
+    // Unlike "hashchange", this event also reports a Back to the same address.
+    addEventListener("popstate", leave);
+    return () => removeEventListener("popstate", leave);
   }, []);
 
   const action = current?.phase === "closed" ? undefined : current;
