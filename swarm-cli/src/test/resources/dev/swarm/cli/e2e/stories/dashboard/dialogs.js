@@ -180,7 +180,7 @@ async function demotionOfThePagesManagerIsAnnounced() {
 async function electionNeitherDoublesNorLosesARun() {
   const jobs = ['answer-lost', 'not-sent'];
   for (const job of jobs) {
-    create(job, '--schedule=@yearly', '--constraint=node.hostname==h1', 'busybox:latest', 'true');
+    create(job, '--mode=replicated-job', '--schedule=@yearly', '--constraint=node.hostname==h1', 'busybox:latest', 'true');
   }
   const other = await newTab();
   await ask('service', 'not-sent', 'Run now', other);
