@@ -49,7 +49,8 @@ record ConfirmingClient(SimClient client) {
         .send(PreviewsGrpc.getGetPreviewMethod(), previewed)
         .thenCompose(preview -> {
           // The leader's own ID is random, so the run could not be repeated.
-          String text = Confirmation.of(client.simulation().ids().next(), preview).text();
+          String id = "confirmed-request-" + client.simulation().ids().next();
+          String text = Confirmation.of(id, preview).text();
           return "withdraw".equals(client.line().variables().get(VARIABLE))
               ? sendAndWithdraw(method, request, text)
               : sendAndRepeat(method, request, text);
@@ -78,8 +79,7 @@ record ConfirmingClient(SimClient client) {
     CompletionStage<ConfirmationReceipt> withdrawn =
         client
             .send(ConfirmationsGrpc.getGetReceiptMethod(), reference)
-            .thenCompose(
-                _ -> client.send(withdraw, reference));
+            .thenCompose(_ -> client.send(withdraw, reference));
     var _ = withdrawn.thenRun(() -> client.simulation().acknowledged().add(withdraw));
     var _ =
         sent.thenAcceptBoth(

@@ -145,7 +145,8 @@ final class ScriptGenerator {
 
   /** Returns the next request or requests, with the faults and the pause that follow. */
   List<ScriptLine> next(Snapshot state, String leader) {
-    StringBuilder text = new StringBuilder(ConfirmingClient.adapt(confirmations, clients.adapt(request(state))));
+    StringBuilder text =
+        new StringBuilder(ConfirmingClient.adapt(confirmations, clients.adapt(request(state))));
     if (!text.isEmpty() && text.indexOf("\n") < 0) {
       text.append(choose.maybe(overlapPercent, "&"));
     }

@@ -143,6 +143,19 @@ class ScriptedSimulationTest {
   }
 
   @Test
+  void confirmedRequestsAreAppliedAtMostOnce() {
+    passes(
+        """
+        cluster --managers=3
+        swarm stack deploy --compose-file=web.yml shop
+        CONFIRM=repeat client service start shop_web
+        CONFIRM=repeat swarm service restart shop_web
+        CONFIRM=repeat swarm service update --replicas=3 shop_web
+        CONFIRM=repeat swarm service rm shop_web
+        """);
+  }
+
+  @Test
   void managersAgreeAfterARestartDuringACanaryUpdate() {
     passes(
         """

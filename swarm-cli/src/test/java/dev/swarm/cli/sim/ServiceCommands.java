@@ -1,8 +1,5 @@
 package dev.swarm.cli.sim;
 
-import dev.swarm.core.model.spec.StackLabel;
-import dev.swarm.v1.ConfirmationsGrpc;
-import dev.swarm.v1.ChangeStackRequest;
 import dev.swarm.cli.client.command.flag.CommandLineParser;
 import dev.swarm.cli.client.command.framework.RollbackAccessFlags;
 import dev.swarm.cli.client.command.spec.ServiceFlags;
@@ -13,6 +10,9 @@ import dev.swarm.cli.sim.outcome.ScriptLine;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.core.control.task.TaskViews;
 import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.model.spec.StackLabel;
+import dev.swarm.v1.ChangeStackRequest;
+import dev.swarm.v1.ConfirmationsGrpc;
 import dev.swarm.v1.JobsGrpc;
 import dev.swarm.v1.ListMovesRequest;
 import dev.swarm.v1.MovePlan;
@@ -245,11 +245,16 @@ record ServiceCommands(SimClient client) {
             .setNodeId(line.value("node").map(client::nodeId).orElse(""))
             .build();
     String stack =
-        client.state().services().find(new ServiceId(id))
+        client
+            .state()
+            .services()
+            .find(new ServiceId(id))
             .map(service -> StackLabel.of(service.spec().getAnnotations()))
             .orElse("");
     if (!request.getExited() || stack.isEmpty() || !new ConfirmingClient(client).confirms()) {
-      return client.call(TaskMovesGrpc.getRestartServiceMethod(), request).thenCompose(this::awaitMoves);
+      return client
+          .call(TaskMovesGrpc.getRestartServiceMethod(), request)
+          .thenCompose(this::awaitMoves);
     }
     // The dashboard starts a stack's services in this way.
     ChangeStackRequest.Builder change = ChangeStackRequest.newBuilder().setStack(stack);

@@ -1,9 +1,5 @@
 package dev.swarm.cli.sim;
 
-import dev.swarm.manager.rpc.api.ConfirmedCalls;
-import dev.swarm.manager.rpc.api.PreviewsService;
-import dev.swarm.manager.rpc.api.ConfirmationsService;
-import io.grpc.ServerInterceptors;
 import dev.swarm.core.api.Clock;
 import dev.swarm.core.base.io.ReplicatedLog;
 import dev.swarm.core.health.Diagnosis;
@@ -25,11 +21,14 @@ import dev.swarm.manager.operation.proxy.ProxyService;
 import dev.swarm.manager.report.alert.AlertsService;
 import dev.swarm.manager.report.maintenance.MaintenanceService;
 import dev.swarm.manager.rpc.api.ApplicationsService;
+import dev.swarm.manager.rpc.api.ConfirmationsService;
+import dev.swarm.manager.rpc.api.ConfirmedCalls;
 import dev.swarm.manager.rpc.api.ControlService;
 import dev.swarm.manager.rpc.api.ControlSettings;
 import dev.swarm.manager.rpc.api.DeploysService;
 import dev.swarm.manager.rpc.api.DrainService;
 import dev.swarm.manager.rpc.api.JobsService;
+import dev.swarm.manager.rpc.api.PreviewsService;
 import dev.swarm.manager.rpc.api.RevisionsService;
 import dev.swarm.manager.rpc.api.TaskMovesService;
 import dev.swarm.manager.rpc.api.UpdatesService;
@@ -42,6 +41,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptors;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import java.security.SecureRandom;
@@ -77,8 +77,7 @@ final class SimApi {
     this.clock = clock;
     ControlLoop control = process.control();
     Executor direct = Runnable::run;
-    WhatIfService whatIf =
-        new WhatIfService(control::backlog, this::voterStatus, clock, direct);
+    WhatIfService whatIf = new WhatIfService(control::backlog, this::voterStatus, clock, direct);
     PreviewsService previews = new PreviewsService(whatIf, simulation.raft().asVoters(), clock);
     ConfirmedCalls confirmed = new ConfirmedCalls(whatIf, previews);
     Stream.<BindableService>of(

@@ -144,7 +144,8 @@ record SimClient(Simulation simulation, Operation operation) implements ObjectId
   private <Q extends Message, R extends Message> CompletionStage<R> exchange(
       MethodDescriptor<Q, R> method, Q request) {
     operation.exchanged(request);
-    return new ConfirmingClient(this).send(method, request)
+    return new ConfirmingClient(this)
+        .send(method, request)
         .thenApply(reply -> {
           if (!(simulation.hasBug(InjectedBug.SILENT_DRAIN) && line().name().contains(" node "))) {
             operation.exchanged(reply);

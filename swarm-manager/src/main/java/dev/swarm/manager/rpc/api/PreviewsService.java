@@ -1,9 +1,9 @@
 package dev.swarm.manager.rpc.api;
 
-import dev.swarm.core.auth.permission.ResponseFilter;
-import dev.swarm.core.auth.Role;
 import dev.swarm.core.api.Clock;
+import dev.swarm.core.auth.Role;
 import dev.swarm.core.auth.permission.Permissions;
+import dev.swarm.core.auth.permission.ResponseFilter;
 import dev.swarm.core.control.node.Voters;
 import dev.swarm.core.loop.Backlog;
 import dev.swarm.core.report.preview.Confirmation;
@@ -37,12 +37,15 @@ public final class PreviewsService extends PreviewsGrpc.PreviewsImplBase {
         observer);
   }
 
-  /** Returns only what the caller may see, because a confirmation and its refusal derive from it. */
+  /**
+   * Returns only what the caller may see, because a confirmation and its refusal derive from it.
+   */
   Preview preview(
       PreviewRequest request, Permissions caller, Backlog backlog, BooleanSupplier timedOut)
       throws RejectedException {
     var managers = whatIf.voters(backlog.snapshot());
-    Preview whole = new RequestPreview(backlog, caller, voters, managers, clock.now(), timedOut).of(request);
+    Preview whole =
+        new RequestPreview(backlog, caller, voters, managers, clock.now(), timedOut).of(request);
     if (!caller.isRestricted()) {
       return whole;
     }
