@@ -33,19 +33,20 @@ public final class ComposeDeployConverter {
     TaskSpec.Builder task = spec.getTaskBuilder();
     task.setResources(resources(deploy.child("resources")))
         .setPlacement(placement(deploy.child("placement")));
-    deploy
-        .get("restart_policy")
-        .map(policy -> restartPolicy((Mapping) policy))
-        .or(() -> service.scalar("restart").flatMap(ComposeDeployConverter::restart))
-        .ifPresent(task::setRestart);
+    Optional<YamlValue> policy = deploy.get("restart_policy");
+    if (policy.isPresent()) {
+      task.setRestart(restartPolicy((Mapping) policy.get()));
+    } else {
+      service
+          .scalar("restart")
+          .flatMap(ComposeDeployConverter::restart)
+          .ifPresent(task::setRestart);
+    }
   }
 
   private static void mode(Mapping service, ServiceSpec.Builder spec) {
     Mapping deploy = service.child("deploy");
-    long count =
-        ComposeValues.natural(deploy, "replicas")
-            .or(() -> ComposeValues.natural(service, "scale"))
-            .orElse((long) Defaults.REPLICAS);
+    long count = replicaCount(service);
     switch (deploy.text("mode").orElse("replicated")) {
       case "global" -> spec.setGlobal(GlobalService.getDefaultInstance());
       case "global-job" -> spec.setGlobalJob(GlobalJob.getDefaultInstance());
@@ -53,13 +54,27 @@ public final class ComposeDeployConverter {
           spec.getReplicatedJobBuilder().setMaxConcurrent(count).setTotalCompletions(count);
       default -> spec.getReplicatedBuilder().setReplicas(count);
     }
-    Optional<Scalar> replicas = deploy.scalar("replicas").or(() -> service.scalar("scale"));
-    if (replicas.isPresent() && (spec.hasGlobal() || spec.hasGlobalJob())) {
+    if (!spec.hasGlobal() && !spec.hasGlobalJob()) {
+      return;
+    }
+    Optional<Scalar> replicas = deploy.scalar("replicas");
+    if (replicas.isEmpty()) {
+      replicas = service.scalar("scale");
+    }
+    if (replicas.isPresent()) {
       throw replicas
           .get()
           .position()
           .error("replicas can only be used with replicated or replicated-job mode");
     }
+  }
+
+  private static long replicaCount(Mapping service) {
+    Optional<Long> replicas = ComposeValues.natural(service.child("deploy"), "replicas");
+    if (replicas.isPresent()) {
+      return replicas.get();
+    }
+    return ComposeValues.natural(service, "scale").orElse((long) Defaults.REPLICAS);
   }
 
   private static UpdateConfig.Builder update(Mapping config) {

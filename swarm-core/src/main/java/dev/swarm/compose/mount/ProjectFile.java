@@ -14,7 +14,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -46,30 +45,43 @@ public record ProjectFile(
   public static List<ProjectFile> of(
       ServiceSpec spec, ComposeProject project, StackNamespace stack, LocalBinds local) {
     String service = stack.descope(spec.getAnnotations().getName());
-    // Another checkout may have given a source to another service.
-    List<Path> sources =
-        Stream.concat(
-                Stream.of(project.allServices().child(service)),
-                project.allServices().children().stream())
-            .flatMap(each -> each.mappings("volumes").stream())
-            .flatMap(mount -> local.source(mount).stream())
-            .distinct()
-            .toList();
+    List<Path> sources = bindSources(project, service, local);
     List<ProjectFile> files = new ArrayList<>();
     for (Reference reference : references(spec.getTask())) {
-      declared(reference, project, stack)
-          .map(path ->
-              of(service, reference.noun() + " " + reference.object(), path, path, reference))
-          .or(() ->
-              sources.stream()
-                  .flatMap(source ->
-                      find(reference, source, local)
-                          .map(path -> of(service, local.shown(path), path, source, reference))
-                          .stream())
-                  .findFirst())
-          .ifPresent(files::add);
+      Path declared = declared(reference, project, stack).orElse(null);
+      if (declared != null) {
+        files.add(
+            of(
+                service,
+                reference.noun() + " " + reference.object(),
+                declared,
+                declared,
+                reference));
+        continue;
+      }
+      for (Path source : sources) {
+        Path path = find(reference, source, local).orElse(null);
+        if (path != null) {
+          files.add(of(service, local.shown(path), path, source, reference));
+          break;
+        }
+      }
     }
     return files;
+  }
+
+  /**
+   * Returns the local bind sources of all services, starting with those of {@code service}. The
+   * other services count, because the checkout that deployed it may have assigned the sources
+   * differently.
+   */
+  private static List<Path> bindSources(ComposeProject project, String service, LocalBinds local) {
+    List<Mapping> mounts =
+        new ArrayList<>(project.allServices().child(service).mappings("volumes"));
+    for (Mapping other : project.allServices().children()) {
+      mounts.addAll(other.mappings("volumes"));
+    }
+    return mounts.stream().flatMap(mount -> local.source(mount).stream()).distinct().toList();
   }
 
   private static ProjectFile of(
@@ -97,7 +109,10 @@ public record ProjectFile(
         .toList();
   }
 
-  /** A pipe is no file of the checkout. */
+  /**
+   * Returns the file that the Compose file declares for the secret or config. Pipes are skipped,
+   * because they are not files of the checkout.
+   */
   private static Optional<Path> declared(
       Reference reference, ComposeProject project, StackNamespace stack) {
     String section = reference.noun() + "s";
@@ -110,15 +125,20 @@ public record ProjectFile(
         .findFirst();
   }
 
-  /** The file's path in its source is some end of its path in the container. */
+  /**
+   * Looks for the referenced file in a bind source. Its path in the source is a suffix of its path
+   * in the container, so this tries each suffix, the shortest first.
+   */
   private static Optional<Path> find(Reference reference, Path source, LocalBinds local) {
     List<String> names = List.of(reference.target().getName().split("/+", -1));
     try {
-      return IntStream.range(0, names.size())
-          .mapToObj(depth ->
-              source.resolve(String.join("/", names.subList(names.size() - depth, names.size()))))
-          .filter(path -> local.fileName(path).equals(reference.object()))
-          .findFirst();
+      for (int start = names.size(); start > 0; start--) {
+        Path path = source.resolve(String.join("/", names.subList(start, names.size())));
+        if (local.fileName(path).equals(reference.object())) {
+          return Optional.of(path);
+        }
+      }
+      return Optional.empty();
     } catch (InvalidPathException notOnThisSystem) {
       return Optional.empty();
     }
@@ -129,7 +149,7 @@ public record ProjectFile(
     return name.startsWith("secret ") || name.startsWith("config ");
   }
 
-  /** Returns the section of a Compose file for its kind. */
+  /** Returns the section of a Compose file that declares this kind of object. */
   String section() {
     return secret ? "secrets" : "configs";
   }

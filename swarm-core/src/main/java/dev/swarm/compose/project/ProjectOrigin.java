@@ -61,7 +61,8 @@ public final class ProjectOrigin {
     this.deployed = deployed;
     client = ClientNode.find(listing, nodes);
     inPlace = InPlaceFiles.stored(project.loader().folder(), listing, nodes);
-    // A 'docker compose up' that a held name has failed can leave containers that never ran.
+    // Beside a deployed project, 'docker compose up' fails because the node reserves the
+    // containers' names. It can leave containers that never ran, which do not count.
     List<ComposeContainer> used =
         listing.getComposeContainersList().stream()
             .filter(container -> !(deployed && container.getNeverStarted()))
@@ -140,8 +141,7 @@ public final class ProjectOrigin {
     // A service that an earlier version has placed elsewhere stays there.
     boolean stays =
         MachineUse.by(spec)
-            && old.map(deployed -> deployed.getAnnotations().containsLabels(ProjectLabels.ON_NODE))
-                .orElse(true)
+            && (old.isEmpty() || old.get().getAnnotations().containsLabels(ProjectLabels.ON_NODE))
             && mounts.stream().noneMatch(mount -> isElsewhere(mount, files.nodeId()));
     if (stays) {
       annotations.putLabels(ProjectLabels.ON_NODE, files.path());
@@ -186,7 +186,9 @@ public final class ProjectOrigin {
           "the swarm runs it too. To keep Docker Compose's version, run 'swarm compose down' first;"
               + " to keep the swarm's, run 'docker compose rm --stop'");
     }
-    inPlace = inPlace.or(() -> Optional.of(InPlaceFiles.at(project.loader().folder(), node)));
+    if (inPlace.isEmpty()) {
+      inPlace = Optional.of(InPlaceFiles.at(project.loader().folder(), node));
+    }
     containers =
         Inspected.all(cluster, "container", all.stream().map(ComposeContainer::getId).toList())
             .stream()
@@ -237,15 +239,21 @@ public final class ProjectOrigin {
   /** Whether tasks would collide with the container, or start without its data. */
   private boolean blocksDeploy(ComposeContainer container) {
     Mapping networks = project.tree().child("networks");
-    return container.getRunning()
-        || ComposeObjectConverter.usedNetworks(project.services()).stream()
-            .filter(name -> !networks.child(name).on("external"))
-            .map(name -> project.objectName(stack, "networks", name))
-            .anyMatch(container.getNetworksList()::contains)
-        || (!deployed
-            && container.getVolumesList().stream()
-                .anyMatch(name -> AnonymousVolumes.isAnonymous(stack, name)))
-        || hasStrandedData(container);
+    if (container.getRunning()) {
+      return true;
+    }
+    for (String key : ComposeObjectConverter.usedNetworks(project.services())) {
+      if (!networks.child(key).on("external")
+          && container.getNetworksList().contains(project.objectName(stack, "networks", key))) {
+        return true;
+      }
+    }
+    if (!deployed
+        && container.getVolumesList().stream()
+            .anyMatch(name -> AnonymousVolumes.isAnonymous(stack, name))) {
+      return true;
+    }
+    return hasStrandedData(container);
   }
 
   /** Whether the container has a directory that this client would not copy to its new volume. */
@@ -253,21 +261,23 @@ public final class ProjectOrigin {
     LocalBinds local = copiedBinds();
     for (Mapping mount : project.services().child(container.getService()).mappings("volumes")) {
       String onNode = container.getBindsOrDefault(mount.text("target").orElseThrow(), "");
-      Optional<Path> stranded =
-          local
-              .source(mount)
-              .filter(path ->
-                  local.volumes().containsKey(path)
-                      && !volumeNames().contains(local.volumeName(path)))
-              .filter(path -> !path.toString().equals(onNode) || Files.notExists(path));
-      if (!onNode.isEmpty() && stranded.isPresent()) {
+      Path source = local.source(mount).orElse(null);
+      if (source == null || onNode.isEmpty()) {
+        continue;
+      }
+      boolean getsNewVolume =
+          local.volumes().containsKey(source) && !volumeNames().contains(local.volumeName(source));
+      if (getsNewVolume && (!source.toString().equals(onNode) || Files.notExists(source))) {
         return true;
       }
     }
     return false;
   }
 
-  /** The node cannot hold a name that a container has. */
+  /**
+   * Warns of a stopped container with data. A node blocks Docker Compose by reserving its
+   * containers' names, but cannot reserve a name that a container already has.
+   */
   private void warnOfStopped(ComposeContainer container) {
     if (container.getVolumesCount() + container.getBindsCount() > 0) {
       warnings.add(

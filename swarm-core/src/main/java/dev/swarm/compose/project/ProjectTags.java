@@ -19,13 +19,15 @@ import dev.swarm.v1.StackSpec;
 import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
  * Chooses the image that each tag of a project stands for. As in Docker Compose, that is the image
@@ -118,22 +120,29 @@ final class ProjectTags {
   }
 
   /**
-   * The containerd store also reports a digest for an image that was never in a registry. Once a
-   * pull has moved the tag, only the descriptor has the digest.
+   * Returns the first digest of a local image that its registry confirms. The registry must be
+   * asked, because the containerd store also reports a digest for an image that was never in one.
    */
   private Optional<ImageLookup> inRegistry(String tag, Inspected image) {
     String repository = ImageReference.parse(tag).name();
-    Stream<String> described =
-        Stream.of(image.text("Descriptor", "digest"))
-            .filter(digest -> !digest.isEmpty())
-            .map(digest -> repository + "@" + digest);
-    return Stream.concat(image.at("RepoDigests").texts().stream(), described)
-        .map(ImageReference::normalized)
-        .distinct()
-        .filter(reference -> reference.startsWith(repository + "@"))
-        .map(lookups.lookUp())
-        .filter(found -> !found.getDigest().isEmpty())
-        .findFirst();
+    List<String> references = new ArrayList<>(image.at("RepoDigests").texts());
+    // Once a pull has moved the tag to another image, only the descriptor has the digest.
+    String digest = image.text("Descriptor", "digest");
+    if (!digest.isEmpty()) {
+      references.add(repository + "@" + digest);
+    }
+    Set<String> tried = new HashSet<>();
+    for (String given : references) {
+      String reference = ImageReference.normalized(given);
+      if (!reference.startsWith(repository + "@") || !tried.add(reference)) {
+        continue;
+      }
+      ImageLookup found = lookups.lookUp().apply(reference);
+      if (!found.getDigest().isEmpty()) {
+        return Optional.of(found);
+      }
+    }
+    return Optional.empty();
   }
 
   private void keep(StackService.Builder service, ResolveImage when) {
@@ -166,30 +175,40 @@ final class ProjectTags {
    * tag.
    */
   private boolean mayFollowCompose(ServiceSpec service, String tag) {
-    return origin.client().isPresent()
-        && !deployed.containsKey(service.getAnnotations().getName())
-        && Stream.concat(
-                deployed.values().stream().map(ProjectControl::tagOf),
-                origin.listing().getProject().getImagesList().stream().map(KeptImage::getTag))
-            .noneMatch(tag::equals)
+    if (origin.client().isEmpty() || deployed.containsKey(service.getAnnotations().getName())) {
+      return false;
+    }
+    boolean tagWasUsed =
+        deployed.values().stream().anyMatch(other -> ProjectControl.tagOf(other).equals(tag))
+            || origin.listing().getProject().getImagesList().stream()
+                .anyMatch(image -> image.getTag().equals(tag));
+    return !tagWasUsed
         && service.getTask().getContainer().getMountsList().stream()
             .anyMatch(mount -> !mount.getReadonly());
   }
 
-  /** Prefers the service's own image to that of another service with the tag. */
+  /**
+   * Returns the image that last ran as the tag. Prefers the service's own image to that of another
+   * service.
+   */
   private Optional<KeptImage> lastImage(String name, String tag) {
     ServiceSpec current = deployed.get(name);
     if (current != null && ProjectControl.tagOf(current).equals(tag)) {
       return ProjectControl.imageOf(current).filter(image -> keepsDigest(current));
     }
-    return Stream.concat(
-            deployed.values().stream()
-                .filter(this::keepsDigest)
-                .flatMap(other -> ProjectControl.imageOf(other).stream()),
-            origin.listing().getProject().getImagesList().reversed().stream()
-                .filter(image -> !deployed.containsKey(image.getService())))
-        .filter(image -> image.getTag().equals(tag) && !image.getImage().isEmpty())
-        .max(Comparator.comparing(image -> image.getService().equals(name)));
+    List<KeptImage> images = new ArrayList<>();
+    for (ServiceSpec other : deployed.values()) {
+      if (keepsDigest(other)) {
+        ProjectControl.imageOf(other).ifPresent(images::add);
+      }
+    }
+    for (KeptImage recorded : origin.listing().getProject().getImagesList().reversed()) {
+      if (!deployed.containsKey(recorded.getService())) {
+        images.add(recorded);
+      }
+    }
+    images.removeIf(image -> !image.getTag().equals(tag) || image.getImage().isEmpty());
+    return images.stream().max(Comparator.comparing(image -> image.getService().equals(name)));
   }
 
   private boolean keepsDigest(ServiceSpec service) {
@@ -203,7 +222,8 @@ final class ProjectTags {
   }
 
   /**
-   * Whether the service's tag was looked up, and its {@code pull_policy} needs the time of that.
+   * Whether this deploy has looked up the service's tag, and its {@code pull_policy} is an interval
+   * that counts from that lookup.
    */
   boolean startsInterval(StackService service) {
     return PullSchedule.interval(pullPolicy(nameOf(service.getSpec())))

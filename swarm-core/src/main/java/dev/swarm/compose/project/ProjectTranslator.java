@@ -64,7 +64,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Rewrites a project as the stack that behaves as the project does under Docker Compose. */
 public final class ProjectTranslator {
@@ -113,14 +112,8 @@ public final class ProjectTranslator {
               return networks(name, bridges.bindPorts(sidecars.label(service, stack)));
             });
     // A secret that only a build uses stays on the client.
-    Set<String> mounted =
-        Stream.concat(
-                services.children().stream()
-                    .flatMap(service -> service.mappings("secrets").stream())
-                    .flatMap(secret -> secret.text("source").stream()),
-                new ComposeClusterVolumes(bound).secrets())
-            .collect(Collectors.toSet());
-    bound = bound.edit("secrets", all -> all.retain(mounted::contains));
+    Set<String> usedSecrets = secretsUsedAtRunTime(services, bound);
+    bound = bound.edit("secrets", all -> all.retain(usedSecrets::contains));
     for (String section : List.of("secrets", "configs")) {
       bound =
           bound.edit(
@@ -139,6 +132,17 @@ public final class ProjectTranslator {
             .edit("networks", all -> all.with(HOST_NETWORK, host));
   }
 
+  private static Set<String> secretsUsedAtRunTime(Mapping services, Mapping file) {
+    Set<String> used = new HashSet<>();
+    for (Mapping service : services.children()) {
+      for (Mapping secret : service.mappings("secrets")) {
+        secret.text("source").ifPresent(used::add);
+      }
+    }
+    new ComposeClusterVolumes(file).secrets().forEach(used::add);
+    return used;
+  }
+
   /** A kept secret or config counts as external, so that the deploy does not send it. */
   private Mapping unlessKept(String section, String key, Mapping object, KeptFiles kept) {
     String name = project.objectName(stack, section, key);
@@ -151,17 +155,20 @@ public final class ProjectTranslator {
 
   private void findReferences(Mapping service) {
     Mapping dependencies = service.child("depends_on");
-    dependencies.names().stream()
-        .filter(name ->
-            dependencies
-                .child(name)
-                .text("condition")
-                .equals(Optional.of("service_completed_successfully")))
-        .forEach(awaited::add);
-    service.texts("links").stream()
-        .map(link -> link.split(":", 2))
-        .filter(link -> link.length == 2)
-        .forEach(link -> linkAliases.computeIfAbsent(link[0], key -> new HashSet<>()).add(link[1]));
+    for (String name : dependencies.names()) {
+      String condition = dependencies.child(name).text("condition").orElse("");
+      if (condition.equals("service_completed_successfully")) {
+        awaited.add(name);
+      }
+    }
+    for (String link : service.texts("links")) {
+      String[] serviceAndAlias = link.split(":", 2);
+      if (serviceAndAlias.length == 2) {
+        linkAliases
+            .computeIfAbsent(serviceAndAlias[0], _ -> new HashSet<>())
+            .add(serviceAndAlias[1]);
+      }
+    }
   }
 
   /** Returns how the services differ from what Docker Compose does. */
@@ -202,15 +209,17 @@ public final class ProjectTranslator {
     ComposeDeployConverter.convert(tree.child("services").child(name), wanted);
     Set<String> nodesWithData =
         ProjectPlatforms.nodesWithData(specOf(name, planned), listing, project.inPlace());
-    return ProjectPlatforms.of(wanted.build(), specOf(name, deployed), nodes, nodesWithData)
-        .map(platform -> project.allServices().child(name).text("platform").orElse(platform))
-        .orElseThrow(() ->
-            project
-                .services()
-                .at(name)
-                .error(
-                    "no available node meets the service's platform and constraints; change"
-                        + " them, or add a node"));
+    Optional<String> platform =
+        ProjectPlatforms.of(wanted.build(), specOf(name, deployed), nodes, nodesWithData);
+    if (platform.isEmpty()) {
+      throw project
+          .services()
+          .at(name)
+          .error(
+              "no available node meets the service's platform and constraints; change them, or add"
+                  + " a node");
+    }
+    return project.allServices().child(name).text("platform").orElse(platform.get());
   }
 
   private ServiceSpec specOf(String name, Collection<ServiceSpec> specs) {
@@ -260,8 +269,9 @@ public final class ProjectTranslator {
   }
 
   /**
-   * A task counts as started while its hooks still run, so its dependents wait until it is healthy.
-   * A sidecar need not, because its node holds it, and the owner's health may depend on it.
+   * Makes a service wait until a dependency with hooks is healthy, because a task counts as started
+   * while its hooks still run. A sidecar does not wait for its owner in this way: its node already
+   * delays it, and the owner's health may depend on the sidecar.
    */
   private void awaitHooks(StackService.Builder dependent) {
     for (Dependency.Builder dependency : dependent.getAfterBuilderList()) {
@@ -276,8 +286,11 @@ public final class ProjectTranslator {
   }
 
   /**
-   * Docker Compose never stops an unhealthy container. A swarm's setting for failures asks for the
-   * swarm's behavior. An unlimited restart policy makes that safe once the task has been healthy.
+   * Labels the service with its project, its container name, and what happens to an unhealthy task.
+   * Docker Compose never stops an unhealthy container, so a task that might not be restarted keeps
+   * running. With an unlimited {@code restart}, a task that has been healthy once is replaced. A
+   * file that sets the swarm's own {@code restart_policy} or {@code failure_action} gets the
+   * swarm's behavior.
    */
   private void label(ServiceSpec.Builder service, Mapping given) {
     Mapping deploy = given.child("deploy");
@@ -298,7 +311,7 @@ public final class ProjectTranslator {
     }
   }
 
-  /** An owner with the host's IPC namespace keeps it. */
+  /** Lets sidecars join their owner's IPC namespace, unless the owner has its own IPC setting. */
   private static void shareIpc(Annotations.Builder owner) {
     if (!owner.containsLabels(ContainerOption.IPC.label())) {
       owner.putLabels(ContainerOption.IPC.label(), ContainerOption.SHAREABLE);
@@ -329,7 +342,10 @@ public final class ProjectTranslator {
     }
   }
 
-  /** Compose's limit includes the memory, and a service's limit does not. */
+  /**
+   * Converts the swap settings. Compose's {@code memswap_limit} is memory plus swap, but a
+   * service's limit is the swap alone.
+   */
   private static void swap(Mapping service, ResourceRequirements.Builder resources) {
     service.number("mem_swappiness").map(Int64Value::of).ifPresent(resources::setMemorySwappiness);
     long total = service.text("memswap_limit").map(ProjectSchema::swapLimit).orElse(0L);
@@ -411,7 +427,8 @@ public final class ProjectTranslator {
     if (!deploy.has("restart_policy") && restart.matches("|no")) {
       deploy = deploy.edit("restart_policy", policy -> policy.with("condition", "none"));
     }
-    // A rollback leaves a job alone, so it does not run an old migration.
+    // A service whose completion others await becomes a job. A rollback leaves jobs alone, so it
+    // does not run an old database migration again.
     return service.with(
         "deploy",
         awaited.contains(name) && !deploy.has("mode")

@@ -40,19 +40,22 @@ import java.util.stream.Stream;
  * Compares three states of a project: what runs, what this checkout last deployed, and what it has
  * now. Every command that sends local files, or trusts them, asks this class.
  *
- * <p>Without records, everything local counts as an edit.
+ * <p>A checkout is one copy of the project's directory. For each checkout, the swarm records the
+ * fingerprints of the parts that it deployed: service definitions, images, files and directories.
+ * Without records, everything local counts as an edit. The project's own directory is the one on a
+ * node whose files the tasks mount in place.
  */
 public final class CheckoutComparison {
-  /** The part for a service's keys in the Compose file. */
+  /** The name of the part that stands for a service's keys in the Compose file. */
   public static final String DEFINITION = "definition";
 
   /** Like {@link #DEFINITION}, but equal in all directories that have the same files. */
   static final String PORTABLE_DEFINITION = "portable definition";
 
-  /** The part for a service's pushed image. */
+  /** The name of the part that stands for a service's pushed image. */
   public static final String IMAGE = "image";
 
-  /** The service of the parts for volumes and for paths in place. */
+  /** The service name of parts that belong to no single service: volumes, and paths in place. */
   public static final String SHARED = "";
 
   private final ComposeProject project;
@@ -74,7 +77,10 @@ public final class CheckoutComparison {
    */
   private final Map<String, Part> fromOwnDirectory = new TreeMap<>();
 
-  /** {@code forced} are the paths of {@code --send}. */
+  /**
+   * Reads the checkouts' records from {@code state}. {@code forced} has the paths of {@code
+   * --send}.
+   */
   public CheckoutComparison(
       ComposeProject project,
       StackNamespace stack,
@@ -187,7 +193,7 @@ public final class CheckoutComparison {
    * With commits, a return to earlier content is a deliberate revert.
    */
   boolean isBehindWithoutCommits(String service, String name) {
-    // A later deploy may have removed a file, which then has no record.
+    // If a later deploy has removed the file, the file has no record, so use the definition's.
     boolean recorded = service.equals(SHARED) || laterCheckout(service, name).isPresent();
     String part = recorded ? name : DEFINITION;
     return isBehind(service, part)
@@ -195,7 +201,10 @@ public final class CheckoutComparison {
             || laterCheckout(service, part).map(CheckoutRecord::getCommit).orElse("").isEmpty());
   }
 
-  /** Whether only its content shows that a part is older here: a later deploy has replaced it. */
+  /**
+   * Whether this checkout has a version of the part that a later deploy has replaced. Applies only
+   * if no commits show which version is newer.
+   */
   public boolean isReplacedVersion(String service, String name, long fingerprint) {
     return replacedVersions.contains(ReplacedVersions.idOf(service, name, fingerprint))
         && isBehindWithoutCommits(service, name);
@@ -211,7 +220,10 @@ public final class CheckoutComparison {
     return hasReplacedContent(file.service(), file.name(), file.path());
   }
 
-  /** A clone or a pull gives files new times and contents, even if its commit is not the latest. */
+  /**
+   * Whether the file is unedited in a commit that is older than the deployed one. A clone or a pull
+   * changes the times and contents of files, so those alone do not prove an edit.
+   */
   private boolean isOfOlderCommit(String service, String name, Path path) {
     return hasOlderCommit(service, name) && git.orElseThrow().isAsCommitted(path);
   }
@@ -260,7 +272,7 @@ public final class CheckoutComparison {
    * it.
    */
   boolean isEdited(String service, String name, Path path) {
-    // A later commit may have removed the file, which then has no record.
+    // If a later commit has removed the file, the file has no record, so use the definition's.
     String part = ofOthers(service, name).findAny().isPresent() ? name : DEFINITION;
     Optional<Part> last = own(service, name);
     // A checkout that has deployed an ignored file knows whether it has changed the file.
@@ -283,7 +295,10 @@ public final class CheckoutComparison {
     return isEdited(file.service(), file.name(), file.path());
   }
 
-  /** A checkout that has never deployed can only tell an edit by its time. */
+  /**
+   * Whether the file was modified after every other checkout's deploy of the part. A checkout that
+   * has never deployed has no other way to detect an edit.
+   */
   private boolean isNewerThanOthers(String service, String name, Path path) {
     return ofOthers(service, name).allMatch(part -> Fingerprints.modified(path) > nanos(part));
   }
@@ -312,10 +327,11 @@ public final class CheckoutComparison {
     if (isOfOlderCommit(service, DEFINITION, source) || isOfDeployedCommit(service, source)) {
       return false;
     }
-    return own(service, DEFINITION)
-        .or(() -> ofOthers(service, DEFINITION).findFirst())
-        .map(part -> Fingerprints.isTreeNewer(source, nanos(part)))
-        .orElse(true);
+    Optional<Part> lastDeploy = own(service, DEFINITION);
+    if (lastDeploy.isEmpty()) {
+      lastDeploy = ofOthers(service, DEFINITION).findFirst();
+    }
+    return lastDeploy.isEmpty() || Fingerprints.isTreeNewer(source, nanos(lastDeploy.get()));
   }
 
   /**
@@ -338,14 +354,16 @@ public final class CheckoutComparison {
     if (!isBehind(SHARED, name)) {
       return path -> false;
     }
-    // The part has the newest modification time that the source had.
-    Predicate<Path> unedited =
-        own(SHARED, name)
-            .<Predicate<Path>>map(part ->
-                path ->
-                    Files.notExists(path) || Fingerprints.modified(path) <= part.getFingerprint())
-            .orElse(path -> !isNewerThanOthers(SHARED, name, path));
-    return unedited.or(path -> isOfOlderCommit(SHARED, name, path));
+    Optional<Part> lastDeploy = own(SHARED, name);
+    if (lastDeploy.isEmpty()) {
+      return path -> !isNewerThanOthers(SHARED, name, path) || isOfOlderCommit(SHARED, name, path);
+    }
+    // A writable source's fingerprint is the newest modification time that its files had.
+    long newestDeployed = lastDeploy.get().getFingerprint();
+    return path ->
+        Files.notExists(path)
+            || Fingerprints.modified(path) <= newestDeployed
+            || isOfOlderCommit(SHARED, name, path);
   }
 
   /** Whether a source that stays in place is here as it was in the project's own directory. */
@@ -356,7 +374,10 @@ public final class CheckoutComparison {
         && (!Files.isDirectory(source) || GitFiles.isClean(source));
   }
 
-  /** Only the tracked files of a directory count, because the tasks write the others. */
+  /**
+   * Returns the fingerprint of a source that stays in place. In a directory, only the files that
+   * git tracks count, because the tasks write the others.
+   */
   static long inPlaceFingerprint(Path source) {
     if (!Files.isDirectory(source)) {
       return Fingerprints.ofContent(source);
@@ -417,7 +438,10 @@ public final class CheckoutComparison {
     return there != null && there.getFingerprint() != Fingerprints.ofContent(file.path());
   }
 
-  /** Returns what a deploy keeps. It sends everything else, whether or not that was edited here. */
+  /**
+   * Returns the files whose deployed version a deploy keeps. The deploy sends all other files,
+   * whether or not they were edited here.
+   */
   public KeptFiles keptInDeploy() {
     List<ProjectFile> all = running.values().stream().flatMap(List::stream).toList();
     checkIgnored(all.stream().filter(file -> fromOwnDirectory.containsKey(file.name())).toList());
@@ -430,7 +454,8 @@ public final class CheckoutComparison {
                     || isBehind(file.service(), file.name()))
             .map(ProjectFile::source)
             .collect(Collectors.toSet());
-    // After a 'down', the swarm no longer has the files.
+    // After 'compose down', the swarm no longer has the protected files, so the tasks must mount
+    // them from the project's own directory.
     Set<Path> onNode = new TreeSet<>(sources(project.selection().all()));
     onNode.removeIf(source ->
         all.stream().anyMatch(file -> file.path().startsWith(source)) || !hasProtectedFile(source));
@@ -459,7 +484,10 @@ public final class CheckoutComparison {
     return false;
   }
 
-  /** A declared secret or config cannot be mounted from the node instead. */
+  /**
+   * Fails if a declared secret or config is protected, differs here, and has no deployed version to
+   * keep. Unlike a bind source, it cannot be mounted from the node instead.
+   */
   private void requireDeclaredFiles(List<ProjectFile> kept) {
     for (String noun : List.of("secret", "config")) {
       Mapping all = project.tree().child(noun + "s");
@@ -483,7 +511,10 @@ public final class CheckoutComparison {
     }
   }
 
-  /** Returns what a start keeps: everything that was not edited here. */
+  /**
+   * Returns the files whose deployed version a start keeps: those that are protected, and those
+   * that were neither edited here nor named by {@code --send}.
+   */
   public KeptFiles keptInStart(String service) {
     checkIgnored(
         running(service).stream()
@@ -527,7 +558,10 @@ public final class CheckoutComparison {
         options.confirmed());
   }
 
-  /** A misspelled path must not count as sent. */
+  /**
+   * Whether a path of {@code --send} is in the source, and exists here or in the swarm. A
+   * misspelled path must not count as sent.
+   */
   private boolean isIn(Path path, Path source) {
     return path.startsWith(source)
         && (Files.exists(path)

@@ -86,9 +86,9 @@ final class EjectedImages {
     for (Mount mount : service.getTask().getContainer().getMountsList()) {
       if (ProjectLabels.isAnonymous(mount)) {
         Inspected holder =
-            image
-                .or(() -> Inspected.image(cluster, localName))
-                .orElseThrow(() -> missingImage(name));
+            image.isPresent()
+                ? image.get()
+                : Inspected.image(cluster, localName).orElseThrow(() -> missingImage(name));
         requireInherited(name, mount.getTarget(), holder);
         idsByService.put(name, holder.text("Id"));
       }
@@ -102,7 +102,8 @@ final class EjectedImages {
   }
 
   /**
-   * Docker Compose compares the paths as text, and so misses a {@code VOLUME} that ends in a slash.
+   * Fails if Docker Compose would not reuse the anonymous volume at {@code target}. Docker Compose
+   * compares the paths as text, and so misses an image's {@code VOLUME} that ends in a slash.
    */
   private void requireInherited(String name, String target, Inspected image) {
     boolean declared =
@@ -118,7 +119,10 @@ final class EjectedImages {
     }
   }
 
-  /** Returns empty for a pushed image that this node cannot get. */
+  /**
+   * Returns the image in the client's engine, after pulling or loading it if necessary. Returns
+   * empty for a pushed image that this node cannot get.
+   */
   private Optional<Inspected> find(String image, String tag, boolean adopted) throws IOException {
     if (!PushedReference.isPushed(image)) {
       if (Inspected.image(cluster, image).isEmpty()) {
@@ -127,25 +131,10 @@ final class EjectedImages {
       }
       return Inspected.image(cluster, image);
     }
-    // With the containerd store, "docker images" omits an image that was pulled by its digest.
-    // From version 29, it needs --all for any image without a tag.
-    String references =
-        cluster.docker(
-                List.of("images", "--all", "--digests", "--format={{.Repository}}@{{.Digest}}"))
-            + "\n"
-            + cluster.docker(List.of("ps", "--all", "--no-trunc", "--format={{.Image}}"));
-    Optional<Inspected> found =
-        references
-            .lines()
-            .filter(local ->
-                image.endsWith(
-                    "@" + PushedImage.publicDigest(local.substring(local.indexOf('@') + 1))))
-            .findFirst()
-            .flatMap(local -> Inspected.image(cluster, local))
-            .or(() ->
-                adopted
-                    ? Inspected.image(cluster, ProjectImages.adoptedName(image))
-                    : Optional.empty());
+    Optional<Inspected> found = findByDigest(image);
+    if (found.isEmpty() && adopted) {
+      found = Inspected.image(cluster, ProjectImages.adoptedName(image));
+    }
     if (found.isEmpty()) {
       return loaded.computeIfAbsent(
           image.substring(image.indexOf('@') + 1), digest -> loadMissing(digest, tag));
@@ -157,10 +146,28 @@ final class EjectedImages {
     return found;
   }
 
+  /** Looks for a pushed image among the engine's images and the images of its containers. */
+  private Optional<Inspected> findByDigest(String image) throws IOException {
+    // With the containerd store, "docker images" omits an image that was pulled by its digest.
+    // From version 29, it needs --all for any image without a tag.
+    String references =
+        cluster.docker(
+                List.of("images", "--all", "--digests", "--format={{.Repository}}@{{.Digest}}"))
+            + "\n"
+            + cluster.docker(List.of("ps", "--all", "--no-trunc", "--format={{.Image}}"));
+    for (String reference : references.lines().toList()) {
+      String digest = PushedImage.publicDigest(reference.substring(reference.indexOf('@') + 1));
+      if (image.endsWith("@" + digest)) {
+        return Inspected.image(cluster, reference);
+      }
+    }
+    return Optional.empty();
+  }
+
   /**
-   * The containerd store, whose IDs are manifests' digests, does not download the layers that it
-   * has unpacked for another image. Such an image runs, but {@code docker save} silently omits
-   * them.
+   * Loads all layers of an image into the containerd store, where an image's ID is its manifest's
+   * digest. That store does not download layers that it has unpacked for another image. The image
+   * then runs, but {@code docker save} silently omits those layers.
    */
   private void completeLayers(String digest, String tag) {
     if (!completed.add(digest)) {

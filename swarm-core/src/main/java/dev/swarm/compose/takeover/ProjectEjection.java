@@ -29,11 +29,9 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Returns a project to Docker Compose on the client's node. Afterwards, {@code docker compose up}
@@ -54,7 +52,8 @@ public final class ProjectEjection {
   private final List<String> warnings = new ArrayList<>();
 
   /**
-   * The containers that a blocked 'docker compose up' has left, on networks that go with the stack.
+   * The IDs of containers that a 'docker compose up' created but could not start. They must be
+   * removed, because their networks are removed with the stack.
    */
   private final List<String> strays = new ArrayList<>();
 
@@ -84,13 +83,17 @@ public final class ProjectEjection {
             .filter(source -> existing.contains(local.volumeName(source)))
             .toList();
     for (Path source : copied) {
-      if (copied.stream().filter(source::startsWith).count() == 1) {
+      boolean isOutermost = copied.stream().filter(source::startsWith).count() == 1;
+      if (isOutermost) {
         returned.add(
             new ReturnedFiles(
                 local, cluster, copied.stream().filter(part -> part.startsWith(source)).toList()));
       }
     }
-    checkProject();
+    checkDirectory();
+    checkComposeContainers();
+    checkAnythingToEject();
+    checkBindVolumes();
     checkVolumes();
     checkHostPaths(nodes);
     checkNetworks();
@@ -120,27 +123,31 @@ public final class ProjectEjection {
   }
 
   private void checkClusterVolumes(ComposeProject declared) {
-    Optional<String> volume =
-        Stream.concat(
-                services.stream()
-                    .flatMap(service -> service.getTask().getContainer().getMountsList().stream())
-                    .filter(mount -> mount.getType() == Mount.Type.CLUSTER)
-                    .map(Mount::getSource),
-                new ComposeClusterVolumes(declared.whole()).mounted().stream())
-            .findFirst();
-    if (volume.isPresent()) {
+    List<String> volumes = new ArrayList<>();
+    for (ServiceSpec service : services) {
+      for (Mount mount : service.getTask().getContainer().getMountsList()) {
+        if (mount.getType() == Mount.Type.CLUSTER) {
+          volumes.add(mount.getSource());
+        }
+      }
+    }
+    volumes.addAll(new ComposeClusterVolumes(declared.whole()).mounted());
+    if (!volumes.isEmpty()) {
       throw refusal(
           "Docker Compose cannot mount cluster volume %s; copy its data to a local volume, and deploy the project with that volume first"
-              .formatted(volume.get()));
+              .formatted(volumes.getFirst()));
     }
   }
 
-  private void checkProject() throws IOException {
+  private void checkDirectory() {
     if (project.inPlace().filter(files -> !files.isHere()).isPresent()) {
       throw refusal(
           "its files are in %s; run the command there"
               .formatted(project.inPlace().orElseThrow().location()));
     }
+  }
+
+  private void checkComposeContainers() throws IOException {
     List<String> own = placeholders.ids();
     for (ComposeContainer container : listing.getComposeContainersList()) {
       if (!container.getNodeName().equals(node.name()) || own.contains(container.getId())) {
@@ -154,6 +161,9 @@ public final class ProjectEjection {
                 .formatted(container.getName()));
       }
     }
+  }
+
+  private void checkAnythingToEject() {
     if (services.isEmpty()
         && returned.isEmpty()
         && project.inPlace().isEmpty()
@@ -161,6 +171,10 @@ public final class ProjectEjection {
         && volumes().isEmpty()) {
       throw refusal("the swarm has no service, image or volume of it");
     }
+  }
+
+  /** Refuses if a volume replaces a bind mount that this Compose file no longer has. */
+  private void checkBindVolumes() {
     for (ServiceSpec service : services) {
       for (Mount mount : service.getTask().getContainer().getMountsList()) {
         if (mount.getSource().matches(Pattern.quote(stack.prefixed("")) + "(dir|file)-.*")
@@ -265,7 +279,10 @@ public final class ProjectEjection {
         .noneMatch(key -> ComposeValues.name(stack, key, networks.child(key)).equals(network));
   }
 
-  /** Docker Compose cannot create its own network while an overlay network has that name. */
+  /**
+   * Checks the overlay networks that have the name of one of the project's networks. Docker Compose
+   * cannot create a network while an overlay network has its name.
+   */
   private void checkNetworks() throws IOException {
     Map<String, TakeoverCluster.Overlay> overlays = cluster.overlayNetworks();
     for (String name : networks(true)) {
@@ -304,8 +321,8 @@ public final class ProjectEjection {
   }
 
   /**
-   * Makes {@link #run} start the project again soon, unless it has begun to replace files.
-   * Thread-safe.
+   * Asks {@link #run} to stop and to start the project in the swarm again. Has no such effect once
+   * {@code run} has begun to replace files. Thread-safe.
    */
   public void cancel() {
     cancelled = true;
@@ -349,7 +366,10 @@ public final class ProjectEjection {
     }
   }
 
-  /** Ctrl-C also ends the 'docker' that runs at that moment. */
+  /**
+   * Tries a second time after a cancellation, because Ctrl-C also kills the 'docker' command that
+   * runs at that moment.
+   */
   private List<String> leaveDespiteInterrupt() throws IOException {
     try {
       return leaveSwarm();

@@ -14,12 +14,14 @@ import dev.swarm.cli.connection.Endpoint;
 import dev.swarm.cli.connection.FailoverEndpoint;
 import dev.swarm.cli.connection.RequestTarget;
 import dev.swarm.cli.connection.context.ContextRenewal;
+import dev.swarm.cli.connection.context.ContextRenewal.Outcome;
 import dev.swarm.cli.connection.context.ContextStore;
 import dev.swarm.cli.connection.context.EndpointSelector;
 import dev.swarm.cli.terminal.Flag;
 import dev.swarm.cli.terminal.FlagSuggester;
 import dev.swarm.cli.terminal.HelpPageFormatter;
 import dev.swarm.compose.ComposeError;
+import dev.swarm.core.base.io.Reason;
 import dev.swarm.core.base.template.TemplateError;
 import dev.swarm.core.base.text.Printable;
 import dev.swarm.host.TextFileReader;
@@ -242,9 +244,25 @@ public final class CommandDispatcher {
         if (checkedOnce && CREATES_SWARM.contains(command.path())) {
           Map<String, String> environment = clientEnvironment.environment();
           String name = new EndpointSelector(globalFlags, environment).contextName();
-          ContextRenewal.renew(new ContextStore(environment), name, api).ifPresent(context::warn);
+          reportRenewal(
+              ContextRenewal.renew(new ContextStore(environment), name, api), name, context);
         }
       }
+    }
+  }
+
+  private static void reportRenewal(Outcome outcome, String name, CommandContext context) {
+    switch (outcome) {
+      case Outcome.NoNewSwarm _ -> {}
+      case Outcome.Switched _ -> context.warn("Context " + name + " now refers to this swarm.");
+      case Outcome.UnknownHost unknown ->
+          context.warn(
+              "Context %s keeps its swarm, because %s is not one of its hosts."
+                  .formatted(name, unknown.daemon()));
+      case Outcome.Failed(IOException cause) ->
+          context.warn(
+              "WARNING: cannot update context %s: %s; repeat 'swarm setup' with its hosts"
+                  .formatted(name, Printable.of(Reason.of(cause))));
     }
   }
 

@@ -5,45 +5,52 @@ import dev.swarm.cli.connection.ApiClient;
 import dev.swarm.cli.connection.Endpoint;
 import dev.swarm.cli.connection.RequestTarget;
 import dev.swarm.cli.connection.SshEndpoint;
-import dev.swarm.core.base.io.Reason;
-import dev.swarm.core.base.text.Printable;
 import java.io.IOException;
 import java.util.List;
-import java.util.Optional;
 
-/** Makes a context follow the swarm that {@code init} or {@code restore} has created through it. */
+/**
+ * Points a context to the swarm that {@code init} or {@code restore} has just created through it.
+ */
 public final class ContextRenewal {
   private ContextRenewal() {}
 
+  /** What {@link #renew} did with the context. */
+  public sealed interface Outcome {
+    /** The daemon manages no swarm, or the context already referred to its swarm. */
+    record NoNewSwarm() implements Outcome {}
+
+    /** The context now refers to the new swarm. */
+    record Switched() implements Outcome {}
+
+    /** The context keeps its swarm, because {@code daemon} is not one of its hosts. */
+    record UnknownHost(Endpoint daemon) implements Outcome {}
+
+    /** The daemon did not answer, or the context could not be read or written. */
+    record Failed(IOException cause) implements Outcome {}
+  }
+
   /**
-   * Stores the swarm that the daemon of {@code api} manages now, and returns a note if the user
-   * needs one. The daemon must not have been in another swarm before the command.
+   * Stores in the context the swarm that the daemon of {@code api} manages now. The daemon must not
+   * have been in another swarm before the command.
    */
-  public static Optional<String> renew(ContextStore contexts, String name, ApiClient api) {
+  public static Outcome renew(ContextStore contexts, String name, ApiClient api) {
     try {
       JsonNode node = api.get(RequestTarget.of("info")).path("Swarm");
-      String id = node.path("Cluster").path("ID").asText();
+      String swarmId = node.path("Cluster").path("ID").asText();
       ClientContext stored = contexts.load(name);
-      boolean isNew = !id.equals(stored.swarmId());
-      if (id.isEmpty()) {
-        return Optional.empty();
+      if (swarmId.isEmpty()) {
+        return new Outcome.NoNewSwarm();
       }
+      boolean isNew = !swarmId.equals(stored.swarmId());
       if (isNew && !stored.knows(api.endpoint())) {
-        return Optional.of(
-            "Context %s keeps its swarm, because %s is not one of its hosts."
-                .formatted(name, api.endpoint()));
+        return new Outcome.UnknownHost(api.endpoint());
       }
+      String nodeId = node.path("NodeID").asText();
       contexts.change(
-          name,
-          context ->
-              withManager(context.forSwarm(id), node.path("NodeID").asText(), api.endpoint()));
-      return isNew
-          ? Optional.of("Context " + name + " now refers to this swarm.")
-          : Optional.empty();
+          name, context -> withManager(context.forSwarm(swarmId), nodeId, api.endpoint()));
+      return isNew ? new Outcome.Switched() : new Outcome.NoNewSwarm();
     } catch (IOException e) {
-      return Optional.of(
-          "WARNING: cannot update context %s: %s; repeat 'swarm setup' with its hosts"
-              .formatted(name, Printable.of(Reason.of(e))));
+      return new Outcome.Failed(e);
     }
   }
 

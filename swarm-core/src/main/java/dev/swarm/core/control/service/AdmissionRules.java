@@ -14,6 +14,7 @@ import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.ServiceSpec;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** The checks of a spec against the cluster state, which apply whatever the change's origin. */
@@ -27,9 +28,9 @@ final class AdmissionRules {
           AdmissionRules::rollbackHasCopies,
           PushedImageResolver::admit,
           ClusterVolumeAdmission::check,
-          KeptAccess::apply,
+          amendment(KeptAccess::apply),
           RotatedSecrets::keepCurrent,
-          AdmissionRules::applyOnDisconnect,
+          amendment(AdmissionRules::applyOnDisconnect),
           change -> References.check(change.spec(), change.state()),
           change -> CanaryLabelValidator.check(change.oldId(), change.spec(), change.state()),
           change -> SchedulingLabelValidator.check(change.spec(), change.state()),
@@ -41,8 +42,8 @@ final class AdmissionRules {
           HostPathAdmission::check,
           PathConstraintAdmission::check,
           HostPathAdmission::checkBackupLabel,
-          JobLogin::inherit,
-          ProjectControl::keepLeftTag,
+          amendment(JobLogin::inherit),
+          amendment(ProjectControl::keepLeftTag),
           VolumeDriverAdmission::check,
           SecondWriterAdmission::check,
           RenamedWriterAdmission::check,
@@ -53,6 +54,14 @@ final class AdmissionRules {
   /** Runs the rules until one rejects the change. */
   static Optional<Rejection> check(SpecChange change) {
     return Checks.each(RULES, rule -> rule.apply(change));
+  }
+
+  /** Returns a rule for a step that only amends the change, and never rejects it. */
+  private static Function<SpecChange, Optional<Rejection>> amendment(Consumer<SpecChange> step) {
+    return change -> {
+      step.accept(change);
+      return Checks.OK;
+    };
   }
 
   private static Optional<Rejection> identity(SpecChange change) {
@@ -72,7 +81,7 @@ final class AdmissionRules {
   /**
    * A task keeps the labels that it was created with, so a change of this label needs new tasks.
    */
-  private static Optional<Rejection> applyOnDisconnect(SpecChange change) {
+  private static void applyOnDisconnect(SpecChange change) {
     ServiceSpec spec = change.spec();
     ServiceSpec old = change.old().map(Service::spec).orElse(spec);
     long restarts = old.getTask().getForceUpdate();
@@ -84,7 +93,6 @@ final class AdmissionRules {
               .setTask(spec.getTask().toBuilder().setForceUpdate(restarts + 1))
               .build());
     }
-    return Checks.OK;
   }
 
   private static boolean stopAlike(Annotations one, Annotations other) {

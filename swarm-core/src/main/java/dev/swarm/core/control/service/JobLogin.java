@@ -1,33 +1,33 @@
 package dev.swarm.core.control.service;
 
-import dev.swarm.core.control.Checks;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.spec.ProjectLabels;
 import dev.swarm.core.model.spec.StackLabel;
-import dev.swarm.core.store.plan.Rejection;
 import docker.swarmkit.v1.ServiceSpec;
-import java.util.Optional;
 
 /** Gives the job of {@code compose run} the registry login of the service whose image it runs. */
 final class JobLogin {
   private JobLogin() {}
 
-  static Optional<Rejection> inherit(SpecChange change) {
+  /** Amends a new job that has no login of its own. Leaves every other spec unchanged. */
+  static void inherit(SpecChange change) {
     ServiceSpec job = change.spec();
-    if (change.old().isEmpty()
-        && ProjectLabels.isProject(job.getAnnotations())
-        && ProjectLabels.isRun(job)
-        && job.getTask().hasContainer()
-        && loginOf(job).isEmpty()) {
-      change.state().services().stream()
-          .map(Service::spec)
-          .filter(service -> hasSameStackAndImage(service, job))
-          .map(JobLogin::loginOf)
-          .filter(login -> !login.isEmpty())
-          .findFirst()
-          .ifPresent(login -> change.amend(withLogin(job, login)));
+    if (change.old().isPresent() || !isComposeRun(job) || !loginOf(job).isEmpty()) {
+      return;
     }
-    return Checks.OK;
+    for (Service service : change.state().services().stream().toList()) {
+      String login = loginOf(service.spec());
+      if (hasSameStackAndImage(service.spec(), job) && !login.isEmpty()) {
+        change.amend(withLogin(job, login));
+        return;
+      }
+    }
+  }
+
+  private static boolean isComposeRun(ServiceSpec spec) {
+    return ProjectLabels.isProject(spec.getAnnotations())
+        && ProjectLabels.isRun(spec)
+        && spec.getTask().hasContainer();
   }
 
   private static boolean hasSameStackAndImage(ServiceSpec service, ServiceSpec job) {

@@ -1,6 +1,5 @@
 package dev.swarm.core.control.service;
 
-import dev.swarm.core.control.Checks;
 import dev.swarm.core.model.VersionNames;
 import dev.swarm.core.model.spec.DomainRoute;
 import dev.swarm.core.model.spec.OpenedWays;
@@ -8,7 +7,6 @@ import dev.swarm.core.model.spec.RouteOption;
 import dev.swarm.core.model.spec.RouteOptions;
 import dev.swarm.core.network.route.OpenWay;
 import dev.swarm.core.network.route.SiteRoutes;
-import dev.swarm.core.store.plan.Rejection;
 import dev.swarm.v1.RollbackAccess;
 import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.ContainerSpec;
@@ -47,10 +45,10 @@ final class KeptAccess {
     entries = new ArrayList<>(DomainRoute.entries(change.spec()));
   }
 
-  static Optional<Rejection> apply(SpecChange change) {
+  static void apply(SpecChange change) {
     if (!change.origin().restores()
         || change.rollbackAccess() != RollbackAccess.ROLLBACK_ACCESS_KEEP) {
-      return Checks.OK;
+      return;
     }
     ServiceSpec restored = change.spec();
     change.amend(new KeptAccess(change).withCurrentRules(WiderAccess.of(change)));
@@ -61,7 +59,6 @@ final class KeptAccess {
           "service %s keeps its current access rules, because the earlier ones admit more requests"
               .formatted(restored.getAnnotations().getName()));
     }
-    return Checks.OK;
   }
 
   private ServiceSpec withCurrentRules(List<WiderAccess.Widening> wider) {

@@ -3,7 +3,6 @@ package dev.swarm.core.control.service;
 import dev.swarm.core.base.docker.ImageReference;
 import dev.swarm.core.base.docker.PushedReference;
 import dev.swarm.core.base.level.ClusterFeature;
-import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.model.HostPath;
 import dev.swarm.core.model.Meta;
@@ -105,11 +104,11 @@ public final class ProjectControl {
   /**
    * Keeps the image of a tag that a service leaves, because a later deploy may return to the tag.
    */
-  static Optional<Rejection> keepLeftTag(SpecChange change) {
+  static void keepLeftTag(SpecChange change) {
     ServiceSpec old = change.old().map(Service::spec).orElse(change.spec());
     Annotations annotations = old.getAnnotations();
     if (!ProjectLabels.isProject(annotations) || tagOf(old).equals(tagOf(change.spec()))) {
-      return Checks.OK;
+      return;
     }
     ProjectState.Builder next =
         without(
@@ -121,7 +120,6 @@ public final class ProjectControl {
                 && !annotations.containsLabels(ProjectLabels.PULLED))
         .ifPresent(image -> next.addImages(image.toBuilder().clearService()));
     store(change.state(), next).forEach(change::add);
-    return Checks.OK;
   }
 
   public static Decision<UpdateProjectResponse> update(UpdateProjectRequest request) {

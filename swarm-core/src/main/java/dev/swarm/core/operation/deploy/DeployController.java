@@ -7,6 +7,7 @@ import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Deploy;
 import dev.swarm.core.model.DeployPart;
 import dev.swarm.core.model.Meta;
+import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
@@ -37,6 +38,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -48,7 +50,8 @@ public final class DeployController implements Controller<StackKey> {
   static final Duration RETENTION = Duration.ofMinutes(10);
 
   /**
-   * Above this product of a deploy's steps and a service's replicas, the deploy polls the service.
+   * If a deploy's steps times a service's replicas exceed this number, the deploy polls the service
+   * instead of running whenever one of its tasks changes.
    */
   private static final int WATCHED_MAX = 500;
 
@@ -97,15 +100,14 @@ public final class DeployController implements Controller<StackKey> {
     for (Delta.Changed<Service> service : delta.services()) {
       service.before().ifPresent(before -> wakeIfWatched(now, before, wake));
       service.after().ifPresent(after -> wakeIfWatched(now, after, wake));
-      // A finished deploy is removed after the stack's last service.
-      service
-          .before()
-          .map(DeployController::stackOf)
-          .filter(
-              stack -> !service.after().map(DeployController::stackOf).equals(Optional.of(stack)))
-          .filter(deploys::contains)
-          .map(StackKey::new)
-          .ifPresent(wake);
+      // A finished deploy is removed after its stack's last service, so it must see services leave.
+      Optional<String> stackBefore = service.before().map(DeployController::stackOf);
+      Optional<String> stackAfter = service.after().map(DeployController::stackOf);
+      if (stackBefore.isPresent()
+          && !stackBefore.equals(stackAfter)
+          && deploys.contains(stackBefore.get())) {
+        wake.accept(new StackKey(stackBefore.get()));
+      }
     }
     for (Delta.Changed<Task> task : delta.tasks()) {
       Service service = now.services().get(task.latest().serviceId());
@@ -113,24 +115,35 @@ public final class DeployController implements Controller<StackKey> {
         wakeIfWatched(now, service, wake);
       }
     }
-    delta.nodes().stream()
-        .filter(Delta::concernsTasks)
-        .flatMap(node -> servicesThatSee(now, node.latest().id()))
-        .map(DeployController::stackOf)
-        .distinct()
-        .sorted()
-        .filter(stack -> isActive(deploys.get(stack)))
-        .map(StackKey::new)
-        .forEach(wake);
-    boolean concernsAll = RouteChanges.anyIn(delta);
-    if (concernsAll || !delta.of(StoredKinds.USERS).isEmpty()) {
-      deploys.stream()
-          .filter(DeployController::isActive)
-          .filter(deploy -> concernsAll || dependsOnUsers(deploy.deployment(), delta))
-          .map(Deploy::id)
-          .sorted()
-          .map(StackKey::new)
-          .forEach(wake);
+    for (String stack : stacksOnChangedNodes(now, delta)) {
+      if (isActive(deploys.get(stack))) {
+        wake.accept(new StackKey(stack));
+      }
+    }
+    wakeForRoutesAndUsers(deploys, delta, wake);
+  }
+
+  private static Set<String> stacksOnChangedNodes(Snapshot now, Delta delta) {
+    Set<String> stacks = new TreeSet<>();
+    for (Delta.Changed<Node> node : delta.nodes()) {
+      if (Delta.concernsTasks(node)) {
+        servicesThatSee(now, node.latest().id()).forEach(service -> stacks.add(stackOf(service)));
+      }
+    }
+    return stacks;
+  }
+
+  /** Wakes all active deploys if a route has changed, or else those that a changed user affects. */
+  private static void wakeForRoutesAndUsers(
+      Table<String, Deploy> deploys, Delta delta, Consumer<? super StackKey> wake) {
+    boolean routesChanged = RouteChanges.anyIn(delta);
+    if (!routesChanged && delta.of(StoredKinds.USERS).isEmpty()) {
+      return;
+    }
+    for (Deploy deploy : deploys.stream().sorted(Comparator.comparing(Deploy::id)).toList()) {
+      if (isActive(deploy) && (routesChanged || dependsOnUsers(deploy.deployment(), delta))) {
+        wake.accept(new StackKey(deploy.id()));
+      }
     }
   }
 
@@ -147,7 +160,10 @@ public final class DeployController implements Controller<StackKey> {
     return deploy != null && DeployReport.isActive(deploy.deployment());
   }
 
-  /** A deployer's permissions depend on the other users' stacks too, unlike an administrator's. */
+  /**
+   * Whether the changed users can affect the deploy's permissions. An administrator's permissions
+   * depend only on that user, but a deployer's also depend on the other users' stacks.
+   */
   private static boolean dependsOnUsers(Deployment deploy, Delta delta) {
     return deploy.hasUser()
         && (deploy.getUser().getRole() != UserRole.USER_ROLE_ADMIN
@@ -166,7 +182,8 @@ public final class DeployController implements Controller<StackKey> {
   }
 
   /**
-   * A pass reads all awaited tasks, so a large deploy must not run whenever one of them changes.
+   * Whether the deploy checks the service periodically. Each run of a deploy reads all awaited
+   * tasks, so a large deploy cannot afford to run whenever one task changes.
    */
   private static boolean isPolled(Snapshot snapshot, Deployment deploy, Service service) {
     long replicas =
@@ -198,26 +215,33 @@ public final class DeployController implements Controller<StackKey> {
       return plan.build();
     }
     Deployment deploy = stored.get().deployment();
-    if (DeployReport.isActive(deploy)
-        && stored.get().meta().version() < Generations.restoredAt(snapshot)) {
+    if (!DeployReport.isActive(deploy)) {
+      if (!snapshot.services().groups(Indexes.SERVICES_BY_STACK).contains(key.stack())) {
+        expire(stored.get().meta(), new Change.Remove(StoredKinds.DEPLOYS, key.stack()), now, plan);
+      }
+      return plan.build();
+    }
+    boolean comesFromBackup = stored.get().meta().version() < Generations.restoredAt(snapshot);
+    if (comesFromBackup) {
       plan.add(
           new Command.Draw(
               (draft, context) -> DeployCancellation.ofBackup(deploy, draft, context),
               Cause.Plain.NONE));
-    } else if (DeployReport.isActive(deploy)
-        && deploy.hasUser()
-        && UserControl.isRemoved(
-            snapshot, deploy.getUser().getName(), Durations.toJava(deploy.getStartedAt()))) {
+    } else if (isUserRemoved(snapshot, deploy)) {
       plan.add(
           new Command.Draw(
               (draft, context) -> DeployCancellation.ofRemovedUser(deploy, draft, context),
               Cause.Plain.NONE));
-    } else if (DeployReport.isActive(deploy)) {
+    } else {
       advance(snapshot, deploy, now, plan);
-    } else if (!snapshot.services().groups(Indexes.SERVICES_BY_STACK).contains(key.stack())) {
-      expire(stored.get().meta(), new Change.Remove(StoredKinds.DEPLOYS, key.stack()), now, plan);
     }
     return plan.build();
+  }
+
+  private static boolean isUserRemoved(Snapshot snapshot, Deployment deploy) {
+    return deploy.hasUser()
+        && UserControl.isRemoved(
+            snapshot, deploy.getUser().getName(), Durations.toJava(deploy.getStartedAt()));
   }
 
   private static void expire(Meta meta, Change removal, Instant now, Plan.Builder plan) {
@@ -267,8 +291,9 @@ public final class DeployController implements Controller<StackKey> {
   }
 
   /**
-   * Returns the time between the passes of a large deploy. It grows like the cost of a pass, and
-   * replaces the services' own deadlines, so that the cost of the whole wait stays linear.
+   * Returns the time between the runs of a deploy that polls, or empty if it polls no service. The
+   * interval grows with the cost of a run and replaces the services' own deadlines, so that the
+   * cost of the whole wait stays linear.
    */
   private static Optional<Duration> pollInterval(
       Snapshot snapshot, Deployment deploy, List<ServiceProgress> awaited) {

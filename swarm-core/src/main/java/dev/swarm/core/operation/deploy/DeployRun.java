@@ -36,7 +36,8 @@ public final class DeployRun {
   private static final int NAMES_MAX = 50;
 
   /**
-   * With the default backoff, a replica that crashes immediately starts four times in this period.
+   * How long after its last update a project's service may keep crashing. With the default backoff,
+   * a replica that crashes immediately starts four times in this period.
    */
   private static final Duration CRASH_PERIOD = Duration.ofSeconds(45);
 
@@ -131,7 +132,7 @@ public final class DeployRun {
         .build();
   }
 
-  /** Returns whether the next step may follow immediately. */
+  /** Runs or awaits the next step. Returns whether another step may follow immediately. */
   private boolean step() {
     if (deploy.getPendingCount() == 0) {
       end(true);
@@ -168,7 +169,10 @@ public final class DeployRun {
     }
   }
 
-  /** Returns whether a service that need not wait has become the next step. */
+  /**
+   * Moves a service that has nothing left to wait for to the front of the pending steps. Returns
+   * whether there was one.
+   */
   private boolean bringReadyServiceForward() {
     ReadyServices ready = new ReadyServices(deploy, cluster, parts);
     OptionalInt index = ready.find();
@@ -183,7 +187,7 @@ public final class DeployRun {
   private void wakeWhenStable(Collection<ServiceProgress> services) {
     services.stream()
         .filter(ServiceProgress::hasStableIn)
-        .forEach(service -> isDue(now.plus(Durations.toJava(service.getStableIn()))));
+        .forEach(service -> wakeNoLaterThan(now.plus(Durations.toJava(service.getStableIn()))));
   }
 
   private void awaitEnd(RunningJob job) {
@@ -209,7 +213,10 @@ public final class DeployRun {
     return true;
   }
 
-  /** Another client may have changed or removed the stack since the deploy failed. */
+  /**
+   * Whether the rollback may start now. Ends the deploy instead if another client has changed or
+   * removed the stack since the deploy failed.
+   */
   private boolean mayRestore() {
     if (!isDue(Durations.toJava(deploy.getTimedFrom()))) {
       return false;
@@ -249,6 +256,12 @@ public final class DeployRun {
         .formatted(deploy.getStack(), service.getName(), deploy.getBaseline());
   }
 
+  /**
+   * Checks the awaited services. Returns true if all have reached their goal, and fails the deploy
+   * if they have failed or timed out.
+   *
+   * @param forDependencies whether later steps depend on the services; false for the final wait
+   */
   private boolean await(boolean forDependencies) {
     awaited = DeployReport.progress(DeployReport.awaited(deploy), cluster);
     List<ServiceProgress> failed = new ArrayList<>(inState(Progress.State.FAILED));
@@ -290,7 +303,7 @@ public final class DeployRun {
       wakeWhenStable(waiting);
       waiting.stream()
           .filter(ServiceProgress::hasFailsIn)
-          .forEach(service -> isDue(now.plus(Durations.toJava(service.getFailsIn()))));
+          .forEach(service -> wakeNoLaterThan(now.plus(Durations.toJava(service.getFailsIn()))));
       return false;
     }
     if (!failed.isEmpty()) {
@@ -303,13 +316,19 @@ public final class DeployRun {
     return true;
   }
 
-  /** A client that waits only for health reports success by the same rule. */
+  /**
+   * Whether the services are healthy, and only their monitoring period remains. That is no timeout,
+   * because a client that waits only for health has already reported success.
+   */
   private boolean isHealthyInTime() {
     return deploy.getPending(0).getGoal() == Goal.HEALTHY
         && DeployReport.onlyMonitors(DeployReport.of(deploy.build(), awaited));
   }
 
-  /** A project's service has time to crash while its database starts, but not for ever. */
+  /**
+   * Whether a Compose project's service still crashes after {@link #CRASH_PERIOD}. Earlier crashes
+   * are tolerated, because its database may still be starting.
+   */
   private boolean keepsCrashing(ServiceProgress progress) {
     boolean awaitsRestart =
         progress.getReplicasCount() == 0
@@ -317,12 +336,13 @@ public final class DeployRun {
             : progress.getReplicasList().stream()
                 .anyMatch(replica ->
                     replica.getFailures() > 1 && replica.getState() != TaskState.STARTING);
-    return awaitsRestart
-        && cluster
-            .service(progress.getName())
-            .filter(service -> ProjectLabels.isProject(service.spec().getAnnotations()))
-            .filter(service -> isDue(service.meta().updatedAt().plus(CRASH_PERIOD)))
-            .isPresent();
+    if (!awaitsRestart) {
+      return false;
+    }
+    var service = cluster.service(progress.getName()).orElse(null);
+    return service != null
+        && ProjectLabels.isProject(service.spec().getAnnotations())
+        && isDue(service.meta().updatedAt().plus(CRASH_PERIOD));
   }
 
   private static ServiceProgress crashed(ServiceProgress service) {
@@ -340,10 +360,15 @@ public final class DeployRun {
 
   /** Whether a time has come. If not, the deploy runs again then. */
   private boolean isDue(Instant time) {
+    wakeNoLaterThan(time);
+    return !time.isAfter(now);
+  }
+
+  /** Schedules another run of the deploy, unless {@code time} has passed. */
+  private void wakeNoLaterThan(Instant time) {
     if (time.isAfter(now) && time.isBefore(wakeAt)) {
       wakeAt = time;
     }
-    return !time.isAfter(now);
   }
 
   private static ServiceProgress timedOut(ServiceProgress service, Duration timeout) {
@@ -389,14 +414,23 @@ public final class DeployRun {
     boolean rollsBack = mayRollBack() && deploy.getDoneCount() > 0;
     end(false);
     if (rollsBack) {
-      obstacleToRollback()
-          .or(() ->
-              failures.stream()
-                  .filter(ServiceProgress::getStartingWriter)
-                  .findFirst()
-                  .map(this::sparedWriter))
-          .ifPresentOrElse(deploy::addWarnings, () -> beginRollback(failures));
+      rollBackOrWarn(failures);
     }
+  }
+
+  private void rollBackOrWarn(List<ServiceProgress> failures) {
+    Optional<String> obstacle = obstacleToRollback();
+    if (obstacle.isPresent()) {
+      deploy.addWarnings(obstacle.get());
+      return;
+    }
+    for (ServiceProgress service : failures) {
+      if (service.getStartingWriter()) {
+        deploy.addWarnings(sparedWriter(service));
+        return;
+      }
+    }
+    beginRollback(failures);
   }
 
   private Stream<DeployStep> pending(Kind kind) {

@@ -33,7 +33,8 @@ public final class StackPlans {
   private final List<DeployStep> done;
 
   /**
-   * The texts that stand for the IDs of new secrets and configs, which a deploy generates again.
+   * Maps the trial IDs of new secrets and configs to texts such as "(new secret key)". The real
+   * deploy generates other IDs.
    */
   private final Map<String, String> placeholders = new HashMap<>();
 
@@ -51,13 +52,13 @@ public final class StackPlans {
             .map(StackPlan.Service::getName)
             .collect(Collectors.toSet());
     // Every deploy runs the jobs again, so their tasks alone are no change.
-    boolean changed =
-        Stream.concat(
-                    plan.getObjectsList().stream().map(DeployStep::getAction),
-                    plan.getServicesList().stream().map(StackPlan.Service::getAction))
-                .anyMatch(action -> action != Action.UNCHANGED)
-            || prediction.getChangesList().stream()
-                .anyMatch(task -> !jobs.contains(task.getService()));
+    boolean changesTasks =
+        prediction.getChangesList().stream().anyMatch(task -> !jobs.contains(task.getService()));
+    boolean changesObjects =
+        plan.getObjectsList().stream().anyMatch(step -> step.getAction() != Action.UNCHANGED);
+    boolean changesServices =
+        plan.getServicesList().stream()
+            .anyMatch(service -> service.getAction() != Action.UNCHANGED);
     List<String> warnings =
         Stream.concat(plan.getWarningsList().stream(), prediction.getWarningsList().stream())
             .distinct()
@@ -70,7 +71,7 @@ public final class StackPlans {
       whole.setFits(false).clearErrors().addAllErrors(plan.getPrediction().getErrorsList());
     }
     return plan.toBuilder()
-        .setChanged(changed)
+        .setChanged(changesObjects || changesServices || changesTasks)
         .setPrediction(whole)
         .clearWarnings()
         .addAllWarnings(warnings)
@@ -89,13 +90,14 @@ public final class StackPlans {
 
   /** Estimates what happens to a service's running tasks, without a simulation. */
   public static Optional<TaskChange.Kind> effectOnTasks(StackPlan.Service service) {
+    if (service.getAction() == Action.REMOVED) {
+      return Optional.of(TaskChange.Kind.STOP);
+    }
     if (service.getAction() != Action.UPDATED) {
-      return service.getAction() == Action.REMOVED
-          ? Optional.of(TaskChange.Kind.STOP)
-          : Optional.empty();
+      return Optional.empty();
     }
     ServiceSpec before = service.getBefore();
-    if (Schedule.of(before).or(() -> Schedule.of(service.getAfter())).isPresent()) {
+    if (Schedule.of(before).isPresent() || Schedule.of(service.getAfter()).isPresent()) {
       return Optional.empty();
     }
     ServiceSpec tasksOnly =

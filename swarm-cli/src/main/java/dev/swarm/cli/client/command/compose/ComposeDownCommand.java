@@ -63,16 +63,10 @@ public final class ComposeDownCommand {
       throws IOException {
     ComposeInvocation compose = new ComposeInvocation(context, flags);
     if (flags.on("forget")) {
-      if (!names.isEmpty()) {
-        throw UsageError.conflict("--forget applies to the whole project; omit the services");
-      }
-      context.requireNativeManagers("use --forget");
+      checkWholeProjectFlag(context, "--forget", names);
     }
     if (flags.has("rmi")) {
-      if (!names.isEmpty()) {
-        throw UsageError.conflict("--rmi applies to the whole project; omit the services");
-      }
-      context.requireNativeManagers("use --rmi");
+      checkWholeProjectFlag(context, "--rmi", names);
     }
     DeployedProject project =
         DeployedProject.of(
@@ -85,11 +79,7 @@ public final class ComposeDownCommand {
     DeletedVolumes owned = ownedVolumes(project, names, services);
     if (flags.on("volumes")) {
       removal.requireMayDeleteVolumes();
-      DataPrompt prompt = DataPrompt.of(context, flags);
-      Optional<String> loss = prompt.mayAsk() ? removal.loss(owned) : Optional.empty();
-      if (loss.isPresent()) {
-        prompt.confirm(loss.get());
-      }
+      confirmLoss(DataPrompt.of(context, flags), removal, owned);
     }
     RemoteProjectCluster cluster = new RemoteProjectCluster(context, project.stack(), flags, false);
     UpdateProjectRequest.Builder forget =
@@ -134,11 +124,31 @@ public final class ComposeDownCommand {
     if (flags.has("rmi")) {
       code |= removal.removeImages();
     }
-    // After a failure, the record lets the command be repeated.
+    // After a failure, the swarm keeps its record of the project's volumes and images, so that the
+    // command can be repeated.
     if (code == 0 && names.isEmpty()) {
       forgetRemoved(project, flags);
     }
     return code;
+  }
+
+  private static void checkWholeProjectFlag(CommandContext context, String flag, List<String> names)
+      throws IOException {
+    if (!names.isEmpty()) {
+      throw UsageError.conflict(flag + " applies to the whole project; omit the services");
+    }
+    context.requireNativeManagers("use " + flag);
+  }
+
+  private static void confirmLoss(DataPrompt prompt, ComposeRemoval removal, DeletedVolumes volumes)
+      throws IOException {
+    if (!prompt.mayAsk()) {
+      return;
+    }
+    Optional<String> loss = removal.loss(volumes);
+    if (loss.isPresent()) {
+      prompt.confirm(loss.get());
+    }
   }
 
   private static void forgetRemoved(DeployedProject project, ParsedFlags flags) throws IOException {
@@ -169,7 +179,8 @@ public final class ComposeDownCommand {
   private static DeletedVolumes ownedVolumes(
       DeployedProject project, List<String> names, List<Service> removed) throws IOException {
     ParsedFlags flags = project.compose().flags();
-    // Without --volumes, the selection only names the kept volumes, which is not worth a request.
+    // Without --volumes, the result is only used to list the volumes that are kept. That is not
+    // worth a request to the manager.
     ProjectState recorded =
         flags.on("volumes")
             ? project.cluster().volumes().getProject()
