@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** Previews requests in a quiet swarm, sends them, and compares the effects. */
 @ExtendWith(QuietLog.class)
 class PreviewSimulationTest {
-  private static final int SEEDS = TestSuite.FULL ? 12 : 1;
+  private static final int SEEDS = TestSuite.FULL ? 26 : 1;
 
   private static final String ROLES =
       """

@@ -50,6 +50,23 @@ class WhatIfRouteTest {
   }
 
   @Test
+  void previewOfAStopShowsNeitherItsLabelNorItsConstraint() throws IOException {
+    post(
+        "/services/create",
+        """
+        {'Name':'shop_agent','Labels':{'com.docker.stack.namespace':'shop'},'Mode':{'Global':{}},
+         'TaskTemplate':{'ContainerSpec':{'Image':'agent'}}}
+        """);
+
+    JsonNode preview = post("/preview/stacks/shop/stop", "");
+
+    assertEquals(
+        "[{'Name':'shop_agent','Action':'stopped','Fields':[]}]".replace('\'', '"'),
+        preview.path("Services").toString());
+    assertTrue(preview.path("Effects").isArray(), preview::toString);
+  }
+
+  @Test
   void proposedServiceMayUseProposedObjectsAndNothingIsCreated() throws IOException {
     JsonNode prediction =
         post(

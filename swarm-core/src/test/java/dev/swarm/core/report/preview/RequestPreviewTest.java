@@ -13,9 +13,11 @@ import dev.swarm.core.auth.Role;
 import dev.swarm.core.auth.permission.Permissions;
 import dev.swarm.core.base.level.FeatureLevel;
 import dev.swarm.core.control.node.Voters;
+import dev.swarm.core.control.revision.StackRevisionControl;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.spec.MultipleWriters;
 import dev.swarm.core.model.spec.StackLabel;
+import dev.swarm.core.model.spec.StoppedServices;
 import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.core.store.plan.Rejection;
 import dev.swarm.core.store.plan.Rejection.RejectedException;
@@ -23,10 +25,13 @@ import dev.swarm.v1.DrainNodeRequest;
 import dev.swarm.v1.Preview;
 import dev.swarm.v1.PreviewRequest;
 import dev.swarm.v1.PreviewedOperation;
+import dev.swarm.v1.RecordRevisionRequest;
 import dev.swarm.v1.RemoveVolumeRequest;
 import dev.swarm.v1.RestartServiceRequest;
+import dev.swarm.v1.RollBackStackRequest;
 import dev.swarm.v1.RunBackupRequest;
 import dev.swarm.v1.ServiceOutcome;
+import dev.swarm.v1.StackRevision;
 import dev.swarm.v1.UpdateActionRequest;
 import dev.swarm.v1.VolumeReference;
 import docker.swarmkit.v1.RemoveServiceRequest;
@@ -91,6 +96,27 @@ class RequestPreviewTest {
     assertTrue(warnings.contains("is split"), warnings);
     assertEquals(warnings, String.join("\n", preview.getWarningsList()));
     assertEquals(cluster.service(db).spec(), outcome.getService().getSpec());
+  }
+
+  @Test
+  void rollbackOfAStoppedProjectSaysThatItStarts() throws RejectedException {
+    RecordRevisionRequest.Builder baseline =
+        RecordRevisionRequest.newBuilder().setStack("shop").setCause(StackRevision.Cause.BASELINE);
+    long revision = cluster.accept(StackRevisionControl.record(baseline.build())).getNumber();
+    ServiceSpec.Builder stopped = DB.toBuilder();
+    StoppedServices.stop(stopped);
+    cluster.update(db, stopped.build());
+    cluster.run();
+
+    Preview preview =
+        preview(
+            Permissions.ALL,
+            PreviewedOperation.newBuilder()
+                .setRollBackStack(
+                    RollBackStackRequest.newBuilder().setStack("shop").setNumber(revision)));
+
+    assertEquals("Starts the stopped services: shop_db.", preview.getNotesList().getLast());
+    assertEquals("shop_db.1 starts on n1", preview.getEffects(0).getText());
   }
 
   @Test
