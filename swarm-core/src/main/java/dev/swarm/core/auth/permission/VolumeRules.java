@@ -121,18 +121,24 @@ record VolumeRules(Scope scope) {
   /** Explains why a cluster volume or a group, with the volumes that it has, is not the user's. */
   Optional<String> clusterProblem(String source) {
     Name name = Name.of(source);
-    return problem(source, Mount.Type.CLUSTER)
-        .or(() ->
-            ClusterVolumes.all(scope.state())
-                .filter(volume ->
-                    name.mayEqual(Name.of(volume.name()))
-                        || name.mayEqual(Name.of(ClusterVolumes.GROUP + volume.spec().getGroup())))
-                .filter(volume ->
-                    !scope.ownership().ownsObject(volume.spec().getAnnotations())
-                        || administratorsUse(Name.of(volume.name()), Mount.Type.CLUSTER)
-                            .isPresent())
-                .findFirst()
-                .map(volume -> "cluster volume " + volume.name() + " is not in the user's stacks"));
+    Optional<String> ofName = problem(source, Mount.Type.CLUSTER);
+    if (ofName.isPresent()) {
+      return ofName;
+    }
+    for (var volume : ClusterVolumes.all(scope.state()).toList()) {
+      Name volumeName = Name.of(volume.name());
+      boolean isSelected =
+          name.mayEqual(volumeName)
+              || name.mayEqual(Name.of(ClusterVolumes.GROUP + volume.spec().getGroup()));
+      if (!isSelected) {
+        continue;
+      }
+      if (!scope.ownership().ownsObject(volume.spec().getAnnotations())
+          || administratorsUse(volumeName, Mount.Type.CLUSTER).isPresent()) {
+        return Optional.of("cluster volume " + volume.name() + " is not in the user's stacks");
+      }
+    }
+    return Optional.empty();
   }
 
   private static String withoutGroup(String source) {
@@ -144,14 +150,19 @@ record VolumeRules(Scope scope) {
   private Optional<String> problem(String rendered, Mount.Type type) {
     String plain = type == Mount.Type.CLUSTER ? withoutGroup(rendered) : rendered;
     Name name = Name.of(plain);
-    return scope
-        .ownership()
-        .nameProblem(
-            plain.replace(VARIES, "*"), Optional.of(name.text()).filter(_ -> name.isPrefix()))
-        .or(() -> administratorsUse(Name.of(rendered), type));
+    Optional<String> prefix = name.isPrefix() ? Optional.of(name.text()) : Optional.empty();
+    Optional<String> ofName = scope.ownership().nameProblem(plain.replace(VARIES, "*"), prefix);
+    if (ofName.isPresent()) {
+      return ofName;
+    }
+    return administratorsUse(Name.of(rendered), type);
   }
 
-  /** Other mounts of a deployer's volume, for example to back it up, change nothing. */
+  /**
+   * Returns why an existing service's mount puts the volume out of the deployer's reach. If the
+   * volume is the deployer's own, another service's plain mount of it, for example to back it up,
+   * does not.
+   */
   private Optional<String> administratorsUse(Name name, Mount.Type type) {
     Ownership ownership = scope.ownership();
     boolean isOwn = !ownership.reservedFor(withoutGroup(name.text())).isEmpty();
@@ -175,7 +186,8 @@ record VolumeRules(Scope scope) {
         }
       }
     }
-    // The pattern for all stacks reserves no name, so it yields to a service outside any stack.
+    // A deployer who may use all stacks has no reserved names, and so cannot take a volume that a
+    // service outside any stack writes.
     return isOwn ? Optional.empty() : writer;
   }
 }

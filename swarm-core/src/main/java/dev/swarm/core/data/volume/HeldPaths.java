@@ -23,6 +23,7 @@ import dev.swarm.core.store.VolumeNodes;
 import dev.swarm.v1.BackupData;
 import dev.swarm.v1.HeldPath;
 import dev.swarm.v1.VolumeBackup;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -49,11 +50,16 @@ public final class HeldPaths {
 
   /** Returns the status of a task that must wait for a path on the node, which may be removed. */
   public static Optional<String> waitReason(Snapshot state, Task task, NodeId node) {
-    return HostData.mounts(task.template().spec())
-        .flatMap(
-            mount -> frozen(state, mount, node).or(() -> obstacle(state, mount, node)).stream())
-        .findFirst()
-        .map(why -> VolumeNodes.WAITING + state.nodeName(node) + ", where " + why);
+    for (HostPathMount mount : HostData.mounts(task.template().spec()).toList()) {
+      Optional<String> why = frozen(state, mount, node);
+      if (why.isEmpty()) {
+        why = obstacle(state, mount, node);
+      }
+      if (why.isPresent()) {
+        return Optional.of(VolumeNodes.WAITING + state.nodeName(node) + ", where " + why.get());
+      }
+    }
+    return Optional.empty();
   }
 
   private static Optional<String> frozen(Snapshot state, HostPathMount mount, NodeId node) {
@@ -97,7 +103,10 @@ public final class HeldPaths {
     };
   }
 
-  /** {@code former} is the node whose services follow the path; {@code node} itself if none do. */
+  /**
+   * Begins a hold of the path on {@code node}. {@code former} is the node whose services follow the
+   * path, or {@code node} itself if no services move.
+   */
   public static Change begin(String path, NodeId former, NodeId node, HeldPath.Reason reason) {
     return put(
         HeldPath.newBuilder()
@@ -130,17 +139,24 @@ public final class HeldPaths {
    */
   public static List<Change> foundOn(Snapshot state, Service service, NodeId node) {
     List<HostPathMount> tied = HostPathMount.of(service.spec());
-    return VolumeNodes.ofHostPaths(state, service.id(), new Slot.Replica(1)).stream()
-        .filter(home -> !home.equals(node))
-        .flatMap(home ->
-            HostData.mounts(service.spec().getTask())
-                .filter(mount -> mount.writes() && !isRecordedOn(state, mount.path(), node))
-                .filter(mount ->
-                    BackupPathsLabel.of(service.spec(), mount)
-                        .map(mode -> mode != VolumeBackup.Mode.OFF)
-                        .orElse(tied.contains(mount)))
-                .map(mount -> leave(mount.path(), node, home, HeldPath.Reason.SUPERSEDED)))
-        .toList();
+    NodeId home = VolumeNodes.ofHostPaths(state, service.id(), new Slot.Replica(1)).orElse(node);
+    if (home.equals(node)) {
+      return List.of();
+    }
+    List<Change> holds = new ArrayList<>();
+    for (HostPathMount mount : HostData.mounts(service.spec().getTask()).toList()) {
+      if (!mount.writes() || isRecordedOn(state, mount.path(), node)) {
+        continue;
+      }
+      boolean isData =
+          BackupPathsLabel.of(service.spec(), mount)
+              .map(mode -> mode != VolumeBackup.Mode.OFF)
+              .orElse(tied.contains(mount));
+      if (isData) {
+        holds.add(leave(mount.path(), node, home, HeldPath.Reason.SUPERSEDED));
+      }
+    }
+    return holds;
   }
 
   private static boolean isRecordedOn(Snapshot state, String path, NodeId node) {

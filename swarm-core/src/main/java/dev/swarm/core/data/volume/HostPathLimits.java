@@ -27,7 +27,10 @@ public record HostPathLimits(List<Limit> limits) {
     NOWHERE
   }
 
-  /** What one path allows. No consent releases the service of a project from its path. */
+  /**
+   * The nodes that one path allows. If {@code ofProject}, the path belongs to a Compose project,
+   * whose services no drain or timeout releases from their paths.
+   */
   public record Limit(HostPathMount mount, Kind kind, List<NodeId> nodes, boolean ofProject) {
     Limit(HostPathMount mount, Kind kind, List<NodeId> nodes) {
       this(mount, kind, nodes, true);
@@ -114,22 +117,27 @@ public record HostPathLimits(List<Limit> limits) {
 
   /** Returns why the paths allow no node, and the remedy. The text follows "waiting for node". */
   public Optional<String> obstacle(Snapshot snapshot) {
-    return limits.stream()
-        .flatMap(limit -> limit.obstacle(snapshot).stream())
-        .findFirst()
-        .or(() -> home().flatMap(home -> conflict(snapshot, home)));
+    for (Limit limit : limits) {
+      Optional<String> obstacle = limit.obstacle(snapshot);
+      if (obstacle.isPresent()) {
+        return obstacle;
+      }
+    }
+    return home().flatMap(home -> conflict(snapshot, home));
   }
 
+  /** Describes the first path that does not allow the node of {@code home}. */
   private Optional<String> conflict(Snapshot snapshot, Limit home) {
-    return limits.stream()
-        .filter(other -> !other.allows(home.nodes().getFirst()))
-        .findFirst()
-        .map(other ->
-            other.kind() == Kind.ON
-                ? ", and node " + other.describe(snapshot) + VolumeRemedy.UNITE_PATHS.suffix()
-                : " but lacks host path "
-                    + other.mount().path()
-                    + VolumeRemedy.CREATE_PATH.suffix())
-        .map(problem -> home.describe(snapshot) + problem);
+    for (Limit other : limits) {
+      if (other.allows(home.nodes().getFirst())) {
+        continue;
+      }
+      String problem =
+          other.kind() == Kind.ON
+              ? ", and node " + other.describe(snapshot) + VolumeRemedy.UNITE_PATHS.suffix()
+              : " but lacks host path " + other.mount().path() + VolumeRemedy.CREATE_PATH.suffix();
+      return Optional.of(home.describe(snapshot) + problem);
+    }
+    return Optional.empty();
   }
 }

@@ -27,7 +27,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -58,7 +57,10 @@ public final class HostPathRule {
         : all.stream().filter(mount -> !isSpecial(paths.get(mount.path()))).toList();
   }
 
-  /** Once a path has a node, only that node can report it as a socket or a device. */
+  /**
+   * Whether the path is a socket or a device. Once a service has used the path on a node, only that
+   * node's report counts.
+   */
   public static boolean isSpecial(HostPathState state) {
     List<NodeId> special = HostPaths.nodesWith(state, HostPathContent.PATH_SPECIAL);
     return state.getUsesCount() > 0
@@ -89,7 +91,8 @@ public final class HostPathRule {
   }
 
   /**
-   * A service that uses its machine stays with the project's directory, as if it read that path.
+   * Keeps a service that uses its machine's network or devices on the node of the project's
+   * directory, as if it read that path.
    */
   private Optional<Limit> machineLimit() {
     Annotations annotations = service.spec().getAnnotations();
@@ -116,43 +119,66 @@ public final class HostPathRule {
     }
     List<NodeId> last =
         Stream.of(slot, new Slot.Replica(1)).flatMap(one -> lastNode(one).stream()).toList();
-    // A reader that ran apart from all writers has no data to lose.
-    boolean anyWriter =
+    for (NodeId node : last) {
+      if (limit.allows(node)) {
+        return new Limit(limit.mount(), Kind.ON, List.of(node));
+      }
+    }
+    // A reader that ran apart from all writers has no data to lose, so any writer's node will do.
+    boolean joinsAnyWriter =
         !limit.mount().writes()
             && !last.isEmpty()
             && paths.uses(limit.mount()).stream().anyMatch(HostPathUse::getConverted);
-    return last.stream()
-        .filter(limit::allows)
-        .findFirst()
-        .or(() -> anyWriter ? Optional.of(limit.nodes().getFirst()) : Optional.empty())
-        .map(node -> new Limit(limit.mount(), Kind.ON, List.of(node)))
-        .orElse(limit);
+    return joinsAnyWriter
+        ? new Limit(limit.mount(), Kind.ON, List.of(limit.nodes().getFirst()))
+        : limit;
   }
 
   /** Returns the node on which a replica last ran. */
   public Optional<NodeId> lastNode(Slot slot) {
-    return VolumeNodes.ofHostPaths(snapshot, service.id(), slot)
-        .or(() ->
-            snapshot.tasksIn(service.id(), slot).reversed().stream()
-                .filter(task -> task.attempt().hasRun())
-                .map(Task::node)
-                .findFirst());
+    Optional<NodeId> recorded = VolumeNodes.ofHostPaths(snapshot, service.id(), slot);
+    if (recorded.isPresent()) {
+      return recorded;
+    }
+    for (Task task : snapshot.tasksIn(service.id(), slot).reversed()) {
+      if (task.attempt().hasRun()) {
+        return Optional.of(task.node());
+      }
+    }
+    return Optional.empty();
   }
 
-  /** Returns the limit of one mount. The first source that names a node decides. */
+  /** Returns the nodes that one mount allows. */
   public Limit limit(HostPathMount mount) {
-    return Stream.<Supplier<List<NodeId>>>of(
-            () -> recorded(mount),
-            () -> admitted(starting(mount)),
-            () -> admitted(declared(mount)),
-            () -> mount.writes() ? suitingGroup(admitted(withData(mount))) : List.of(),
-            () -> mount.writes() ? suitingGroup(admitted(withDataAround(mount))) : List.of(),
-            () -> ofOtherProjects(mount))
-        .map(Supplier::get)
-        .filter(nodes -> !nodes.isEmpty())
-        .findFirst()
-        .map(nodes -> new Limit(mount, Kind.ON, nodes))
-        .orElseGet(() -> withoutData(mount));
+    List<NodeId> homes = homes(mount);
+    return homes.isEmpty() ? withoutData(mount) : new Limit(mount, Kind.ON, homes);
+  }
+
+  /** Returns the nodes on which the path belongs. The first evidence that names a node decides. */
+  private List<NodeId> homes(HostPathMount mount) {
+    List<NodeId> recorded = recorded(mount);
+    if (!recorded.isEmpty()) {
+      return recorded;
+    }
+    List<NodeId> starting = admitted(starting(mount));
+    if (!starting.isEmpty()) {
+      return starting;
+    }
+    List<NodeId> declared = admitted(declared(mount));
+    if (!declared.isEmpty()) {
+      return declared;
+    }
+    if (mount.writes()) {
+      List<NodeId> withData = suitingGroup(admitted(withData(mount)));
+      if (!withData.isEmpty()) {
+        return withData;
+      }
+      List<NodeId> withDataAround = suitingGroup(admitted(withDataAround(mount)));
+      if (!withDataAround.isEmpty()) {
+        return withDataAround;
+      }
+    }
+    return ofOtherProjects(mount);
   }
 
   /** Returns the nodes on which this service has written the path. */
@@ -172,7 +198,11 @@ public final class HostPathRule {
         .orElse(List.of());
   }
 
-  /** A job of {@code compose run} finds its service's node by their equal constraints. */
+  /**
+   * Returns the nodes on which the path is recorded as used. This service's own uses come first,
+   * then those of an existing service with equal constraints, then those on existing nodes. Equal
+   * constraints let a job of {@code compose run} find its service's node.
+   */
   private List<NodeId> recorded(HostPathMount mount) {
     List<String> constraints = HostPaths.constraints(service.spec());
     Predicate<HostPathUse> alike = use -> use.getConstraintsList().equals(constraints);
@@ -194,7 +224,10 @@ public final class HostPathRule {
     return use.getService().equals(service.name());
   }
 
-  /** An assigned task may write the path before its node reports that. */
+  /**
+   * Returns the node of an assigned task that writes the path. The task may write before its node
+   * reports that.
+   */
   private List<NodeId> starting(HostPathMount mount) {
     return paths
         .services(snapshot.services())
@@ -241,17 +274,18 @@ public final class HostPathRule {
    */
   static Optional<Node> declaredNode(Snapshot snapshot, Service service) {
     Annotations annotations = service.spec().getAnnotations();
-    return Optional.ofNullable(annotations.getLabelsMap().get(ProjectLabels.NODE))
-        .map(node ->
-            snapshot
-                .table(StoredKinds.PROJECTS)
-                .find(StackLabel.of(annotations))
-                .map(project -> project.state().getDirectory())
-                .filter(directory -> directory.getFormerNodeIdsList().contains(node))
-                .map(ProjectDirectory::getNodeId)
-                .orElse(node))
-        .map(NodeId::new)
-        .flatMap(snapshot.nodes()::find);
+    String labelled = annotations.getLabelsMap().get(ProjectLabels.NODE);
+    if (labelled == null) {
+      return Optional.empty();
+    }
+    Optional<ProjectDirectory> directory =
+        snapshot
+            .table(StoredKinds.PROJECTS)
+            .find(StackLabel.of(annotations))
+            .map(project -> project.state().getDirectory());
+    boolean hasMoved =
+        directory.isPresent() && directory.get().getFormerNodeIdsList().contains(labelled);
+    return snapshot.nodes().find(new NodeId(hasMoved ? directory.get().getNodeId() : labelled));
   }
 
   private List<NodeId> withData(HostPathMount mount) {
@@ -272,14 +306,21 @@ public final class HostPathRule {
         .toList();
   }
 
-  /** One service's constraint chooses for all services that must run with it. */
+  /**
+   * Narrows the nodes to those that also suit all services that must run with this one, if there
+   * are any such nodes.
+   */
   private List<NodeId> suitingGroup(List<NodeId> nodes) {
     List<String> suitable = HostPathGroups.find(snapshot, service).getNodeIdsList();
     List<NodeId> both = nodes.stream().filter(node -> suitable.contains(node.value())).toList();
     return both.isEmpty() ? nodes : both;
   }
 
-  /** A project can read another's directory, or write one that is still empty. */
+  /**
+   * Returns the node on which other projects use an overlapping path, if there is exactly one and
+   * it is allowed. A project can read another project's directory, or write one that is still
+   * empty.
+   */
   private List<NodeId> ofOtherProjects(HostPathMount mount) {
     List<NodeId> nodes =
         admitted(

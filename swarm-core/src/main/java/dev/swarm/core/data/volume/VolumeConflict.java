@@ -15,7 +15,8 @@ import java.util.stream.Stream;
 
 /**
  * Two copies of the same data, of which either may have writes that the other lacks. A conflict is
- * not stored: it is a found copy beside another one, until the operator chooses.
+ * not stored. It exists while a copy in state {@code FOUND} stands beside another copy, until the
+ * operator chooses one.
  *
  * @param first the copy that tasks use; if it is also just found, tasks wait
  */
@@ -24,23 +25,38 @@ public record VolumeConflict(NodeVolume first, NodeVolume found) {
     List<NodeVolume> copies = Volumes.named(snapshot, name);
     List<VolumeConflict> conflicts = new ArrayList<>();
     for (NodeVolume found : copies) {
-      if (found.state() == State.FOUND && !Volumes.isShared(snapshot, name, found.node())) {
-        // A copy of a per-node volume matters only to the replicas that have written it.
-        latestLike(snapshot, found)
-            .filter(latest -> snapshot.nodes().contains(latest.node()))
-            .or(() ->
-                copies.stream()
-                    .filter(one -> one.state() == State.FOUND && isSame(snapshot, one, found))
-                    .filter(one -> one.id().compareTo(found.id()) < 0)
-                    .filter(one ->
-                        copies.stream().noneMatch(copy -> Volumes.isDeclared(snapshot, copy)))
-                    .findFirst())
-            .filter(first ->
-                Volumes.isSingle(snapshot, name) || !Volumes.writers(snapshot, first).isEmpty())
-            .ifPresent(first -> conflicts.add(new VolumeConflict(first, found)));
+      if (found.state() != State.FOUND || Volumes.isShared(snapshot, name, found.node())) {
+        continue;
+      }
+      NodeVolume first = rivalOf(snapshot, found, copies).orElse(null);
+      // A copy of a per-node volume matters only to the replicas that have written it.
+      if (first != null
+          && (Volumes.isSingle(snapshot, name) || !Volumes.writers(snapshot, first).isEmpty())) {
+        conflicts.add(new VolumeConflict(first, found));
       }
     }
     return conflicts;
+  }
+
+  /**
+   * Returns the latest copy of the same data on an existing node, or else another found copy. Only
+   * a found copy with a lower ID counts, so that each pair gives one conflict.
+   */
+  private static Optional<NodeVolume> rivalOf(
+      Snapshot snapshot, NodeVolume found, List<NodeVolume> copies) {
+    Optional<NodeVolume> latest = latestLike(snapshot, found);
+    if (latest.isPresent() && snapshot.nodes().contains(latest.get().node())) {
+      return latest;
+    }
+    for (NodeVolume other : copies) {
+      if (other.state() == State.FOUND
+          && isSame(snapshot, other, found)
+          && other.id().compareTo(found.id()) < 0) {
+        boolean isDeclared = copies.stream().anyMatch(copy -> Volumes.isDeclared(snapshot, copy));
+        return isDeclared ? Optional.empty() : Optional.of(other);
+      }
+    }
+    return Optional.empty();
   }
 
   /** Returns the conflicts of the volumes that services mount, except of a failover in progress. */
@@ -113,7 +129,8 @@ public record VolumeConflict(NodeVolume first, NodeVolume found) {
 
   /**
    * Whether the found copy may be the real data, so that no timeout may start a task on a third
-   * one. It is not if these managers started a task there without the data, and cancelled it.
+   * copy. The found copy is not the real data if it only exists because these managers started a
+   * task there without the data, and then cancelled that task.
    */
   public boolean mayBeRealData(Snapshot snapshot) {
     long branch = found.mark().getBranch();

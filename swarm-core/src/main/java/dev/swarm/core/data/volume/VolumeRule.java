@@ -35,6 +35,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds where a task's data is, and which copies the task must not use. See {@code
@@ -73,8 +74,11 @@ public final class VolumeRule {
    * Returns why the task may not use a volume or a host path on the node, for the task's status.
    */
   public static Optional<String> hold(Snapshot snapshot, Task task, Node node) {
-    return BlockedVolumes.of(snapshot, task, node)
-        .or(() -> HeldPaths.waitReason(snapshot, task, node.id()));
+    Optional<String> blockedVolume = BlockedVolumes.of(snapshot, task, node);
+    if (blockedVolume.isPresent()) {
+      return blockedVolume;
+    }
+    return HeldPaths.waitReason(snapshot, task, node.id());
   }
 
   /** Whether a task must stop, because its copy is on hold or another copy is now its data. */
@@ -82,16 +86,19 @@ public final class VolumeRule {
     if (!task.occupiesNode() || task.template().spec().getContainer().getMountsCount() == 0) {
       return false;
     }
-    boolean released = !task.attempt().hasRun() && !task.attempt().volumeLeftOn().isNone();
-    return hold(snapshot, task, node).isPresent()
-        || (!released && isRedirected(snapshot, task, node.id()))
-        || new VolumeRule(snapshot).missedByReader(task).anyMatch(NodeVolume::gathers)
-        || snapshot
-            .services()
-            .find(task.serviceId())
-            .filter(
-                service -> new HostPathRule(snapshot, service.at(task.slot())).missesWriter(task))
-            .isPresent();
+    if (hold(snapshot, task, node).isPresent()) {
+      return true;
+    }
+    boolean startsWithoutData = !task.attempt().hasRun() && !task.attempt().volumeLeftOn().isNone();
+    if (!startsWithoutData && isRedirected(snapshot, task, node.id())) {
+      return true;
+    }
+    if (new VolumeRule(snapshot).missedByReader(task).anyMatch(NodeVolume::gathers)) {
+      return true;
+    }
+    Service service = snapshot.services().get(task.serviceId());
+    return service != null
+        && new HostPathRule(snapshot, service.at(task.slot())).missesWriter(task);
   }
 
   /** Whether data that the task writes has been moved or restored to another node. */
@@ -102,7 +109,8 @@ public final class VolumeRule {
   }
 
   /**
-   * Returns the data of the single volumes that a task reads, but on another node that suits it.
+   * Returns the data of the single volumes that a task only reads, if that data is on another node
+   * on which the task could run.
    */
   Stream<NodeVolume> missedByReader(Task task) {
     Service service = snapshot.services().get(task.serviceId());
@@ -116,13 +124,12 @@ public final class VolumeRule {
         .map(mount -> VolumeNames.of(mount, task.template(), task.slot(), null))
         .flatMap(name -> onlyCopy(name).stream())
         .filter(copy -> !copy.node().equals(task.node()))
-        .filter(copy ->
-            snapshot
-                .nodes()
-                .find(copy.node())
-                .filter(
-                    home -> home.isActive() && home.isReady() && VolumeUsers.admits(service, home))
-                .isPresent());
+        .filter(copy -> canRun(service, copy.node()));
+  }
+
+  private boolean canRun(Service service, NodeId id) {
+    Node node = snapshot.nodes().get(id);
+    return node != null && node.isActive() && node.isReady() && VolumeUsers.admits(service, node);
   }
 
   /** Whether the task stays on its node until a drain or an update has moved data that it needs. */
@@ -131,13 +138,19 @@ public final class VolumeRule {
       return false;
     }
     String service = task.template().service().getName();
-    return homes(task).stream()
-        .filter(home -> home.node().equals(node.id()) && !isShared(home))
-        .anyMatch(home ->
-            drainMoves(node, home.volume())
-                || copy(home)
-                    .filter(copy -> copy.departs(service, NodeVolume.Departure.WITH_DATA))
-                    .isPresent());
+    for (Home home : homes(task)) {
+      if (!home.node().equals(node.id()) || isShared(home)) {
+        continue;
+      }
+      if (drainMoves(node, home.volume())) {
+        return true;
+      }
+      NodeVolume copy = copy(home).orElse(null);
+      if (copy != null && copy.departs(service, NodeVolume.Departure.WITH_DATA)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /**
@@ -145,12 +158,12 @@ public final class VolumeRule {
    * takes only those that a service must not leave.
    */
   public boolean drainMoves(Node node, String volume) {
-    return node.isDrained()
-        && node.drain()
-            .filter(Drain::moveVolumes)
-            .filter(drain -> drain.keepVolumes() || mustKeep(volume, node.id()))
-            .filter(drain -> !givesUpMove(drain, volume, node.id()))
-            .isPresent();
+    Drain drain = node.drain().orElse(null);
+    if (!node.isDrained() || drain == null || !drain.moveVolumes()) {
+      return false;
+    }
+    return (drain.keepVolumes() || mustKeep(volume, node.id()))
+        && !givesUpMove(drain, volume, node.id());
   }
 
   /** Whether the move has failed, and the drain stops the volume's tasks, which then wait. */
@@ -178,7 +191,10 @@ public final class VolumeRule {
                     || delay(snapshot, service, Storage.LOCAL).equals(RescheduleDelay.NEVER));
   }
 
-  /** Whether the operator has made no decision that takes the service's tasks from this data. */
+  /**
+   * Whether the service's tasks must run on the node with this data. They must, unless that node
+   * was removed, or the operator has released them by a drain or by constraints.
+   */
   public boolean binds(Service service, Home home) {
     Node node = snapshot.nodes().get(home.node());
     return node != null
@@ -210,7 +226,8 @@ public final class VolumeRule {
             .filter(copy ->
                 copy.isLatest() && !copy.departs(service.name(), NodeVolume.Departure.WITHOUT_DATA))
             .isPresent();
-    // The first writer that starts elsewhere takes a single volume's other writers along.
+    // If one writer of a single volume starts elsewhere, all its writers follow. The service must
+    // therefore also wait if another writer waits indefinitely.
     Stream<Service> others =
         Volumes.users(snapshot, home.volume()).stream()
             .filter(user -> user.writes() && Volumes.isSingle(snapshot, home.volume()))
@@ -245,17 +262,16 @@ public final class VolumeRule {
    * data.
    */
   public boolean isGivenUp(Service service, Home home) {
-    if (snapshot
-        .nodes()
-        .find(home.node())
-        .filter(node -> !VolumeUsers.admits(service, node))
-        .isEmpty()) {
+    Node node = snapshot.nodes().get(home.node());
+    if (node == null || VolumeUsers.admits(service, node)) {
       return false;
     }
-    return copy(home)
-        .map(copy -> copy.departures().get(service.name()))
-        .map(NodeVolume.Departure.WITHOUT_DATA::equals)
-        .orElseGet(() -> !needsConsent(home));
+    Optional<NodeVolume.Departure> decision =
+        copy(home).map(copy -> copy.departures().get(service.name()));
+    if (decision.isPresent()) {
+      return decision.get() == NodeVolume.Departure.WITHOUT_DATA;
+    }
+    return !needsConsent(home);
   }
 
   /**
@@ -324,7 +340,7 @@ public final class VolumeRule {
       return RescheduleDelay.configured(latestAnnotations(snapshot, service))
           .orElse(RescheduleDelay.NEVER);
     }
-    // A global task's data cannot be left behind.
+    // A global task is never replaced on another node, so it cannot leave its data behind.
     Storage storage = task.slot() instanceof Slot.Replica ? storage(snapshot, task) : Storage.NONE;
     return storage == Storage.NONE
             && RescheduleDelay.runsOnce(service.mode(), task.template().policy())
@@ -342,7 +358,10 @@ public final class VolumeRule {
             .isEmpty();
   }
 
-  /** A new delay applies without the canaries' promotion. */
+  /**
+   * Returns the labels of the service's newest spec, so that a new delay applies even before the
+   * canaries are promoted.
+   */
   private static Annotations latestAnnotations(Snapshot snapshot, Service version) {
     return snapshot.services().find(version.id()).orElse(version).spec().getAnnotations();
   }
@@ -378,23 +397,38 @@ public final class VolumeRule {
     Service service = snapshot.services().get(task.serviceId());
     List<Home> homes = new ArrayList<>();
     for (Mount mount : VolumeNames.local(task.template())) {
-      String source = VolumeNames.of(mount, task.template(), task.slot(), null);
-      // A service that constraints keep away from another's data has none to lose.
-      recorded(task, mount)
-          .or(() -> joined(source).filter(home -> service == null || !isGivenUp(service, home)))
-          .or(() -> starting(task, mount).map(node -> new Home(source, node, false)))
-          .or(() ->
-              inherited(task, mount, source)
-                  .filter(home ->
-                      service == null
-                          || !isGivenUp(service, home)
-                          || copy(home).filter(NodeVolume::isLatest).isPresent()))
-          .ifPresent(homes::add);
+      homeOf(task, service, mount).ifPresent(homes::add);
     }
     return homes.isEmpty() && service != null ? declared(service, task) : homes;
   }
 
-  /** The node that a project was adopted on may have volumes that it has not reported yet. */
+  /** Finds the data of one mount. The evidence is tried from the strongest to the weakest. */
+  private Optional<Home> homeOf(Task task, @Nullable Service service, Mount mount) {
+    String volume = VolumeNames.of(mount, task.template(), task.slot(), null);
+    Optional<Home> recorded = recorded(task, mount);
+    if (recorded.isPresent()) {
+      return recorded;
+    }
+    // If its constraints keep a service away from another service's data, it has none to lose.
+    Optional<Home> joined = joined(volume);
+    if (joined.isPresent() && (service == null || !isGivenUp(service, joined.get()))) {
+      return joined;
+    }
+    Optional<NodeId> starting = starting(task, mount);
+    if (starting.isPresent()) {
+      return Optional.of(new Home(volume, starting.get(), false));
+    }
+    return inherited(task, mount, volume)
+        .filter(home ->
+            service == null
+                || !isGivenUp(service, home)
+                || copy(home).filter(NodeVolume::isLatest).isPresent());
+  }
+
+  /**
+   * Assumes that volumes without known data are on the node on which the service's project was
+   * adopted. That node may not have reported them yet.
+   */
   private List<Home> declared(Service service, Task task) {
     Node node = HostPathRule.declaredNode(snapshot, service).orElse(null);
     if (node == null
@@ -437,13 +471,14 @@ public final class VolumeRule {
 
   /** Returns the data that each replica's next task will wait for, also if it has no task now. */
   public List<List<Home>> needed(Service service) {
-    return !Storage.mountsLocal(service.template().spec())
-        ? List.of()
-        : homes(service).stream()
-            .limit(Math.max(1, service.mode().slots()))
-            .map(
-                all -> all.stream().filter(one -> !one.inherited() && binds(service, one)).toList())
-            .toList();
+    if (!Storage.mountsLocal(service.template().spec())) {
+      return List.of();
+    }
+    return homes(service).stream()
+        .limit(Math.max(1, service.mode().slots()))
+        .map(ofReplica ->
+            ofReplica.stream().filter(home -> !home.inherited() && binds(service, home)).toList())
+        .toList();
   }
 
   /** Whether data on a node's disk decides where a replica of the service runs. */
@@ -459,19 +494,29 @@ public final class VolumeRule {
     Task task = trialTask(service, slot);
     List<Home> homes = new ArrayList<>();
     for (Mount mount : VolumeNames.local(task.template())) {
-      String source = VolumeNames.of(mount, task.template(), slot, null);
-      recorded(task, mount)
-          .or(() -> joined(source))
-          .or(() -> inherited(task, mount, source))
-          .or(() ->
-              writingTasks(source)
-                  .filter(Task::occupiesNode)
-                  .findFirst()
-                  .map(other -> new Home(source, other.node(), true)))
+      homeDespiteConstraints(task, mount)
           .filter(home -> snapshot.nodes().contains(home.node()) && !isShared(home))
           .ifPresent(homes::add);
     }
     return homes;
+  }
+
+  private Optional<Home> homeDespiteConstraints(Task task, Mount mount) {
+    String volume = VolumeNames.of(mount, task.template(), task.slot(), null);
+    Optional<Home> recorded = recorded(task, mount);
+    if (recorded.isPresent()) {
+      return recorded;
+    }
+    Optional<Home> joined = joined(volume);
+    if (joined.isPresent()) {
+      return joined;
+    }
+    Optional<Home> inherited = inherited(task, mount, volume);
+    if (inherited.isPresent()) {
+      return inherited;
+    }
+    Optional<Task> writer = writingTasks(volume).filter(Task::occupiesNode).findFirst();
+    return writer.map(other -> new Home(volume, other.node(), true));
   }
 
   private Task trialTask(Service service, Slot slot) {
@@ -485,11 +530,13 @@ public final class VolumeRule {
         TaskStatus.of(TaskState.PENDING, snapshot.at(), ""));
   }
 
+  /** Returns the copy that the task's replica is recorded to have written. */
   private Optional<Home> recorded(Task task, Mount mount) {
     return writer(snapshot, task, mount)
         .map(found -> new Home(found.volume(), found.node(), false));
   }
 
+  /** Returns the only copy of a single volume, which every replica that mounts it must use. */
   private Optional<Home> joined(String name) {
     return onlyCopy(name).map(copy -> new Home(name, copy.node(), false));
   }
@@ -506,18 +553,28 @@ public final class VolumeRule {
         : Optional.empty();
   }
 
-  /** An earlier task may already write the volume, although its node has not reported that yet. */
+  /**
+   * Returns the node of the slot's newest task that may already write the volume, although that
+   * node has not reported this yet.
+   */
   private Optional<NodeId> starting(Task task, Mount mount) {
-    return snapshot.tasksIn(task.serviceId(), task.slot()).reversed().stream()
-        .filter(other -> other.occupiesNode() && !other.isHeld())
-        .filter(other -> !(other.attempt().hasRun() && isRedirected(snapshot, other, other.node())))
-        .filter(other ->
-            VolumeNames.written(other.template()).stream()
-                .anyMatch(same -> same.getSource().equals(mount.getSource())))
-        .map(Task::node)
-        .findFirst();
+    for (Task other : snapshot.tasksIn(task.serviceId(), task.slot()).reversed()) {
+      if (!other.occupiesNode() || other.isHeld()) {
+        continue;
+      }
+      boolean dataHasLeft = other.attempt().hasRun() && isRedirected(snapshot, other, other.node());
+      if (!dataHasLeft
+          && VolumeNames.written(other.template()).stream()
+              .anyMatch(written -> written.getSource().equals(mount.getSource()))) {
+        return Optional.of(other.node());
+      }
+    }
+    return Optional.empty();
   }
 
+  /**
+   * Returns the copy that the replica takes over among several copies, without having written it.
+   */
   private Optional<Home> inherited(Task task, Mount mount, String name) {
     Optional<NodeId> node =
         !mount.getReadonly() && task.slot() instanceof Slot.Replica(int replica)

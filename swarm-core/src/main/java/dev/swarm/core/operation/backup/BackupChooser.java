@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -39,13 +40,15 @@ final class BackupChooser {
   /** A volume is nearly empty if it has shrunk by more than this factor. */
   private static final int SHRINKAGE = 10;
 
-  /** A loss can go unnoticed for some nights. */
+  /**
+   * How far before the chosen backup to look for a loss of data, which can go unnoticed for days.
+   */
   private static final Duration LOSS_WINDOW = Duration.ofDays(7);
 
   private final Snapshot state;
   private final List<StoredBackup> backups = new ArrayList<>();
 
-  /** By {@link StackVolumes#lineage}, newest first. */
+  /** The entries of each volume, newest first. The key is its {@link StackVolumes#lineage}. */
   private final Map<String, List<Entry>> entries = new HashMap<>();
 
   /** The host paths from before their project's directory moved, by snapshot ID. */
@@ -134,7 +137,11 @@ final class BackupChooser {
         .toList();
   }
 
-  /** Detached anonymous volumes are saved too, but belong to no stack. */
+  /**
+   * Whether the entry has the anonymous volume that {@code name} has since replaced. A backup also
+   * has volumes that no task mounts any more. Those belong to no stack, and count only if there is
+   * no other.
+   */
   private boolean precedes(Entry entry, String name, List<Entry> lineage) {
     Set<String> names =
         lineage.stream()
@@ -164,14 +171,7 @@ final class BackupChooser {
       List<Entry> again = request.getStack().isEmpty() ? repeatedCopy(name, repeated) : List.of();
       wanted.add(again.isEmpty() ? candidates(name, request) : again);
     }
-    List<List<Entry>> complete =
-        eligible(request).stream()
-            .filter(backup ->
-                wanted.stream().allMatch(all -> all.stream().anyMatch(one -> one.isIn(backup))))
-            .map(backup ->
-                wanted.stream().flatMap(List::stream).filter(one -> one.isIn(backup)).toList())
-            .filter(BackupChooser::isOfOneRun)
-            .toList();
+    List<List<Entry>> complete = inCompleteBackups(wanted, request);
     if (complete.isEmpty()) {
       throw new RejectedException(
           Refuse.missing(
@@ -189,6 +189,26 @@ final class BackupChooser {
               .formatted(HostData.describe(repeated.getFirst().getName())));
     }
     return chosen.stream().map(Entry::saved).toList();
+  }
+
+  /** Returns the wanted entries of each eligible backup that has all volumes from the same run. */
+  private List<List<Entry>> inCompleteBackups(
+      List<List<Entry>> wanted, RestoreVolumeRequest request) {
+    List<List<Entry>> complete = new ArrayList<>();
+    for (StoredBackup backup : eligible(request)) {
+      boolean hasAll =
+          wanted.stream()
+              .allMatch(ofVolume -> ofVolume.stream().anyMatch(entry -> entry.isIn(backup)));
+      if (!hasAll) {
+        continue;
+      }
+      List<Entry> inBackup =
+          wanted.stream().flatMap(List::stream).filter(entry -> entry.isIn(backup)).toList();
+      if (isOfOneRun(inBackup)) {
+        complete.add(inBackup);
+      }
+    }
+    return complete;
   }
 
   /** Returns the unfinished restores that a request repeats. */
@@ -240,7 +260,11 @@ final class BackupChooser {
     return own.size() == 1 ? entriesFor(own.getFirst()).toList() : List.of();
   }
 
-  /** Takes the oldest match, because a later backup that failed repeats a snapshot. */
+  /**
+   * Returns the entries of the backup that the unfinished restores have used. It takes the oldest
+   * backup with their snapshots, because a later backup that fails for a volume lists the same
+   * snapshot again.
+   */
   private List<Entry> backupOf(
       List<StartedRestore> repeated, List<List<Entry>> complete, List<NodeVolume> companions)
       throws RejectedException {
@@ -267,7 +291,10 @@ final class BackupChooser {
         companions.stream().flatMap(copy -> savedWith(all.getFirst().saved(), copy).stream()));
   }
 
-  /** Only its own date selects a backup that lacks the data of an earlier one. */
+  /**
+   * Returns the entries of the newest backup in which no volume lacks its earlier data. A backup
+   * that lacks data is chosen only if the request has exactly its date.
+   */
   private List<Entry> newestWithData(
       List<List<Entry>> complete, List<NodeVolume> companions, RestoreVolumeRequest request)
       throws RejectedException {
@@ -290,7 +317,10 @@ final class BackupChooser {
     return withCompanions(all, companions).filter(saved -> goodBefore(saved).isPresent());
   }
 
-  /** If a snapshot lacks data that its owner misses, returns the last one with that data. */
+  /**
+   * If a snapshot was taken after its volume had lost data, and that loss still counts, returns the
+   * last snapshot from before the loss.
+   */
   Optional<VolumeBackup> goodBefore(VolumeBackup saved) {
     if (!BackupCatalog.lacksMissedData(state, saved)) {
       return Optional.empty();
@@ -428,17 +458,7 @@ final class BackupChooser {
   List<String> volumesOfStack(RestoreVolumeRequest request) {
     String stack = request.getStack();
     if (StackVolumes.isDeployed(state, stack)) {
-      return entries.values().stream()
-          .flatMap(List::stream)
-          .filter(one -> matches(one.volume, request))
-          .map(one -> one.volume.getName())
-          .distinct()
-          .map(name -> StackVolumes.presentName(state, name))
-          .filter(StackVolumes.belongsTo(state, stack))
-          .filter(name -> !StackVolumes.isScaledAway(state, name) && !isSwitchedOff(name))
-          .distinct()
-          .sorted()
-          .toList();
+      return volumesOfDeployedStack(request);
     }
     for (StoredBackup backup : eligible(request)) {
       List<String> names =
@@ -455,7 +475,32 @@ final class BackupChooser {
     return List.of();
   }
 
-  /** The last backup of such a volume never expires, and would hold the others back. */
+  private List<String> volumesOfDeployedStack(RestoreVolumeRequest request) {
+    Set<String> savedNames = new HashSet<>();
+    for (List<Entry> ofVolume : entries.values()) {
+      for (Entry entry : ofVolume) {
+        if (matches(entry.volume, request)) {
+          savedNames.add(entry.volume.getName());
+        }
+      }
+    }
+    Predicate<String> belongsToStack = StackVolumes.belongsTo(state, request.getStack());
+    Set<String> names = new TreeSet<>();
+    for (String savedName : savedNames) {
+      String name = StackVolumes.presentName(state, savedName);
+      if (belongsToStack.test(name)
+          && !StackVolumes.isScaledAway(state, name)
+          && !isSwitchedOff(name)) {
+        names.add(name);
+      }
+    }
+    return List.copyOf(names);
+  }
+
+  /**
+   * Whether the volume's backups are now turned off. Its last backup never expires, so including it
+   * would force the stack's other volumes back to that old backup.
+   */
   private boolean isSwitchedOff(String name) {
     return BackupCoverage.mode(state, NodeVolume.of(name, NodeId.NONE)) == Mode.OFF;
   }
@@ -497,22 +542,35 @@ final class BackupChooser {
    * does not take its database back.
    */
   Optional<VolumeBackup> savedWith(VolumeBackup first, NodeVolume other) {
-    VolumeBackup copy = BackupCoverage.describe(state, other);
-    List<Entry> others = entriesOf(other.name());
-    // A later backup that failed repeats a snapshot, possibly beside others or for another node.
-    return listings(first)
-        .flatMap(same ->
-            Stream.concat(
-                    others.stream().filter(one -> isFrom(one.volume, same.volume.getNodeId())),
-                    others.stream().filter(one -> BackupCatalog.isSameCopy(one.volume, copy)))
-                .filter(one -> one.isIn(same.backup)))
-        .map(Entry::saved)
-        .findFirst()
-        .or(() -> lastOf(other))
-        .map(saved -> saved.getByDefault() ? goodBefore(saved).orElse(saved) : saved);
+    Optional<VolumeBackup> found = inSameBackup(first, other);
+    if (found.isEmpty()) {
+      found = lastOf(other);
+    }
+    return found.map(saved -> saved.getByDefault() ? goodBefore(saved).orElse(saved) : saved);
   }
 
-  /** Returns the entries that have a snapshot, oldest first. */
+  private Optional<VolumeBackup> inSameBackup(VolumeBackup first, NodeVolume other) {
+    VolumeBackup copy = BackupCoverage.describe(state, other);
+    List<Entry> others = entriesOf(other.name());
+    // Several backups can list the snapshot, because one that fails for a volume repeats its last
+    // snapshot, possibly beside other snapshots or for another node.
+    for (Entry listing : listings(first).toList()) {
+      List<Entry> inBackup = others.stream().filter(entry -> entry.isIn(listing.backup)).toList();
+      for (Entry entry : inBackup) {
+        if (isFrom(entry.volume, listing.volume.getNodeId())) {
+          return Optional.of(entry.saved());
+        }
+      }
+      for (Entry entry : inBackup) {
+        if (BackupCatalog.isSameCopy(entry.volume, copy)) {
+          return Optional.of(entry.saved());
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Returns the entries that list the snapshot of {@code saved}, oldest first. */
   private Stream<Entry> listings(VolumeBackup saved) {
     return entriesOf(saved.getName()).reversed().stream()
         .filter(one -> one.snapshotId().equals(saved.getSnapshot().getId()));
@@ -582,7 +640,10 @@ final class BackupChooser {
     return List.copyOf(byBackup.values());
   }
 
-  /** Each snapshot has one file besides the volume's own. */
+  /**
+   * Compares the sizes and the numbers of files. Each snapshot has one extra file that is not the
+   * volume's.
+   */
   private static boolean isNearlyEmptied(ResticSnapshot earlier, ResticSnapshot later) {
     return later.getSizeBytes() < earlier.getSizeBytes() / SHRINKAGE
         || (earlier.getFiles() > 1 && (later.getFiles() - 1) * SHRINKAGE < earlier.getFiles() - 1);

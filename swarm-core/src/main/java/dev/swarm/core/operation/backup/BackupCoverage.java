@@ -86,14 +86,19 @@ public final class BackupCoverage {
         .map(node -> "the node runs Docker Engine without the Swarm daemon");
   }
 
-  /** The node labels such a volume as off, but cannot report that while it is Down. */
+  /**
+   * Whether the volume only keeps data that a restore or a deploy has replaced. Its node labels it
+   * with backups off, but cannot report that label while it is Down.
+   */
   private static boolean isReplacedData(Snapshot state, NodeVolume copy) {
     return ReplacedVolume.isName(copy.name())
         && copy.services().isEmpty()
         && !Volumes.isMounted(state, copy);
   }
 
-  /** If the mounts disagree, the safest of their labels counts. */
+  /**
+   * Returns how a copy is backed up. If its mounts have different labels, the safest mode counts.
+   */
   static Mode mode(Snapshot state, NodeVolume copy) {
     if (isReplacedData(state, copy)) {
       return Mode.OFF;
@@ -165,7 +170,10 @@ public final class BackupCoverage {
         state, group.stream().filter(one -> !one.getByDefault()).toList(), PathCopy::isRequired);
   }
 
-  /** Only a path that {@code joins} shares a group, and its failure, with other data. */
+  /**
+   * Splits the members into groups that are saved at one instant. Only the host paths that {@code
+   * joins} accepts share a group, and thus its failure, with other data.
+   */
   private static List<List<VolumeBackup>> groups(
       Snapshot state, List<VolumeBackup> members, Predicate<PathCopy> joins) {
     Map<String, VolumeBackup> left = new LinkedHashMap<>();
@@ -198,31 +206,44 @@ public final class BackupCoverage {
 
   private static Optional<String> obstacle(Snapshot state, VolumeBackup wanted) {
     NodeId node = new NodeId(wanted.getNodeId());
-    return MoveObstacles.ofNode(state, node)
-        .or(() ->
-            switch (TaskData.named(wanted.getName())) {
-              case TaskData.HostPath(String path) ->
-                  HeldPaths.obstacle(state, path, node)
-                      .or(() -> PathChecks.obstacle(state, wanted));
-              case TaskData.Volume(String volume) -> CopyUse.BACK_UP.obstacle(state, volume, node);
-            });
+    Optional<String> ofNode = MoveObstacles.ofNode(state, node);
+    if (ofNode.isPresent()) {
+      return ofNode;
+    }
+    return switch (TaskData.named(wanted.getName())) {
+      case TaskData.HostPath(String path) -> {
+        Optional<String> hold = HeldPaths.obstacle(state, path, node);
+        yield hold.isPresent() ? hold : PathChecks.obstacle(state, wanted);
+      }
+      case TaskData.Volume(String volume) -> CopyUse.BACK_UP.obstacle(state, volume, node);
+    };
   }
 
   static Optional<String> unfinishedRestore(Snapshot state, List<NodeVolume> copies) {
-    return copies.stream()
-        .filter(copy -> state.nodes().contains(copy.node()))
-        .flatMap(copy ->
-            UnfinishedInstalls.obstacle(state, copy.name(), copy.node())
-                .or(() -> HeldPaths.obstacle(state, copy.name(), copy.node()))
-                .stream())
-        .findFirst();
+    for (NodeVolume copy : copies) {
+      if (!state.nodes().contains(copy.node())) {
+        continue;
+      }
+      Optional<String> install = UnfinishedInstalls.obstacle(state, copy.name(), copy.node());
+      if (install.isPresent()) {
+        return install;
+      }
+      Optional<String> hold = HeldPaths.obstacle(state, copy.name(), copy.node());
+      if (hold.isPresent()) {
+        return hold;
+      }
+    }
+    return Optional.empty();
   }
 
   static VolumeGroup group(Snapshot state, NodeVolume copy) {
     return new VolumeGroup(state, withGlobalSiblings(state, copy), copy.node());
   }
 
-  /** A global service's volumes never move, but they belong together too. */
+  /**
+   * Returns the copy's name, and those of the other volumes that its global services write on that
+   * node. Such volumes never move, but must also be saved at one instant.
+   */
   static List<String> withGlobalSiblings(Snapshot state, NodeVolume copy) {
     List<String> global =
         Volumes.services(state, copy).stream()

@@ -33,7 +33,10 @@ public final class BackupReport {
         .build();
   }
 
-  /** If {@code volume} is not empty, lists all its backups instead of each volume's last one. */
+  /**
+   * Returns the settings, the backups, and each volume's last backup. If {@code volume} is not
+   * empty, lists all backups of that volume instead of each volume's last one.
+   */
   public static BackupStatus status(Snapshot state, String volume) {
     BackupStatus.Builder status = BackupStatus.newBuilder();
     BackupCatalog.operations(state)
@@ -122,11 +125,7 @@ public final class BackupReport {
             .collect(Collectors.groupingBy(VolumeBackup::getName));
     List<VolumeBackup> volumes = new ArrayList<>();
     for (VolumeBackup now : BackupCoverage.wanted(state)) {
-      VolumeBackup last =
-          BackupCatalog.lastOf(now, attempts)
-              .or(() -> BackupCatalog.lastOf(now, snapshots))
-              .or(() -> beforeRestore(state, now, snapshots))
-              .orElse(now);
+      VolumeBackup last = lastAttempt(state, now, attempts, snapshots);
       if (last.getMode() != Mode.OFF) {
         volumes.add(
             last.toBuilder().setNodeId(now.getNodeId()).setNodeName(now.getNodeName()).build());
@@ -141,7 +140,29 @@ public final class BackupReport {
     return volumes;
   }
 
-  /** A host path has no data ID that would follow it to another node. */
+  /**
+   * Returns the copy's entry in the last backup, or else its last snapshot, or else {@code now}.
+   */
+  private static VolumeBackup lastAttempt(
+      Snapshot state,
+      VolumeBackup now,
+      Map<String, List<VolumeBackup>> attempts,
+      Map<String, List<VolumeBackup>> snapshots) {
+    Optional<VolumeBackup> attempt = BackupCatalog.lastOf(now, attempts);
+    if (attempt.isPresent()) {
+      return attempt.get();
+    }
+    Optional<VolumeBackup> snapshot = BackupCatalog.lastOf(now, snapshots);
+    if (snapshot.isPresent()) {
+      return snapshot.get();
+    }
+    return beforeRestore(state, now, snapshots).orElse(now);
+  }
+
+  /**
+   * Returns a host path's last snapshot if a restore has since moved the path to the node of {@code
+   * now}. Unlike a volume, a host path has no data ID by which its snapshots follow it.
+   */
   static Optional<VolumeBackup> beforeRestore(
       Snapshot state, VolumeBackup now, Map<String, List<VolumeBackup>> snapshots) {
     return snapshots.getOrDefault(now.getName(), List.of()).stream()

@@ -42,7 +42,7 @@ public final class BackupTargets {
           .setImage(DefaultImage.SETTING)
           .build();
 
-  /** The size limit of a recovery file, and twice that of the settings. */
+  /** The size limit of a recovery file. The backup settings may take half of it. */
   public static final int FILE_BYTES_MAX = 64 << 10;
 
   /** Starts the message of each error that other credentials could avoid. */
@@ -88,14 +88,15 @@ public final class BackupTargets {
     BackupSettings given = request.getSettings();
     BackupTarget.Builder target = fresh.toBuilder().setSettings(DEFAULTS);
     BackupPlan plan = BackupCatalog.plan(state);
-    // Below level 12, nothing would keep earlier settings from starting to upload a media disk.
+    // Backups that were enabled without a choice about project paths include those paths only from
+    // feature level 12. Below it, nothing would keep them from uploading a whole media disk.
     BackupSettings earlier = plan.getTarget().getSettings();
     boolean isUndecided = state.has(ClusterFeature.DATA_SAFETY) && !earlier.hasProjectPaths();
     target
         .getSettingsBuilder()
         .setProjectPaths(!plan.getEnabled() || isUndecided || earlier.getProjectPaths());
     boolean inherited = false;
-    // A failed attempt leaves only its keys.
+    // Reuse the keys of a failed attempt to enable this repository, but not its settings.
     if (isFor(plan.getCandidate(), given) && BackupCatalog.owns(state, plan.getCandidate())) {
       target.mergeFrom(plan.getCandidate().toBuilder().clearSettings().build());
     }
@@ -193,7 +194,11 @@ public final class BackupTargets {
     return target.getSettings().getRepository().equals(settings.getRepository());
   }
 
-  /** A recovery file names the default image, so that any release can use the file. */
+  /**
+   * Returns the target that a recovery file describes. The file spells out the default restic
+   * image, so that any release can use it. This turns that name back into the setting for the
+   * default.
+   */
   static BackupTarget of(RecoveryKeys keys) {
     BackupTarget.Builder target = asFiled(keys).toBuilder();
     target
@@ -219,11 +224,24 @@ public final class BackupTargets {
   }
 
   private static Optional<Rejection> check(BackupSettings settings) {
-    return Checks.size(settings, FILE_BYTES_MAX / 2, "backup settings")
-        .or(() -> checkRepository(settings.getRepository(), settings.getCredentials()))
-        .or(() -> checkImage(settings.getImage()))
-        .or(() -> checkSchedule(settings))
-        .or(() -> checkLimits(settings));
+    Optional<Rejection> size = Checks.size(settings, FILE_BYTES_MAX / 2, "backup settings");
+    if (size.isPresent()) {
+      return size;
+    }
+    Optional<Rejection> repository =
+        checkRepository(settings.getRepository(), settings.getCredentials());
+    if (repository.isPresent()) {
+      return repository;
+    }
+    Optional<Rejection> image = checkImage(settings.getImage());
+    if (image.isPresent()) {
+      return image;
+    }
+    Optional<Rejection> schedule = checkSchedule(settings);
+    if (schedule.isPresent()) {
+      return schedule;
+    }
+    return checkLimits(settings);
   }
 
   private static Optional<Rejection> checkImage(String image) {
@@ -233,13 +251,20 @@ public final class BackupTargets {
   private static Optional<Rejection> checkLimits(BackupSettings settings) {
     List<Integer> kept =
         List.of(settings.getKeepDaily(), settings.getKeepWeekly(), settings.getKeepMonthly());
+    Optional<Rejection> counts =
+        Checks.each(
+            kept, count -> Checks.range(count, 0, KEPT_MAX, "each number of backups to keep"));
+    if (counts.isPresent()) {
+      return counts;
+    }
     long pauseSeconds = settings.getPauseLimit().getSeconds();
-    return Checks.each(
-            kept, count -> Checks.range(count, 0, KEPT_MAX, "each number of backups to keep"))
-        .or(() -> Checks.range(pauseSeconds, 1, PAUSE_SECONDS_MAX, "the pause limit in seconds"));
+    return Checks.range(pauseSeconds, 1, PAUSE_SECONDS_MAX, "the pause limit in seconds");
   }
 
-  /** Without S3 keys, restic would ask a cloud's metadata service for some. */
+  /**
+   * Checks the address, and that its kind of store has credentials. Without S3 keys, restic would
+   * ask a cloud's metadata service for some.
+   */
   private static Optional<Rejection> checkRepository(String url, BackupCredentials credentials) {
     if (!REPOSITORY.matcher(url).matches()) {
       return Optional.of(Refuse.invalid(REPOSITORY_FORMS));
@@ -273,7 +298,10 @@ public final class BackupTargets {
     return Cron.parse(settings.getSchedule()).next(after, ZoneId.of(settings.getTimeZone()));
   }
 
-  /** Returns what a node needs, which is not the state's key. */
+  /**
+   * Returns what a node needs to use the repository. It omits the key that encrypts the swarm's
+   * state.
+   */
   static BackupRepository repository(Snapshot state, BackupTarget target) {
     return BackupRepository.newBuilder()
         .setUrl(target.getSettings().getRepository())
@@ -299,8 +327,8 @@ public final class BackupTargets {
   }
 
   /**
-   * Returns an earlier repository's recovery file, of which the swarm has only a part, after a
-   * move.
+   * Returns a recovery file with the new address and credentials of an earlier repository. It edits
+   * the given file, because the swarm has kept only a part of that file's content.
    */
   static String afterMove(String file, BackupRepository moved) {
     RecoveryKeys.Builder keys = read(file);

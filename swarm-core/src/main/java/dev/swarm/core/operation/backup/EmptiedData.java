@@ -16,7 +16,10 @@ import java.util.Optional;
  * until they have files again, or the operator accepts the loss.
  */
 public final class EmptiedData {
-  /** Each snapshot has one file besides those of its volume or path. */
+  /**
+   * The number of files in a snapshot of nothing: each snapshot has one extra file that is not its
+   * volume's or path's.
+   */
   private static final int FILES_IF_EMPTY = 1;
 
   private EmptiedData() {}
@@ -27,15 +30,29 @@ public final class EmptiedData {
       return false;
     }
     Map<String, List<VolumeBackup>> snapshots = BackupHistory.snapshots(state);
-    return BackupCatalog.lastOf(saved, snapshots)
-        .or(() -> BackupReport.beforeRestore(state, saved, snapshots))
-        .or(() -> beforeRecreation(state, saved, snapshots))
-        .filter(
-            last -> last.getLacksEarlierData() || last.getSnapshot().getFiles() > FILES_IF_EMPTY)
-        .isPresent();
+    VolumeBackup last = previous(state, saved, snapshots).orElse(null);
+    return last != null
+        && (last.getLacksEarlierData() || last.getSnapshot().getFiles() > FILES_IF_EMPTY);
   }
 
-  /** A volume that was removed and created again has another data ID. */
+  /** Returns the snapshot that precedes {@code saved}, also across a restore or a recreation. */
+  private static Optional<VolumeBackup> previous(
+      Snapshot state, VolumeBackup saved, Map<String, List<VolumeBackup>> snapshots) {
+    Optional<VolumeBackup> ofSameCopy = BackupCatalog.lastOf(saved, snapshots);
+    if (ofSameCopy.isPresent()) {
+      return ofSameCopy;
+    }
+    Optional<VolumeBackup> beforeRestore = BackupReport.beforeRestore(state, saved, snapshots);
+    if (beforeRestore.isPresent()) {
+      return beforeRestore;
+    }
+    return beforeRecreation(state, saved, snapshots);
+  }
+
+  /**
+   * Finds the last snapshot by its name alone, because a volume that was removed and created again
+   * has another data ID.
+   */
   private static Optional<VolumeBackup> beforeRecreation(
       Snapshot state, VolumeBackup saved, Map<String, List<VolumeBackup>> snapshots) {
     boolean isOnlyCopy = Volumes.withData(state, saved.getName()).size() == 1;
@@ -48,7 +65,10 @@ public final class EmptiedData {
     return saved.getSnapshot().getFiles() == FILES_IF_EMPTY;
   }
 
-  /** Omits a volume that has started without its data, which is a problem of its own. */
+  /**
+   * Returns the data that the last backup found emptied. Omits a volume whose task has started
+   * without its data, which is reported as a problem of its own.
+   */
   public static List<VolumeBackup> inLastBackup(Snapshot state) {
     return BackupCatalog.latest(state).stream()
         .flatMap(latest -> latest.getVolumesList().stream())

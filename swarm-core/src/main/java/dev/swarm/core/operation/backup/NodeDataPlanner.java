@@ -85,7 +85,8 @@ final class NodeDataPlanner {
     for (NodeVolume copy : BackupCoverage.withData(state)) {
       if (copy.node().equals(removed)) {
         Optional<VolumeBackup> byName = Optional.ofNullable(backups.remove(copy.name()));
-        changes.addAll(handOverVolume(copy, next, chooser.lastOf(copy).or(() -> byName)));
+        Optional<VolumeBackup> ofCopy = chooser.lastOf(copy);
+        changes.addAll(handOverVolume(copy, next, ofCopy.isPresent() ? ofCopy : byName));
       }
     }
     for (PathCopy copy : PathCoverage.on(state, removed)) {
@@ -107,7 +108,8 @@ final class NodeDataPlanner {
         backups.put(restore.getName(), restore.getBackup());
       }
     }
-    // In the order of the hand-overs, because the first copy of a name has taken that name.
+    // Sort as the hand-overs were ordered. If several lost nodes had a volume of the same name, the
+    // first one's copy has taken that name on the successor.
     List<VolumeBackup> all =
         BackupCatalog.latest(state).orElseThrow().getVolumesList().stream()
             .filter(VolumeBackup::hasSnapshot)
@@ -147,8 +149,9 @@ final class NodeDataPlanner {
   }
 
   private List<Change> handOverVolume(NodeVolume copy, Node next, Optional<VolumeBackup> saved) {
-    // A survivor's continuation has already taken over. Its other copies count only without a
-    // backup, and the node's removal then makes them current.
+    // If a surviving node has a continuation of this copy, that one is already current. Any other
+    // copy on a surviving node is used only if there is no backup. It becomes current when the lost
+    // node is removed.
     Optional<NodeVolume> survivor =
         VolumeConflict.of(state, copy.name()).stream()
             .filter(conflict -> conflict.first().equals(copy) && saved.isEmpty())
@@ -226,9 +229,10 @@ final class NodeDataPlanner {
   }
 
   private List<Change> handOverPath(PathCopy copy, Node next, Optional<VolumeBackup> saved) {
-    Optional<String> collision =
-        PathRestores.collision(state, copy.path(), copy.node(), next.id())
-            .or(() -> saved.flatMap(backup -> otherRestore(backup, next)));
+    Optional<String> collision = PathRestores.collision(state, copy.path(), copy.node(), next.id());
+    if (collision.isEmpty() && saved.isPresent()) {
+      collision = otherRestore(saved.get(), next);
+    }
     if (collision.isPresent()) {
       return leaveBehind(copy, saved, collision.get());
     }
@@ -242,7 +246,10 @@ final class NodeDataPlanner {
     return PathRestores.begin(state, restore);
   }
 
-  /** A successor of several nodes has room for only one of their copies of a path. */
+  /**
+   * Reports that the successor already gets this path from another lost node. It can have only one
+   * copy of a path.
+   */
   private Optional<String> otherRestore(VolumeBackup saved, Node next) {
     return operation.getWork().getRestoresList().stream()
         .filter(one ->
@@ -276,7 +283,10 @@ final class NodeDataPlanner {
         HeldPaths.begin(copy.path(), copy.node(), copy.node(), HeldPath.Reason.NOT_RESTORED));
   }
 
-  /** A surviving node keeps its data, and gets the backup of the data that it no longer has. */
+  /**
+   * Plans restores for the nodes that have survived. Such a node keeps its usable data, and gets
+   * backups only for the groups of volumes that it can no longer use.
+   */
   List<Change> checkSurvivors() {
     List<Change> changes = new ArrayList<>();
     for (NodeVolume copy : BackupCoverage.withData(state)) {
@@ -309,7 +319,10 @@ final class NodeDataPlanner {
             one.getName().equals(copy.name()) && one.getNodeId().equals(copy.node().value()));
   }
 
-  /** Volumes that share a task must be from one time, so one unusable copy decides for all. */
+  /**
+   * Whether any volume in the copy's group is unusable and has a backup. Volumes that share a task
+   * must be from the same time, so all of them are then restored.
+   */
   private boolean needsBackup(NodeVolume copy) {
     return BackupCoverage.group(state, copy).volumes().stream()
         .flatMap(name -> Volumes.find(state, name, copy.node()).stream())

@@ -75,16 +75,21 @@ public final class PathChecks {
     });
   }
 
-  /** A path that needs a decision still needs one while its node does not answer. */
+  /**
+   * Returns the node's answer for a path. Without an answer, the stored result remains unless it
+   * was {@code FITS}, so a path that needs the operator's decision still needs it.
+   */
   private static Result result(
       Snapshot state, PathCopy copy, Map<NodeId, List<PathCheck>> answers) {
-    return answers.getOrDefault(copy.node(), List.of()).stream()
-        .filter(answer -> answer.getPath().equals(copy.path()))
-        .map(PathCheck::getResult)
-        .filter(result -> result != Result.UNRECOGNIZED && result != Result.UNCHECKED)
-        .findFirst()
-        .or(() -> stored(state, copy).filter(result -> result != Result.FITS))
-        .orElse(Result.UNCHECKED);
+    for (PathCheck answer : answers.getOrDefault(copy.node(), List.of())) {
+      Result result = answer.getResult();
+      if (answer.getPath().equals(copy.path())
+          && result != Result.UNRECOGNIZED
+          && result != Result.UNCHECKED) {
+        return result;
+      }
+    }
+    return stored(state, copy).filter(earlier -> earlier != Result.FITS).orElse(Result.UNCHECKED);
   }
 
   private static Optional<Result> stored(Snapshot state, PathCopy copy) {
@@ -98,7 +103,10 @@ public final class PathChecks {
         .findFirst();
   }
 
-  /** Returns why a backup must fail for a path: it may be of any size. */
+  /**
+   * Returns an error for a path without a label that its node could not measure. It is not saved,
+   * because it may be of any size.
+   */
   static Optional<String> obstacle(Snapshot state, VolumeBackup wanted) {
     return stored(state, wanted.getName(), wanted.getNodeId())
         .filter(result -> result == Result.UNCHECKED && wanted.getByDefault())

@@ -36,7 +36,10 @@ public record VolumeControl(String name, NodeId node) {
   /** Limits the leader's memory and traffic for moves. */
   static final int TRANSFERS_MAX = 8;
 
-  /** Resolves a node, which may have been removed if it has a recorded copy. Empty gives none. */
+  /**
+   * Resolves a node's name or ID. A removed node is accepted if it has a recorded copy. An empty
+   * reference gives {@link NodeId#NONE}.
+   */
   public static NodeId resolveNode(Snapshot snapshot, String reference) throws RejectedException {
     NodeId id = new NodeId(reference);
     return id.isNone() || snapshot.volumeIndex().byNode().contains(id)
@@ -61,12 +64,13 @@ public record VolumeControl(String name, NodeId node) {
         return Verdict.accept(List.of(), snapshot -> same.get());
       }
       VolumeGroup group = new VolumeGroup(draft, List.of(name), node);
-      Optional<Rejection> refusal =
-          busy(draft, group.volumes(), node, destination)
-              .or(() -> group.obstacle(destination))
-              .map(why -> refusal(draft, "move", why));
-      if (refusal.isPresent()) {
-        return Verdict.reject(refusal.get());
+      Optional<String> busy = busy(draft, group.volumes(), node, destination);
+      if (busy.isPresent()) {
+        return Verdict.reject(refusal(draft, "move", busy.get()));
+      }
+      Optional<String> obstacle = group.obstacle(destination);
+      if (obstacle.isPresent()) {
+        return Verdict.reject(refusal(draft, "move", obstacle.get()));
       }
       VolumeOperation move =
           VolumeOperation.of(
@@ -98,7 +102,10 @@ public record VolumeControl(String name, NodeId node) {
                     .formatted(name, one.isExport() ? "exported or backed up" : "moved"));
   }
 
-  /** A restore stops tasks as an export does, under an ID that begins with its own. */
+  /**
+   * Whether the operation belongs to a restore. A restore stops tasks with the same kind of
+   * operation as an export, whose ID then starts with the restore's ID.
+   */
   private static boolean isRestore(Snapshot snapshot, VolumeOperation operation) {
     return snapshot
         .table(StoredKinds.BACKUPS)
@@ -156,16 +163,26 @@ public record VolumeControl(String name, NodeId node) {
   /** Stops this copy's tasks for the export {@code id}, until {@link MoveSteps#fail} ends it. */
   public Decision<VolumeOperation> freezeForExport(String id) {
     return (draft, context) -> {
-      Optional<String> obstacle =
-          MoveObstacles.ofNode(draft, node)
-              .or(() -> busy(draft, List.of(name), node))
-              .or(() -> OrchestrationPause.of(draft).map(pause -> pause.refusal("stop tasks")));
+      Optional<String> obstacle = obstacleToFreeze(draft);
+      if (obstacle.isPresent()) {
+        return Verdict.reject(refusal(draft, "export", obstacle.get()));
+      }
       VolumeOperation export =
           VolumeOperation.of(id, List.of(name), node, NodeId.NONE, Phase.FROZEN);
-      return obstacle.isPresent()
-          ? Verdict.reject(refusal(draft, "export", obstacle.get()))
-          : Verdict.accept(List.of(VolumeOperations.put(export)), snapshot -> export);
+      return Verdict.accept(List.of(VolumeOperations.put(export)), snapshot -> export);
     };
+  }
+
+  private Optional<String> obstacleToFreeze(Snapshot snapshot) {
+    Optional<String> ofNode = MoveObstacles.ofNode(snapshot, node);
+    if (ofNode.isPresent()) {
+      return ofNode;
+    }
+    Optional<String> busy = busy(snapshot, List.of(name), node);
+    if (busy.isPresent()) {
+      return busy;
+    }
+    return OrchestrationPause.of(snapshot).map(pause -> pause.refusal("stop tasks"));
   }
 
   /** Returns why this copy's files may not leave it, in an archive or for another volume. */
@@ -177,33 +194,55 @@ public record VolumeControl(String name, NodeId node) {
 
   /** Returns why no archive may be imported now. The node checks that the volume is empty. */
   public Optional<Rejection> refusalOfImport(Snapshot snapshot) {
-    return inTransfer(snapshot)
-        .or(() -> inUse(snapshot))
-        .map(why -> refusal(snapshot, "import", why));
+    return inTransferOrUse(snapshot).map(why -> refusal(snapshot, "import", why));
   }
 
   /** Returns why a client's edits may not be written to this copy. */
   public Optional<Rejection> refusalOfSync(Snapshot snapshot) {
-    return inTransfer(snapshot)
-        .or(() -> CopyUse.EDIT.obstacle(snapshot, name, node))
-        .map(why -> refusal(snapshot, "send files to", why));
+    Optional<String> obstacle = inTransfer(snapshot);
+    if (obstacle.isEmpty()) {
+      obstacle = CopyUse.EDIT.obstacle(snapshot, name, node);
+    }
+    return obstacle.map(why -> refusal(snapshot, "send files to", why));
   }
 
   /** Returns why this copy must stay. */
   public Optional<Rejection> refusalOfRemoval(Snapshot snapshot, boolean force) {
-    return inTransfer(snapshot)
-        .or(() -> inUse(snapshot))
-        .or(() ->
-            force
-                ? Optional.empty()
-                : neededByService(snapshot)
-                    .or(() -> mayBeNewest(snapshot))
-                    .or(() -> hasUniqueWrites(snapshot)))
-        .map(why -> refusal(snapshot, "remove", why));
+    Optional<String> obstacle = inTransferOrUse(snapshot);
+    if (obstacle.isEmpty() && !force) {
+      obstacle = lossByRemoval(snapshot);
+    }
+    return obstacle.map(why -> refusal(snapshot, "remove", why));
+  }
+
+  private Optional<String> inTransferOrUse(Snapshot snapshot) {
+    Optional<String> transfer = inTransfer(snapshot);
+    return transfer.isPresent() ? transfer : inUse(snapshot);
+  }
+
+  /** Returns why removing this copy could lose data. {@code --force} skips these checks. */
+  private Optional<String> lossByRemoval(Snapshot snapshot) {
+    Optional<Service> service = serviceThatNeedsCopy(snapshot);
+    if (service.isPresent()) {
+      return Optional.of(
+          "it has the current data of service %s; use --force to delete it"
+              .formatted(service.get().name()));
+    }
+    if (mayBeNewest(snapshot)) {
+      return Optional.of(
+          "it may have writes that no other copy has; choose a copy with 'swarm volume resolve --keep NODE %s', or use --force to delete it"
+              .formatted(name));
+    }
+    if (hasUniqueWrites(snapshot)) {
+      return Optional.of(
+          "no other copy is known to have all its writes; to delete it anyway, run 'swarm volume rm --force --node %s %s'"
+              .formatted(NodeNames.argument(snapshot, node), name));
+    }
+    return Optional.empty();
   }
 
   private Optional<String> inUse(Snapshot snapshot) {
-    // A node that is Down cannot report that its tasks have ended.
+    // Tasks on a Down node do not count, because that node cannot report that they have ended.
     return Volumes.tasksUsing(snapshot, name, node).stream()
         .filter(task -> !snapshot.down().contains(node))
         .findFirst()
@@ -214,18 +253,20 @@ public record VolumeControl(String name, NodeId node) {
     return task.template().service().getName() + "." + task.slot();
   }
 
-  private Optional<String> neededByService(Snapshot snapshot) {
-    return Volumes.find(snapshot, name, node)
-        .filter(NodeVolume::isLatest)
-        .flatMap(copy -> Volumes.services(snapshot, copy).stream().findFirst())
-        .or(() ->
-            VolumeGroup.joining(snapshot, name, node).map(VolumeUsers.User::service).findFirst())
-        .map(Service::name)
-        .map("it has the current data of service %s; use --force to delete it"::formatted);
+  /** Returns a service that has written this copy's current data, or whose tasks would use it. */
+  private Optional<Service> serviceThatNeedsCopy(Snapshot snapshot) {
+    NodeVolume copy = Volumes.find(snapshot, name, node).orElse(null);
+    if (copy != null && copy.isLatest()) {
+      Optional<Service> writer = Volumes.services(snapshot, copy).stream().findFirst();
+      if (writer.isPresent()) {
+        return writer;
+      }
+    }
+    return VolumeGroup.joining(snapshot, name, node).map(VolumeUsers.User::service).findFirst();
   }
 
-  /** The operator has yet to choose between this copy and another. */
-  private Optional<String> mayBeNewest(Snapshot snapshot) {
+  /** Whether the operator has yet to choose between this copy and another. */
+  private boolean mayBeNewest(Snapshot snapshot) {
     boolean conflicts =
         Volumes.find(snapshot, name, node)
             .filter(copy -> VolumeConflict.involves(snapshot, copy))
@@ -233,20 +274,13 @@ public record VolumeControl(String name, NodeId node) {
     boolean missed =
         Volumes.named(snapshot, name).stream()
             .anyMatch(copy -> copy.dataLeftOn().equals(node) && Volumes.isMounted(snapshot, copy));
-    if (!conflicts && !missed) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        "it may have writes that no other copy has; choose a copy with 'swarm volume resolve --keep NODE %s', or use --force to delete it"
-            .formatted(name));
+    return conflicts || missed;
   }
 
-  private Optional<String> hasUniqueWrites(Snapshot snapshot) {
+  private boolean hasUniqueWrites(Snapshot snapshot) {
     return Volumes.find(snapshot, name, node)
         .filter(copy -> UniqueWrites.mayBeIn(snapshot, copy))
-        .map(copy ->
-            "no other copy is known to have all its writes; to delete it anyway, run 'swarm volume rm --force --node %s %s'"
-                .formatted(NodeNames.argument(snapshot, node), name));
+        .isPresent();
   }
 
   /** Records that the node has installed an imported archive. */

@@ -109,6 +109,13 @@ public record VolumeDrain(Snapshot snapshot, NodeId node) {
         && drain().filter(found -> !found.paced()).isPresent()) {
       return Plan.NOTHING; // the volumes move if the node returns
     }
+    return planNextGroup(earlier, now);
+  }
+
+  /**
+   * Starts the move of the first group that has a destination, or else records why one has none.
+   */
+  private Plan planNextGroup(List<VolumeOperation> earlier, Instant now) {
     List<String> left = new ArrayList<>(drain().isPresent() ? remaining() : requested());
     Instant deadline = drain().map(Drain::deadline).orElse(Instant.MAX);
     earlier.stream()
@@ -125,7 +132,8 @@ public record VolumeDrain(Snapshot snapshot, NodeId node) {
                   move.isUnsuccessful() && !Collections.disjoint(move.volumes(), group.volumes()))
               .findFirst();
       if (failed.isPresent()) {
-        // A new move would replace that record, and the two groups would be tried in turn for ever.
+        // Fail this volume too. A new move would replace the record of the failed one, and the two
+        // overlapping groups would then be tried in turn for ever.
         return add(List.of(left.getFirst()), NodeId.NONE, Phase.FAILED, failed.get().message());
       }
       left.removeAll(group.volumes());
@@ -153,7 +161,10 @@ public record VolumeDrain(Snapshot snapshot, NodeId node) {
     return expectsNode ? Plan.NOTHING : failure;
   }
 
-  /** A paced drain has a user who waits for its result, so it fails instead. */
+  /**
+   * Whether moves wait for the node's stopped engine. A paced drain fails instead, because a user
+   * is waiting for its result.
+   */
   private boolean awaitsEngine() {
     return snapshot.nodes().find(node).filter(Node::lacksItsEngine).isPresent()
         && drain().filter(Drain::paced).isEmpty();
@@ -170,14 +181,14 @@ public record VolumeDrain(Snapshot snapshot, NodeId node) {
   }
 
   private static String explain(VolumeGroup group, List<NodeId> candidates) {
-    return group
-        .obstacle()
-        .or(() ->
-            candidates.stream()
-                .findFirst()
-                .flatMap(group::obstacle)
-                .map(example -> "no node can take it; for example, " + example))
-        .orElse("the swarm has no other node");
+    Optional<String> everywhere = group.obstacle();
+    if (everywhere.isPresent()) {
+      return everywhere.get();
+    }
+    Optional<String> example = candidates.stream().findFirst().flatMap(group::obstacle);
+    return example.isPresent()
+        ? "no node can take it; for example, " + example.get()
+        : "the swarm has no other node";
   }
 
   private Plan add(List<String> volumes, NodeId destination, Phase phase, String message) {

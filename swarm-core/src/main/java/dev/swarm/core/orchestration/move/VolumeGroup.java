@@ -70,6 +70,7 @@ public final class VolumeGroup {
     snapshot = ties.snapshot;
     source = ties.source;
     volumes.addAll(first);
+    // Volumes bring in their replicas, and replicas their volumes, until the group stops growing.
     for (int known = -1; known < volumes.size() + replicas.size(); ) {
       known = volumes.size() + replicas.size();
       volumes.stream().flatMap(ties::writers).forEach(replicas::add);
@@ -156,14 +157,17 @@ public final class VolumeGroup {
   }
 
   private boolean willRun(Service service, Slot slot) {
-    return (slot.equals(FIRST)
-            && (Schedule.of(service.spec()).isPresent()
-                || volumes.stream()
-                    .flatMap(name -> Volumes.find(snapshot, name, source).stream())
-                    .anyMatch(
-                        copy -> copy.departs(service.name(), NodeVolume.Departure.WITH_DATA))))
-        || snapshot.tasksIn(service.id(), slot).stream()
-            .anyMatch(task -> task.isRunnable() && task.state() != TaskState.COMPLETE);
+    if (slot.equals(FIRST) && (Schedule.of(service.spec()).isPresent() || movesWithData(service))) {
+      return true;
+    }
+    return snapshot.tasksIn(service.id(), slot).stream()
+        .anyMatch(task -> task.isRunnable() && task.state() != TaskState.COMPLETE);
+  }
+
+  private boolean movesWithData(Service service) {
+    return volumes.stream()
+        .flatMap(name -> Volumes.find(snapshot, name, source).stream())
+        .anyMatch(copy -> copy.departs(service.name(), NodeVolume.Departure.WITH_DATA));
   }
 
   private Service service(Replica replica) {
@@ -175,16 +179,23 @@ public final class VolumeGroup {
     if (OrchestrationPause.of(snapshot).isPresent()) {
       return Optional.of("orchestration is paused; see 'swarm health'");
     }
-    return MoveObstacles.ofNode(snapshot, source)
-        .or(() ->
-            volumes.stream()
-                .flatMap(name -> MoveObstacles.ofVolume(snapshot, name, source).stream())
-                .findFirst());
+    Optional<String> ofNode = MoveObstacles.ofNode(snapshot, source);
+    if (ofNode.isPresent()) {
+      return ofNode;
+    }
+    for (String name : volumes) {
+      Optional<String> ofVolume = MoveObstacles.ofVolume(snapshot, name, source);
+      if (ofVolume.isPresent()) {
+        return ofVolume;
+      }
+    }
+    return Optional.empty();
   }
 
   /** Returns why the volumes cannot move to {@code destination}. */
   Optional<String> obstacle(NodeId destination) {
-    return obstacle().or(() -> destinationObstacle(destination));
+    Optional<String> everywhere = obstacle();
+    return everywhere.isPresent() ? everywhere : destinationObstacle(destination);
   }
 
   public static boolean canRestore(Node node) {
@@ -199,12 +210,18 @@ public final class VolumeGroup {
             .filter(node -> node.isActive() && node.isReady() && canRestore(node))
             .sorted(Comparator.comparing(this::hasConflictingCopy))
             .toList();
-    return Stream.concat(usable.stream().filter(node -> misfit(node).isEmpty()), usable.stream())
-        .map(Node::id)
-        .findFirst();
+    for (Node node : usable) {
+      if (misfit(node).isEmpty()) {
+        return Optional.of(node.id());
+      }
+    }
+    return usable.stream().map(Node::id).findFirst();
   }
 
-  /** A restore refuses such a node. */
+  /**
+   * Whether the node has an unused copy that conflicts with another. A restore would refuse that
+   * node.
+   */
   private boolean hasConflictingCopy(Node node) {
     return volumes.stream().anyMatch(name -> VolumeConflict.isFoundOn(snapshot, name, node.id()));
   }
@@ -215,13 +232,26 @@ public final class VolumeGroup {
       return unfit;
     }
     Node node = snapshot.nodes().find(destination).orElseThrow();
-    return clusterVolumeObstacle(node)
-        .or(() -> externalVolumeObstacle(node))
-        .or(() -> misfit(node))
-        .or(() -> hostPathObstacle(node));
+    Optional<String> clusterVolume = clusterVolumeObstacle(node);
+    if (clusterVolume.isPresent()) {
+      return clusterVolume;
+    }
+    Optional<String> externalVolume = externalVolumeObstacle(node);
+    if (externalVolume.isPresent()) {
+      return externalVolume;
+    }
+    Optional<String> misfit = misfit(node);
+    if (misfit.isPresent()) {
+      return misfit;
+    }
+    return hostPathObstacle(node);
   }
 
-  /** A stopped service could not start again, because its data would be on two nodes. */
+  /**
+   * Reports a service with a host path that must stay on the source. After the move, its data would
+   * be on two nodes, and it could not start. This also covers stopped services, which {@link
+   * #misfit} skips.
+   */
   private Optional<String> hostPathObstacle(Node node) {
     for (Service service : mounting().map(this::service).toList()) {
       HostPathLimits paths = new HostPathRule(snapshot, service).limits(service.spec().getTask());
@@ -248,15 +278,24 @@ public final class VolumeGroup {
   }
 
   private Optional<String> clusterVolumeObstacle(Node node) {
-    return wanted().stream()
-        .flatMap(one -> snapshot.tasksIn(service(one).id(), one.slot()).stream())
-        .filter(task -> task.isRunnable() && ClusterVolume.isMountedBy(task.template().spec()))
-        .flatMap(task -> new ClusterVolumePlacement(snapshot).obstacle(task, node).stream())
-        .findFirst()
-        .map(why -> "its tasks cannot run on node %s: %s".formatted(node.name(), why));
+    for (Task task : tasks().toList()) {
+      if (!ClusterVolume.isMountedBy(task.template().spec())) {
+        continue;
+      }
+      Optional<String> obstacle = new ClusterVolumePlacement(snapshot).obstacle(task, node);
+      if (obstacle.isPresent()) {
+        return Optional.of(
+            "its tasks cannot run on node %s: %s".formatted(node.name(), obstacle.get()));
+      }
+    }
+    return Optional.empty();
   }
 
-  /** Places the replicas on the node one by one, in any order that their rules allow. */
+  /**
+   * Returns why the replicas do not all fit on the node. It places them on trial, one by one. A
+   * refused replica is tried again after the others, because its placement rules may need one of
+   * them.
+   */
   public Optional<String> misfit(Node node) {
     Snapshot trial = snapshot;
     Deque<Replica> left = new ArrayDeque<>(wanted());

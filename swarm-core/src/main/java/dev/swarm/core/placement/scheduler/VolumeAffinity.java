@@ -121,8 +121,9 @@ final class VolumeAffinity {
   }
 
   /**
-   * Whether one task's assignment limits the next: the service's replicas mount cluster volumes, or
-   * write one single volume or host path whose node is open.
+   * Whether assigning this task limits where the service's other tasks may go. It does if they
+   * mount cluster volumes, or write the same single volume or host path, whose node is not decided
+   * yet.
    */
   boolean choosesForSiblings(Task task) {
     if (needs.hostPaths().choosesNode()
@@ -143,7 +144,10 @@ final class VolumeAffinity {
     return VolumeNames.of(mount, task.template(), task.slot(), null);
   }
 
-  /** A service without mounts can also be tied to its project's directory. */
+  /**
+   * Whether data limits the task's nodes. Even a task without mounts can be tied to its project's
+   * directory, or to its sidecars.
+   */
   boolean restricts(Task task) {
     return concerns(task) || !needs.hostPaths().limits().isEmpty() || sidecars.restricts(task);
   }
@@ -189,7 +193,10 @@ final class VolumeAffinity {
         : byLocalData;
   }
 
-  /** The services that share a single-node volume must run where their local volumes are. */
+  /**
+   * Whether putting the task's single-node cluster volume on {@code node} would keep the other
+   * services that use it away from their local volumes.
+   */
   private boolean strandsSharer(Task task, Node node) {
     List<NodeId> needed =
         sharersNodes.computeIfAbsent(
@@ -248,11 +255,11 @@ final class VolumeAffinity {
 
   /** Returns the status error of a task that no node takes, if the task waits for its data. */
   Optional<String> waitingFor(Task task) {
-    return waitingForLocalData(task)
-        .or(() ->
-            mountsClusterVolumes(task)
-                ? clusterVolumes.obstacleEverywhere(task)
-                : Optional.empty());
+    Optional<String> forLocalData = waitingForLocalData(task);
+    if (forLocalData.isPresent() || !mountsClusterVolumes(task)) {
+      return forLocalData;
+    }
+    return clusterVolumes.obstacleEverywhere(task);
   }
 
   private Optional<String> waitingForLocalData(Task task) {
@@ -300,7 +307,10 @@ final class VolumeAffinity {
                 (node, otherwise) -> placeWithSidecar(task, node, otherwise)));
   }
 
-  /** A sidecar chooses a drained node only until its data has moved. */
+  /**
+   * Places the task on the node that its sidecar's data requires. That node may be drained, as long
+   * as the data has not moved.
+   */
   private Choice placeWithSidecar(Task task, Node node, Function<String, Choice> otherwise) {
     Choice choice =
         place(task, node, node.isDrained() ? needs.onAnyAvailability() : needs, otherwise);
@@ -331,7 +341,10 @@ final class VolumeAffinity {
         : local;
   }
 
-  /** A disk does not move only because the previous task still has its ports or resources. */
+  /**
+   * Makes the task wait for the node of its previous task, if only that task's ports or resources
+   * are in the way. Otherwise its cluster volume would move for no lasting reason.
+   */
   private Optional<Choice> besideClusterVolume(Task task) {
     return clusterVolumes
         .nodeOfPredecessor(task)
@@ -357,7 +370,10 @@ final class VolumeAffinity {
         .decide(byVolumes(task), binding, (node, otherwise) -> place(task, node, needs, otherwise));
   }
 
-  /** A replica must not avoid a hold by starting in another node's empty directory. */
+  /**
+   * Makes the task wait while a backup or a restore holds its host path. The task must not avoid
+   * that by starting in another node's empty directory.
+   */
   private Optional<Choice> byHeldPath(Task task) {
     return VolumeNodes.ofHostPaths(snapshot, service.id(), task.slot())
         .flatMap(node -> HeldPaths.waitReason(snapshot, task, node))
@@ -374,33 +390,48 @@ final class VolumeAffinity {
       return awaitChoice(undecided.get(), "");
     }
     Choice byData = byData(task);
-    if (byData instanceof Choice.Return(Room home)) {
-      Optional<Choice> takeover = awaitTakeover(task, home.node());
-      if (takeover.isPresent()) {
-        return takeover.get();
-      }
-
-      // Another writer may have chosen a different node for a volume that has no data yet.
-      return byWriters(task, name -> !hasHome(task, name))
-          .filter(other -> !other.equals(byData))
-          .map(other ->
-              other instanceof Choice.Return(Room room)
-                  ? new Choice.Wait(
-                      describe(room.node(), "another volume of the task") + TOGETHER, Instant.MAX)
-                  : other)
-          .orElse(byData);
+    if (byData instanceof Choice.Return returning) {
+      return confirmReturn(task, returning);
     }
-    return byData instanceof Choice.Wait
-        ? byData
-        : byWriters(task, _ -> true)
-            .or(() -> homes(task).isEmpty() ? byPredecessor(task) : Optional.empty())
-            .or(() -> homes(task).isEmpty() ? byHostPath(task) : Optional.empty())
-            .orElse(byData);
+    if (byData instanceof Choice.Wait) {
+      return byData;
+    }
+    Optional<Choice> withWriters = byWriters(task, _ -> true);
+    if (withWriters.isPresent()) {
+      return withWriters.get();
+    }
+    if (!homes(task).isEmpty()) {
+      return byData;
+    }
+    Optional<Choice> withPredecessor = byPredecessor(task);
+    if (withPredecessor.isPresent()) {
+      return withPredecessor.get();
+    }
+    return byHostPath(task).orElse(byData);
+  }
+
+  /** Lets the task return to its data, unless another writer of its volumes is on another node. */
+  private Choice confirmReturn(Task task, Choice.Return returning) {
+    Optional<Choice> takeover = awaitTakeover(task, returning.room().node());
+    if (takeover.isPresent()) {
+      return takeover.get();
+    }
+    // Another writer may have chosen a different node for a volume that has no data yet.
+    Choice withWriters = byWriters(task, name -> !hasHome(task, name)).orElse(returning);
+    if (withWriters.equals(returning)) {
+      return returning;
+    }
+    if (withWriters instanceof Choice.Return(Room elsewhere)) {
+      return new Choice.Wait(
+          describe(elsewhere.node(), "another volume of the task") + TOGETHER, Instant.MAX);
+    }
+    return withWriters;
   }
 
   /**
-   * A writer that was released from the data may still be starting elsewhere when the data's node
-   * becomes usable again. Whether it starts decides which copy is current.
+   * Makes the task wait while another writer of its volume is starting elsewhere without the data.
+   * That happens if the data's node becomes usable again just after the writer was released from
+   * it. Whether the writer starts decides which copy is current.
    */
   private Optional<Choice> awaitTakeover(Task task, Node home) {
     return homes(task).stream()
@@ -430,8 +461,8 @@ final class VolumeAffinity {
   }
 
   /**
-   * A task that no data binds joins the tasks that write its single volumes. A reader lets them
-   * choose first.
+   * Places the task with the other tasks that write its single volumes, considering only the names
+   * in {@code volumes}. A task that only reads waits until the writers have a node.
    */
   private Optional<Choice> byWriters(Task task, Predicate<String> volumes) {
     boolean reads = VolumeNames.written(task.template()).isEmpty();
@@ -449,39 +480,48 @@ final class VolumeAffinity {
         if (writer.serviceId().equals(service.id()) && writer.slot().equals(task.slot())) {
           continue;
         }
-        Node node = snapshot.nodes().get(writer.node());
-        if (node != null && isUsable(node.id())) {
-          return Optional.of(
-              place(
-                  task,
-                  node,
-                  needs,
-                  problem ->
-                      new Choice.Wait(
-                          describe(node, "volume " + name) + " but " + problem, Instant.MAX)));
-        }
-        if (node != null
-            && writer.isRunnable()
-            && VolumeUsers.admits(service, node)
-            && (reads || volumesOn(task, node).isEmpty())) {
-          return Optional.of(
-              new Choice.Wait(
-                  describe(node, "volume " + name)
-                      + ", or for service "
-                      + writer.template().service().getName()
-                      + " to leave it",
-                  Instant.MAX));
-        }
-        if (reads && writer.node().isNone() && writer.status().err().isEmpty()) {
-          return Optional.of(
-              new Choice.Wait(
-                  "%sassignment of service %s, which writes volume %s"
-                      .formatted(VolumeNodes.WAITING, writer.template().service().getName(), name),
-                  Instant.MAX));
+        Optional<Choice> choice = followWriter(task, writer, name, reads);
+        if (choice.isPresent()) {
+          return choice;
         }
       }
     }
     return Optional.empty();
+  }
+
+  /** Returns empty if {@code writer} does not decide the task's node. */
+  private Optional<Choice> followWriter(Task task, Task writer, String volume, boolean onlyReads) {
+    Node node = snapshot.nodes().get(writer.node());
+    String writerService = writer.template().service().getName();
+    if (node != null && isUsable(node.id())) {
+      return Optional.of(placeOrWait(task, node, "volume " + volume));
+    }
+    if (node != null
+        && writer.isRunnable()
+        && VolumeUsers.admits(service, node)
+        && (onlyReads || volumesOn(task, node).isEmpty())) {
+      String reason =
+          describe(node, "volume " + volume) + ", or for service " + writerService + " to leave it";
+      return Optional.of(new Choice.Wait(reason, Instant.MAX));
+    }
+    if (onlyReads && writer.node().isNone() && writer.status().err().isEmpty()) {
+      String reason =
+          "%sassignment of service %s, which writes volume %s"
+              .formatted(VolumeNodes.WAITING, writerService, volume);
+      return Optional.of(new Choice.Wait(reason, Instant.MAX));
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * Places the task on the node that has {@code data}, or lets it wait for that node indefinitely.
+   */
+  private Choice placeOrWait(Task task, Node node, String data) {
+    return place(
+        task,
+        node,
+        needs,
+        problem -> new Choice.Wait(describe(node, data) + " but " + problem, Instant.MAX));
   }
 
   private boolean isUsable(NodeId id) {
@@ -492,50 +532,57 @@ final class VolumeAffinity {
         .isPresent();
   }
 
-  /** The node of the replica's previous task has the anonymous volumes that this one inherits. */
+  /**
+   * Places a task that inherits anonymous volumes on the node of the replica's previous task, which
+   * has those volumes.
+   */
   private Optional<Choice> byPredecessor(Task task) {
-    return task.template().spec().getContainer().getMountsList().stream()
-        .filter(ProjectLabels::inherits)
-        .findFirst()
-        .flatMap(mount ->
-            snapshot.tasksIn(service.id(), task.slot()).reversed().stream()
-                .filter(old -> old.attempt().hasRun() || old.state() == TaskState.COMPLETE)
-                .findFirst()
-                .filter(old -> !VolumeNames.local(old.template()).contains(mount))
-                .flatMap(old -> snapshot.nodes().find(old.node()))
-                .filter(node -> isUsable(node.id()))
-                .map(node ->
-                    place(
-                        task,
-                        node,
-                        needs,
-                        problem ->
-                            new Choice.Wait(
-                                describe(node, "its anonymous volume") + " but " + problem,
-                                Instant.MAX))));
+    Optional<Mount> inheriting =
+        task.template().spec().getContainer().getMountsList().stream()
+            .filter(ProjectLabels::inherits)
+            .findFirst();
+    if (inheriting.isEmpty()) {
+      return Optional.empty();
+    }
+    Task previous =
+        snapshot.tasksIn(service.id(), task.slot()).reversed().stream()
+            .filter(old -> old.attempt().hasRun() || old.state() == TaskState.COMPLETE)
+            .findFirst()
+            .orElse(null);
+    if (previous == null || VolumeNames.local(previous.template()).contains(inheriting.get())) {
+      return Optional.empty();
+    }
+    Node node = snapshot.nodes().get(previous.node());
+    if (node == null || !isUsable(node.id())) {
+      return Optional.empty();
+    }
+    return Optional.of(placeOrWait(task, node, "its anonymous volume"));
   }
 
   /** A replica stays with the host paths that it writes, unless the operator chose its node. */
   private Optional<Choice> byHostPath(Task task) {
-    return Storage.writtenHostPath(task.template().spec())
-        .filter(_ -> task.node().isNone() && needs.hostPaths().home().isEmpty())
-        .flatMap(path ->
-            VolumeNodes.ofHostPaths(snapshot, service.id(), task.slot())
-                .flatMap(snapshot.nodes()::find)
-                .filter(node -> isUsable(node.id()) || keepsPathsDespiteDrain(node))
-                .filter(node -> needs.hostPaths().allows(node.id()))
-                .filter(node -> VolumeRule.hold(snapshot, task, node).isEmpty())
-                .map(node ->
-                    place(
-                        task,
-                        node,
-                        needs,
-                        problem ->
-                            timeouts.waitFor(
-                                task,
-                                node,
-                                describe(node, "host path " + path) + " but " + problem,
-                                VolumeRule.delay(snapshot, service, Storage.SHARED)))));
+    Optional<String> path = Storage.writtenHostPath(task.template().spec());
+    if (path.isEmpty() || !task.node().isNone() || needs.hostPaths().home().isPresent()) {
+      return Optional.empty();
+    }
+    Node node =
+        VolumeNodes.ofHostPaths(snapshot, service.id(), task.slot())
+            .flatMap(snapshot.nodes()::find)
+            .orElse(null);
+    if (node == null
+        || !(isUsable(node.id()) || keepsPathsDespiteDrain(node))
+        || !needs.hostPaths().allows(node.id())
+        || VolumeRule.hold(snapshot, task, node).isPresent()) {
+      return Optional.empty();
+    }
+    Function<String, Choice> wait =
+        problem ->
+            timeouts.waitFor(
+                task,
+                node,
+                describe(node, "host path " + path.get()) + " but " + problem,
+                VolumeRule.delay(snapshot, service, Storage.SHARED));
+    return Optional.of(place(task, node, needs, wait));
   }
 
   /**
@@ -552,7 +599,7 @@ final class VolumeAffinity {
     Optional<Home> lost =
         homes(task).stream().filter(home -> rule.isLost(service, home)).findFirst();
     if (lost.isPresent()) {
-      // A restore that has installed some of the volumes says best how to continue.
+      // If a restore has installed some of the volumes, its message has the more useful remedy.
       String reason =
           homes(task).stream()
               .flatMap(home -> snapshot.nodes().find(home.node()).stream())
@@ -631,7 +678,8 @@ final class VolumeAffinity {
   }
 
   /**
-   * Until its data has moved, a task runs on the source, despite the drain or the new constraints.
+   * Keeps the task on the source of a pending move, despite the drain or the new constraints. If an
+   * earlier task still runs there, the new task may wait instead.
    */
   private Choice beforeMove(Task task, Node node, Optional<VolumeOperation> failed) {
     Choice wait =
@@ -670,6 +718,11 @@ final class VolumeAffinity {
         _ -> wait);
   }
 
+  /**
+   * Takes the node for the task if it fits there now.
+   *
+   * @param otherwise decides if the node is unsuitable, given a problem such as "is drained"
+   */
   private Choice place(Task task, Node node, Needs wanted, Function<String, Choice> otherwise) {
     Optional<String> hold = VolumeRule.hold(snapshot, task, node);
     if (hold.isPresent()) {
@@ -680,8 +733,10 @@ final class VolumeAffinity {
     }
     Filters filters = new Filters(wanted);
     if (!filters.admit(node)) {
-      return otherwise.apply(
-          node.isActive() ? refusal(filters, node) : node.isDrained() ? "is drained" : "is paused");
+      if (node.isActive()) {
+        return otherwise.apply(refusal(filters, node));
+      }
+      return otherwise.apply(node.isDrained() ? "is drained" : "is paused");
     }
     Optional<String> external = externalObstacle(task, node);
     if (external.isPresent()) {
