@@ -207,15 +207,12 @@ public final class ProjectReader {
   }
 
   private Path folder(List<String> given) {
-    return directory
-        .or(() ->
-            given.stream()
-                .filter(file -> !file.equals(ComposeProject.STDIN))
-                .findFirst()
-                .map(ComposeProject::folder))
-        .orElse(start)
-        .toAbsolutePath()
-        .normalize();
+    if (directory.isPresent()) {
+      return directory.get().toAbsolutePath().normalize();
+    }
+    Optional<String> firstFile =
+        given.stream().filter(file -> !file.equals(ComposeProject.STDIN)).findFirst();
+    return firstFile.map(ComposeProject::folder).orElse(start).toAbsolutePath().normalize();
   }
 
   private List<Path> paths(String list, String separator) {

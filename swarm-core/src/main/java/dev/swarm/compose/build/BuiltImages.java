@@ -31,7 +31,8 @@ public final class BuiltImages {
   }
 
   /**
-   * A Dockerfile can refer to its base only by a tag, so a move can be detected but not prevented.
+   * Fails if a base image's tag no longer points to the image that this command has built. A
+   * Dockerfile can refer to its base only by a tag, so this can be detected but not prevented.
    */
   public void requireUnmoved(Collection<String> bases, JsonParser json) throws IOException {
     List<String> tags = bases.stream().filter(idsByTag::containsKey).distinct().toList();

@@ -26,7 +26,10 @@ public final class LayerCache {
 
   private static final long CACHE_BYTES_MAX = 2L << 30;
 
-  /** Each build stores all edits since the kept archive, so they may be only this part of it. */
+  /**
+   * The edits since the cached archive may take at most this fraction (1/N) of the archive's size.
+   * Each build stores all those edits again, so beyond that the archive is replaced.
+   */
   private static final int EDITS_FRACTION = 10;
 
   private final Path directory;
@@ -40,13 +43,21 @@ public final class LayerCache {
   /** Returns the user's cache, if the environment names a directory for it. */
   public static Optional<LayerCache> of(Map<String, String> environment) {
     try {
-      return directory(environment, "XDG_CACHE_HOME")
-          .or(() -> directory(environment, "LOCALAPPDATA"))
-          .or(() -> directory(environment, "HOME").map(home -> home.resolve(".cache")))
+      return userCaches(environment)
           .map(caches -> new LayerCache(caches.resolve("swarm/layers"), CACHE_BYTES_MAX));
     } catch (InvalidPathException e) {
       return Optional.empty();
     }
+  }
+
+  private static Optional<Path> userCaches(Map<String, String> environment) {
+    for (String variable : List.of("XDG_CACHE_HOME", "LOCALAPPDATA")) {
+      Optional<Path> caches = directory(environment, variable);
+      if (caches.isPresent()) {
+        return caches;
+      }
+    }
+    return directory(environment, "HOME").map(home -> home.resolve(".cache"));
   }
 
   private static Optional<Path> directory(Map<String, String> environment, String variable) {

@@ -540,7 +540,10 @@ public final class ProjectImages {
     }
   }
 
-  /** Other builders than the engine's keep the image to themselves. The classic one has no flag. */
+  /**
+   * Adds {@code --load}, without which a buildx builder other than the engine's own would not put
+   * the image into the engine. The classic builder does not know that flag.
+   */
   private List<String> loading(List<String> arguments) {
     List<String> words = new ArrayList<>(arguments);
     if (hasBuildx()) {

@@ -49,11 +49,11 @@ public final class ProjectPlatforms {
     if (current.stream().anyMatch(counts::containsKey)) {
       counts.keySet().retainAll(current);
     }
-    return counts.entrySet().stream()
-        .max(Map.Entry.comparingByValue())
-        .map(Map.Entry::getKey)
-        // While its only node is down, a service keeps its platform.
-        .or(() -> current.stream().findFirst());
+    if (counts.isEmpty()) {
+      // While its only node is down, a service keeps its platform.
+      return current.stream().findFirst();
+    }
+    return counts.entrySet().stream().max(Map.Entry.comparingByValue()).map(Map.Entry::getKey);
   }
 
   /** Returns the IDs of the nodes with volumes or directories that a service's replicas need. */

@@ -187,7 +187,10 @@ public final class ComposeProject {
     }
   }
 
-  /** An alias of an extension field has the path of the place that uses it. */
+  /**
+   * Whether a YAML path belongs to what is deployed. Extension fields ({@code x-}) do not, but a
+   * value that an alias takes from one has the path of the place that uses it.
+   */
   private boolean isDeployed(String path) {
     return path.startsWith("services.")
         ? serviceNames().stream().anyMatch(name -> path.startsWith("services." + name + "."))

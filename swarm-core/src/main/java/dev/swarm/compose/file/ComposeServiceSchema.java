@@ -237,7 +237,7 @@ final class ComposeServiceSchema {
     return name;
   }
 
-  /** An unset variable names no server. */
+  /** Reads the DNS servers. Empty entries, which an unset variable produces, are skipped. */
   private static YamlValue nameServers(YamlValue value, ComposeWarnings warnings) {
     List<YamlValue> given = ((Sequence) TEXT_OR_TEXTS.read(value, warnings)).items();
     return list(ComposeValueSchemas.checked(ContainerSyntax::ip))

@@ -25,7 +25,10 @@ final class ComposeSocketLabels {
     return labels;
   }
 
-  /** The schemas leave these keys as they were written. */
+  /**
+   * Reads labels from a mapping or from a list of {@code key=value}. Both forms occur, because the
+   * schemas do not normalize these keys.
+   */
   private static void read(YamlValue pairs, Map<String, String> labels) {
     if (pairs instanceof Mapping mapping) {
       mapping.entries().forEach((key, value) -> labels.put(key, text(value)));

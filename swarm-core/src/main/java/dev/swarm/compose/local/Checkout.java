@@ -40,7 +40,10 @@ public final class Checkout {
     return ByteBuffer.wrap(Sha256.start().digest(identity.getBytes(UTF_8))).getLong();
   }
 
-  /** Without creation times, Java reports the modification time or zero. */
+  /**
+   * Whether the directory's file system records creation times. If it does not, Java reports the
+   * modification time or zero instead.
+   */
   private static boolean hasCreationTimes(Path directory) throws IOException {
     for (Path at = directory; at != null && device(at) == device(directory); at = at.getParent()) {
       BasicFileAttributes times = Files.readAttributes(at, BasicFileAttributes.class);

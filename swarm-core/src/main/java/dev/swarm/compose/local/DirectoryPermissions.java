@@ -86,7 +86,10 @@ public final class DirectoryPermissions {
     given.put(now.getPath(), after.build());
   }
 
-  /** No umask lets others write, so such a mode is someone's attempt at a repair. */
+  /**
+   * Handles a directory that other users can write. No usual umask gives that mode, so it was
+   * probably set by hand to get around a permission error.
+   */
   private void checkUnknown(DirectoryAccess now) {
     DirectoryAccess expected = given.get(now.getPath());
     if (expected != null && (now.getMode() & ~expected.getMode() & WRITABLE_BY_OTHERS) != 0) {

@@ -93,7 +93,8 @@ public final class LocalEdits {
   }
 
   /**
-   * The option with the longer path applies. A directory's {@code --send} deletes no task's write.
+   * Whether {@code --send} forces the path. If {@code --skip} also matches, the option with the
+   * longer path applies. Sending a directory does not delete a file in it that a task has written.
    */
   private boolean isForced(String path) {
     int sent = VolumePaths.longestMatch(path, send);
@@ -147,7 +148,10 @@ public final class LocalEdits {
         .toList();
   }
 
-  /** A change of the mode alone leaves what a task wrote. */
+  /**
+   * Whether the volume keeps the content that a task wrote, because the local file's content is
+   * still the one that was sent.
+   */
   private boolean keepsContent(String path) {
     FileState after = local.state(path);
     return !isForced(path)

@@ -153,7 +153,9 @@ public final class LocalFiles implements LocalTree.Visitor {
   @Override
   public void failed(String path, IOException failure) {
     unreadable.add(path);
-    firstFailure = firstFailure.or(() -> Optional.of(failure));
+    if (firstFailure.isEmpty()) {
+      firstFailure = Optional.of(failure);
+    }
   }
 
   private static ByteString digest(Path file) throws IOException {
@@ -223,7 +225,10 @@ public final class LocalFiles implements LocalTree.Visitor {
     return bytes;
   }
 
-  /** Other parts of a mode differ between checkouts. */
+  /**
+   * Compares the kind, the size, the content and the owner's execute bit. The mode's other bits are
+   * ignored, because they differ between checkouts.
+   */
   public static boolean differs(FileState before, FileState after) {
     return before.getKindValue() != after.getKindValue()
         || before.getSize() != after.getSize()

@@ -40,7 +40,10 @@ public record VolumeSync(Sender cluster, String name) {
     return exchange("", header.build(), content);
   }
 
-  /** With a node, creates the volume there. */
+  /**
+   * Sends one request about the volume, and reads its result. If {@code node} is not empty, the
+   * request also creates the volume on that node.
+   */
   private FileSyncResult exchange(String node, FileSync header, PipedContent.Writer rest)
       throws IOException {
     SyncVolumeRequest.Builder request = SyncVolumeRequest.newBuilder().setCreate(!node.isEmpty());
@@ -59,7 +62,10 @@ public record VolumeSync(Sender cluster, String name) {
     }
   }
 
-  /** An unsupported daemon reports success for a kind of request that it does not know. */
+  /**
+   * Whether the result shows that the node has done what the header asks. An unsupported daemon
+   * reports success for a kind of request that it does not know.
+   */
   private static boolean answers(FileSync header, FileSyncResult result) {
     if (header.hasSurvey()) {
       return result.getSurveyed()

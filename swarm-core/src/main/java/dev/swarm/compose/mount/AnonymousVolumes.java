@@ -254,7 +254,10 @@ public final class AnonymousVolumes {
         .anyMatch(mount -> mount.getSource().startsWith(prefix));
   }
 
-  /** A kept volume would show the files of its first image for ever. */
+  /**
+   * Mounts a fresh volume on files that are built into the image, if they lie inside a kept
+   * anonymous volume. The kept volume would otherwise show the files of its first image for ever.
+   */
   private static void uncover(ProjectBinds.Embedded part, ContainerSpec.Builder container) {
     if (container.getMountsList().stream()
         .filter(ProjectLabels::isAnonymous)

@@ -61,7 +61,7 @@ public record Inspected(@Nullable Object value) {
         : List.of();
   }
 
-  /** The value can have secrets. */
+  /** Shows only the keys, because the values can contain secrets. */
   @Override
   public String toString() {
     return "Inspected" + keys();

@@ -48,7 +48,7 @@ public final class WritableFiles {
         Mapping deploy = service.child("deploy");
         ServiceSpec old = deployed.get(stack.scope(name));
         if (deploy.text("mode").orElse("").startsWith("global")
-            || deploy.number("replicas").or(() -> service.number("scale")).orElse(1L) > 1) {
+            || deploy.number("replicas").orElseGet(() -> service.number("scale").orElse(1L)) > 1) {
           readOnly.put(file, name + " runs on several nodes");
         } else if (old != null && !mount.on("read_only") && hasReadOnlyFiles(old)) {
           marked.add(stack.scope(name));
@@ -58,7 +58,10 @@ public final class WritableFiles {
     }
   }
 
-  /** Earlier versions deployed every file that way, and an upgrade must not move a service. */
+  /**
+   * Whether the deployed service gets its writable files as read-only configs, as earlier versions
+   * did for every file. They stay configs, because a volume could move the service to another node.
+   */
   private static boolean hasReadOnlyFiles(ServiceSpec service) {
     return !ProjectLabels.isProject(service.getAnnotations())
         || service.getAnnotations().containsLabels(ProjectLabels.READ_ONLY_FILES);

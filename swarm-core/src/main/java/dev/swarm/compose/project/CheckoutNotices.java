@@ -144,7 +144,10 @@ public final class CheckoutNotices {
     }
   }
 
-  /** A stop and a pull are no checkout's work. */
+  /**
+   * Returns the changes without those that {@code compose stop} or {@code compose pull} can
+   * explain. Those do not come from any checkout's files.
+   */
   public static Set<String> withoutStopAndPull(StackPlan.Service service, Set<String> changes) {
     Set<String> rest = new LinkedHashSet<>(changes);
     if (ProjectStops.isStopped(service.getBefore())) {

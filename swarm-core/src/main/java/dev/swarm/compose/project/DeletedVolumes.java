@@ -34,7 +34,10 @@ import java.util.stream.Stream;
 public record DeletedVolumes(Predicate<String> local, Predicate<String> cluster) {
   public static final DeletedVolumes NONE = new DeletedVolumes(_ -> false, _ -> false);
 
-  /** The record adds the anonymous volumes of the services that are already removed. */
+  /**
+   * Selects the volumes that the Compose files declare, and the anonymous ones. The swarm's record
+   * supplies the anonymous volumes of services that are already removed.
+   */
   public static DeletedVolumes ofFiles(
       ComposeProject files, ProjectState recorded, List<ServiceSpec> deployed) {
     List<ProjectVolume> entries = new ArrayList<>(recorded.getVolumes().getEntriesList());
@@ -44,7 +47,10 @@ public record DeletedVolumes(Predicate<String> local, Predicate<String> cluster)
     return of(entries);
   }
 
-  /** The files may be of another version or project, so they can only keep a volume. */
+  /**
+   * Selects the volumes from the swarm's record. The local files may be of another version or
+   * project, so they can only protect a volume, and never add one.
+   */
   public static DeletedVolumes ofRecord(
       ProjectState recorded, List<ServiceSpec> deployed, Optional<ComposeProject> files) {
     List<ProjectVolume> entries = new ArrayList<>(recorded.getVolumes().getEntriesList());

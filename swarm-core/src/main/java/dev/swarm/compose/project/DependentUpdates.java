@@ -43,7 +43,10 @@ final class DependentUpdates {
         && !ProjectStops.isStopped(service.getBefore());
   }
 
-  /** A mere restart does not count, so that it does not spread to the dependents' dependents. */
+  /**
+   * Whether the service's task spec or options change. A mere restart does not count, so that it
+   * does not spread to the dependents' dependents.
+   */
   private static boolean changes(StackPlan.Service service) {
     ServiceSpec before = service.getBefore();
     ServiceSpec after = service.getAfter();

@@ -86,7 +86,10 @@ final class DeployedCheckout {
     volume.compareWith(comparison, !forJob);
   }
 
-  /** A job changes neither its own service nor that service's files. */
+  /**
+   * Whether this command deploys the service. {@code compose run} does not deploy the service of
+   * its job, or that service's files.
+   */
   private boolean isDeployed(String service) {
     return !forJob || !project.selection().named().contains(stack.descope(service));
   }

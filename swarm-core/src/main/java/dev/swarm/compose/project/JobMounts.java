@@ -170,7 +170,10 @@ public final class JobMounts {
     return container.getMounts(0).toBuilder();
   }
 
-  /** A volume has one copy, unless a deployed service mounts it otherwise. */
+  /**
+   * Mounts a volume in the same way as a deployed service does. Without such a service, a local
+   * volume is labelled as having a single copy, unless its mount already chooses a kind.
+   */
   private Mount.Builder withKind(Mount.Builder mount) {
     Optional<Mount> deployed =
         cluster.services().stream()

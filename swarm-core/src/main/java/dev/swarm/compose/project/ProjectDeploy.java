@@ -336,7 +336,10 @@ public final class ProjectDeploy {
     draft.checkPlan();
   }
 
-  /** A node may have a private image only until its next prune. */
+  /**
+   * Whether the service's image may need a registry login that the deploy lacks. It is not enough
+   * that a node has the private image now, because a prune can remove it.
+   */
   private boolean mayLackLogin(StackService.Builder service) {
     String name = service.getSpec().getAnnotations().getName();
     ServiceSpec old = parts.deployed().get(name);

@@ -114,7 +114,10 @@ public final class ProjectRestart {
         .collect(Collectors.toSet());
   }
 
-  /** A source that is deployed without a volume gets none. */
+  /**
+   * Returns the binds as they are deployed: a source that has no volume among {@code mounted}
+   * counts as read-only, so that it gets none.
+   */
   private LocalBinds asDeployed(Set<String> mounted) {
     LocalBinds wanted = new LocalBinds(project, stack, Set.of(), mounted);
     Set<Path> readOnly = new HashSet<>(wanted.volumes().keySet());
@@ -210,7 +213,10 @@ public final class ProjectRestart {
     return task;
   }
 
-  /** Docker Compose would start the containers with these edits. */
+  /**
+   * Asks before a start that omits local edits. The user may expect them, because Docker Compose's
+   * containers would see them.
+   */
   private void confirmUnsent(List<String> readOnly) throws IOException {
     List<String> unsent = new ArrayList<>(readOnly);
     volumes.forEach(volume -> unsent.addAll(volume.unsent()));

@@ -193,7 +193,10 @@ public final class ProjectStart<W> {
             }));
   }
 
-  /** An earlier start may have left tasks that cannot run. */
+  /**
+   * Whether a task should run but does not yet. An earlier start may have left tasks that cannot
+   * run.
+   */
   private boolean isStarting(Service service) throws IOException {
     return client.tasks(List.of(service)).stream()
         .filter(task -> task.getServiceId().equals(service.getId()))

@@ -30,7 +30,10 @@ public final class Fingerprints {
     return ByteBuffer.wrap(Sha256.start().digest(content)).getLong() | 1;
   }
 
-  /** Equal in all checkouts with the same content. A file that exceeds a config has none. */
+  /**
+   * Returns a fingerprint of the file's content, which is the same in every checkout. Returns
+   * {@link #NONE} for anything but a readable file that fits in a config.
+   */
   static long ofContent(Path file) {
     try {
       return Files.isRegularFile(file) && Files.size(file) >> 10 < ComposeObjectConverter.CONFIG_KIB

@@ -340,7 +340,10 @@ public final class SourceVolume {
     }
   }
 
-  /** If the tasks have written nothing, the source is more likely code that came later. */
+  /**
+   * Whether the local source has files and the volume has none. The source is then more likely code
+   * that was added later than data of the tasks.
+   */
   private boolean onlySourceHasFiles() throws IOException {
     LocalFiles found = LocalFiles.list(local, source);
     return InPlaceFiles.hasContent(source)
@@ -348,7 +351,9 @@ public final class SourceVolume {
         && new VolumeFiles(volume, found, SentFiles.getDefaultInstance(), List.of()).isEmpty();
   }
 
-  /** A volume without a record returns an empty one. */
+  /**
+   * Whether the volume has no record of sent files. Reading a missing record gives an empty one.
+   */
   private static boolean isMissing(SentFiles record) {
     return record.getOrigin().isEmpty();
   }
@@ -533,7 +538,10 @@ public final class SourceVolume {
     }
   }
 
-  /** Unless the record stores a choice of the user, the next deploy can derive it again. */
+  /**
+   * Writes the record of sent files. A failure is only a warning, because the next deploy can
+   * derive the record again, unless it stores a choice from {@code --send} or {@code --skip}.
+   */
   private void updateRecord(SentFiles next) throws IOException {
     try {
       volume.writeRecord(next);

@@ -137,7 +137,10 @@ final class EjectedDifferences {
     return !different.isEmpty();
   }
 
-  /** The local tag of such an image moves to the version that ran. */
+  /**
+   * Whether the service runs a pushed image that was not adopted. An ejection points the local tag
+   * of such an image to the version that ran.
+   */
   private static boolean isBuilt(ServiceSpec service) {
     return PushedReference.isPushed(service.getTask().getContainer().getImage())
         && !service.getAnnotations().containsLabels(ProjectLabels.TAG);

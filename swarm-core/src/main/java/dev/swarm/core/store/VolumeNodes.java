@@ -21,12 +21,14 @@ public final class VolumeNodes {
 
   /** Returns the node on which a replica last ran with a writable host path. */
   public static Optional<NodeId> ofHostPaths(Snapshot snapshot, ServiceId service, Slot slot) {
-    return recorded(snapshot, service, slot)
-        .or(() ->
-            snapshot.tasksIn(service, slot).reversed().stream()
-                .filter(VolumeNodes::hasUsedHostPath)
-                .map(Task::node)
-                .findFirst());
+    Optional<NodeId> recorded = recorded(snapshot, service, slot);
+    if (recorded.isPresent()) {
+      return recorded;
+    }
+    return snapshot.tasksIn(service, slot).reversed().stream()
+        .filter(VolumeNodes::hasUsedHostPath)
+        .map(Task::node)
+        .findFirst();
   }
 
   static boolean hasUsedHostPath(Task task) {

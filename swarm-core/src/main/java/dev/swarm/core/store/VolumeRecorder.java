@@ -64,7 +64,10 @@ final class VolumeRecorder {
     }
   }
 
-  /** A short run may be reported only as a shutdown, and an unreachable node's run not at all. */
+  /**
+   * Whether the task may have run without a report of that. A short run may be reported only as a
+   * shutdown, and a run on an unreachable node not at all.
+   */
   private boolean mayHaveRun(Task before, Task after) {
     if (!before.occupiesNode() || before.isHeld()) {
       return false;
@@ -200,7 +203,10 @@ final class VolumeRecorder {
         .forEach(this::forget);
   }
 
-  /** From feature level 12, a service that is created again also waits. */
+  /**
+   * Whether a task may wait for this copy. From feature level 12, that holds for every latest copy,
+   * because a service that is created again also waits for its data.
+   */
   private boolean isAwaited(NodeVolume copy) {
     return isUsed(copy) || (copy.isLatest() && store.has(Schema.DATA_SAFETY));
   }

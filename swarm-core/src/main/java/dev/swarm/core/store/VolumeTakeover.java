@@ -100,7 +100,9 @@ record VolumeTakeover(SnapshotEditor store) {
   }
 
   /**
-   * At lower levels, a constraint was consent, unless only the node's name or address had changed.
+   * Records which services have already been released from their data. At lower feature levels, a
+   * constraint that excluded the data's node counted as the operator's consent, unless only the
+   * node's name or address had changed.
    */
   void convert() {
     for (NodeVolume copy :

@@ -49,10 +49,12 @@ public final class ClusterVolumes {
   public Optional<Volume> find(String nameOrId) {
     Arguments.notNull("nameOrId", nameOrId);
     List<Volume> all = list();
-    return all.stream()
-        .filter(volume -> volume.getId().equals(nameOrId))
-        .findFirst()
-        .or(() -> all.stream().filter(volume -> name(volume).equals(nameOrId)).findFirst());
+    for (Volume volume : all) {
+      if (volume.getId().equals(nameOrId)) {
+        return Optional.of(volume);
+      }
+    }
+    return all.stream().filter(volume -> name(volume).equals(nameOrId)).findFirst();
   }
 
   /** Returns the volume with this ID or name. */

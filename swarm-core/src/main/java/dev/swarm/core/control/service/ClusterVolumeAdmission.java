@@ -36,7 +36,10 @@ final class ClusterVolumeAdmission {
     return spec.getTask().getContainer().getMountsList();
   }
 
-  /** The data gate judges a service that has already had a volume with this name. */
+  /**
+   * Refuses a plain volume mount that was probably meant for a cluster volume. If the service has
+   * already mounted a volume of this name, {@code DataGate} decides instead.
+   */
   private static Optional<Rejection> checkPlainMount(
       SpecChange change, Mount mount, List<Mount> earlier) {
     Snapshot state = change.state();

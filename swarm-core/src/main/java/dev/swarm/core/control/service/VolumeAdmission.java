@@ -274,23 +274,30 @@ final class VolumeAdmission {
         || trial.nodes().stream().anyMatch(node -> Volumes.isShared(trial, name, node.id()))) {
       return;
     }
-    Volumes.whyPerNode(trial, name)
-        .or(() ->
-            (change.movesVolumes() || !moved.isEmpty()) && !data.isEmpty()
-                ? Optional.empty()
-                : users.stream()
-                    .filter(user ->
-                        !user.service().id().equals(service.id())
-                            && (user.writes() || !mount.getReadonly())
-                            && user.isApartFrom(service, trial.nodes()))
-                    .findFirst()
-                    .map(user ->
-                        "constraints keep services %s and %s apart"
-                            .formatted(service.name(), user.service().name())))
-        .ifPresent(why ->
-            warnings.add(
-                "volume %s is split: each node has its own data, because %s. If that is intended, give the volume the label %s=per-node."
-                    .formatted(name, why, VolumeKind.LABEL)));
+    Optional<String> why = Volumes.whyPerNode(trial, name);
+    boolean dataMovesAlong = (change.movesVolumes() || !moved.isEmpty()) && !data.isEmpty();
+    if (why.isEmpty() && !dataMovesAlong) {
+      why = apartByConstraints(mount, users);
+    }
+    if (why.isPresent()) {
+      warnings.add(
+          "volume %s is split: each node has its own data, because %s. If that is intended, give the volume the label %s=per-node."
+              .formatted(name, why.get(), VolumeKind.LABEL));
+    }
+  }
+
+  /** Names another service that shares the volume's writes, but cannot run on the same node. */
+  private Optional<String> apartByConstraints(Mount mount, List<User> users) {
+    for (User user : users) {
+      if (!user.service().id().equals(service.id())
+          && (user.writes() || !mount.getReadonly())
+          && user.isApartFrom(service, trial.nodes())) {
+        return Optional.of(
+            "constraints keep services %s and %s apart"
+                .formatted(service.name(), user.service().name()));
+      }
+    }
+    return Optional.empty();
   }
 
   private void store(NodeVolume copy) {

@@ -103,7 +103,10 @@ final class VolumeDriverAdmission {
         .isPresent();
   }
 
-  /** A Docker Engine node reports no volumes, so its tasks count too. */
+  /**
+   * Whether the node has the volume. A task that uses it there counts too, because a Docker Engine
+   * node reports no volumes.
+   */
   private boolean has(Node node) {
     String name = nameOn(node);
     return Storage.isShared(node.description(), name)

@@ -157,7 +157,11 @@ final class AnonymousVolumeControl {
     apply(new Change.Put<>(StoredKinds.VOLUME_WRITERS, writer));
   }
 
-  /** A drain that found no data moves none. One that stops tasks or leaves data chose so. */
+  /**
+   * Makes the node's drain move volumes, now that the node has one. A drain that began without data
+   * was set to move none. A drain that stops tasks or leaves data behind stays as the operator
+   * chose it.
+   */
   private void joinDrain() {
     Node current = state.nodes().find(node.id()).orElseThrow();
     Drain drain = current.drain().filter(_ -> current.isDrained()).orElse(null);

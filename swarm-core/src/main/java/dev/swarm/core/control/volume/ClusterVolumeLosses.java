@@ -55,7 +55,10 @@ final class ClusterVolumeLosses {
             .formatted(service.name(), source));
   }
 
-  /** Also applies if the service that wrote the local volume was removed in between. */
+  /**
+   * Reports that a new cluster volume has the name of a local volume with data, and starts empty.
+   * This applies even if the service that wrote the local volume has been removed.
+   */
   private static Stream<Loss> namesake(Snapshot before, Service service, String name) {
     return Volumes.withData(before, name).stream()
         .limit(1)

@@ -46,7 +46,7 @@ public final class DataGate {
   /** Limits the text about a service whose replicas each have a volume. */
   private static final int WARNINGS_MAX = 20;
 
-  /** A gRPC status has little room. */
+  /** How many losses a rejection lists. The size of a gRPC status is limited. */
   private static final int REFUSALS_MAX = 5;
 
   /** The group of {@link #LEFT_BEHIND} that has all its copies. */

@@ -178,7 +178,10 @@ public record HostPathSurvey(String stack, List<String> paths, List<NodeId> node
         .build();
   }
 
-  /** A copy that exists beside the project's data, such as a backup, falls behind that data. */
+  /**
+   * Returns the nodes whose files in the path are outdated. A node becomes stale if it has files,
+   * such as a manual backup, while the project's data is on another node.
+   */
   private static List<String> staleNodes(
       HostPathState old, Map<String, HostPathContent> contents, Set<NodeId> answered) {
     List<String> homes = old.getUsesList().stream().map(HostPathUse::getNodeId).toList();

@@ -127,7 +127,10 @@ public final class InventoryControl {
     return VolumeSettlement.after(snapshot, changes, changedNames);
   }
 
-  /** An empty volume is reported only while its restore is unfinished. */
+  /**
+   * Whether the node has no data in the volume. A node lists an empty volume only while its restore
+   * is unfinished, and that counts as absent.
+   */
   private static boolean isAbsent(VolumeInventory inventory, String name) {
     VolumeMark mark = inventory.getMarksMap().get(name);
     return mark == null || (mark.getDataId() == 0 && mark.getUnfinished() != 0);

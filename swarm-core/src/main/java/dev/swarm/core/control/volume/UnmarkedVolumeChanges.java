@@ -43,7 +43,10 @@ final class UnmarkedVolumeChanges {
         : Stream.concat(Stream.of(put), forgetRemovedNodes(snapshot)).toList();
   }
 
-  /** Each new record makes room for itself, however the earlier nodes have left the swarm. */
+  /**
+   * Removes some records of nodes that are no longer in the swarm. Doing this with each new record
+   * limits the table, however those nodes have left.
+   */
   private static Stream<Change> forgetRemovedNodes(Snapshot snapshot) {
     return snapshot.table(StoredKinds.UNMARKED_VOLUMES).stream()
         .filter(stored -> !snapshot.nodes().contains(stored.node()))

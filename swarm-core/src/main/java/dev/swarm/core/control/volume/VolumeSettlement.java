@@ -215,7 +215,10 @@ public final class VolumeSettlement {
     return changes;
   }
 
-  /** A move's source has no write that the copies after it lack. */
+  /**
+   * Marks a found copy as left behind if it was the source of a move. It has no write that the
+   * later copies lack, so it is no conflict.
+   */
   private List<Change> retireSent() {
     List<NodeVolume> copies = Volumes.named(snapshot, name);
     return copies.stream()

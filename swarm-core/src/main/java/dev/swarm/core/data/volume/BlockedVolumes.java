@@ -23,11 +23,14 @@ final class BlockedVolumes {
     if (task.template().spec().getContainer().getMountsCount() == 0) {
       return Optional.empty();
     }
-    return VolumeNames.mounted(task.template(), task.slot(), node).stream()
-        .flatMap(name -> of(snapshot, task, name, node).stream())
-        .findFirst()
-        .or(() -> task.occupiesNode() ? Optional.empty() : renamed(snapshot, task, node))
-        .map(why -> VolumeNodes.WAITING + node.name() + ", " + why);
+    Optional<String> obstacle =
+        VolumeNames.mounted(task.template(), task.slot(), node).stream()
+            .flatMap(name -> of(snapshot, task, name, node).stream())
+            .findFirst();
+    if (obstacle.isEmpty() && !task.occupiesNode()) {
+      obstacle = renamed(snapshot, task, node);
+    }
+    return obstacle.map(why -> VolumeNodes.WAITING + node.name() + ", " + why);
   }
 
   private static Optional<String> of(Snapshot snapshot, Task task, String name, Node node) {

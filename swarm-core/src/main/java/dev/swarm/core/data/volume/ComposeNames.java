@@ -33,7 +33,10 @@ import java.util.stream.Stream;
  * copy of a deployed project on its data.
  */
 public final class ComposeNames {
-  /** Docker Compose starts nothing if one creation fails, so a large service needs only some. */
+  /**
+   * For how many replicas of a service the container names are reserved. That is enough for a
+   * larger service, because Docker Compose starts nothing if it cannot create one container.
+   */
   private static final int REPLICAS_MAX = 32;
 
   private static final TableIndex<Service, Boolean> OF_PROJECTS =

@@ -24,12 +24,13 @@ public enum CopyUse {
 
   /** Returns why the copy does not suit this purpose. A copy without a record counts as current. */
   public Optional<String> obstacle(Snapshot snapshot, String name, NodeId node) {
-    return UnfinishedInstalls.obstacle(snapshot, name, node)
-        .filter(why -> this != KEEP)
-        .or(() ->
-            Volumes.find(snapshot, name, node)
-                .filter(copy -> !accepts(snapshot, copy))
-                .map(copy -> describe(snapshot, copy)));
+    Optional<String> install = UnfinishedInstalls.obstacle(snapshot, name, node);
+    if (install.isPresent() && this != KEEP) {
+      return install;
+    }
+    return Volumes.find(snapshot, name, node)
+        .filter(copy -> !accepts(snapshot, copy))
+        .map(copy -> describe(snapshot, copy));
   }
 
   private boolean accepts(Snapshot snapshot, NodeVolume copy) {

@@ -75,7 +75,10 @@ public final class HeldVolumes {
         .collect(Collectors.toSet());
   }
 
-  /** Any other copy that was left behind may have writes that the current copy lacks. */
+  /**
+   * Whether the copy is the source of a completed move. Any other copy that was left behind may
+   * have writes that the current copy lacks.
+   */
   private static boolean wasMoved(Snapshot snapshot, NodeVolume copy) {
     return copy.state() == NodeVolume.State.LEFT_BEHIND
         && copy.mark().getSent() != 0

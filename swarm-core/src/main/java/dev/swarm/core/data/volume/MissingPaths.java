@@ -52,7 +52,11 @@ public record MissingPaths(Snapshot before, Snapshot planned, BiPredicate<NodeId
     return result.build();
   }
 
-  /** A mount with options may have {@code create_host_path: false}. The label has colons. */
+  /**
+   * Whether the mount is a read-only bind of the path that a deploy may create. A mount with
+   * options is excluded, because it may have {@code create_host_path: false}. So is a path with a
+   * colon, which separates the paths in the label that records them.
+   */
   private static boolean isPlainBindOf(Mount.Builder mount, String path) {
     return mount.getType() == Mount.Type.BIND
         && mount.getReadonly()
@@ -61,7 +65,10 @@ public record MissingPaths(Snapshot before, Snapshot planned, BiPredicate<NodeId
         && HostPathMount.normalize(mount.getSource()).equals(path);
   }
 
-  /** After a {@code down}, only the path's record shows that the service has had its own node. */
+  /**
+   * Whether an earlier deploy has created the path for this service. After {@code compose down},
+   * the service's label is gone, and only the path's record shows that the service has used it.
+   */
   private boolean wasCreated(ServiceSpec spec, HostPathMount mount) {
     String name = spec.getAnnotations().getName();
     Optional<Service> old = before.serviceNamed(name);

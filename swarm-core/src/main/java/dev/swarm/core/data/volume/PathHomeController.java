@@ -120,9 +120,12 @@ public final class PathHomeController implements Controller<PathHomeController.H
       return stored.map(home -> new Change.Remove(StoredKinds.PATH_HOMES, home.id()));
     }
     Slot slot = new PathHomes(snapshot, service).slot();
+    Optional<NodeId> writtenOn = VolumeNodes.ofHostPaths(snapshot, service.id(), slot);
+    if (writtenOn.isEmpty() && stored.isEmpty()) {
+      writtenOn = startingOn(snapshot, service, slot);
+    }
     Node node =
-        VolumeNodes.ofHostPaths(snapshot, service.id(), slot)
-            .or(() -> stored.isEmpty() ? startingOn(snapshot, service, slot) : Optional.empty())
+        writtenOn
             .flatMap(snapshot.nodes()::find)
             .filter(found -> VolumeUsers.admits(service, found))
             .orElse(null);
@@ -165,7 +168,10 @@ public final class PathHomeController implements Controller<PathHomeController.H
         .toList();
   }
 
-  /** A first task writes before it is healthy. */
+  /**
+   * Returns the node of a starting task that has writable host paths. It counts, because a task
+   * writes before it is healthy.
+   */
   private static Optional<NodeId> startingOn(Snapshot snapshot, Service service, Slot slot) {
     return snapshot.tasksIn(service.id(), slot).stream()
         .filter(task -> task.state() == TaskState.STARTING && writesPaths(task.template()))

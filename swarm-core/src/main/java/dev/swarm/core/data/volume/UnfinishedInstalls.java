@@ -92,7 +92,10 @@ public final class UnfinishedInstalls {
         .toList();
   }
 
-  /** Such a volume cannot disagree with another, and its tasks wait if it is missing. */
+  /**
+   * Whether this is a single volume whose users mount no other local volume. It cannot be out of
+   * step with another volume, and its tasks wait if it is missing.
+   */
   private static boolean standsAlone(Snapshot state, String name) {
     return Volumes.isSingle(state, name)
         && Volumes.users(state, name).stream()

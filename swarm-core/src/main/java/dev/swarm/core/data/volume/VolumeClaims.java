@@ -121,7 +121,10 @@ public final class VolumeClaims {
         Volumes.users(state, volume).stream().map(user -> Claim.of(user.service())));
   }
 
-  /** A removed stack may have left no other trace of a volume with a custom name. */
+  /**
+   * Names a service outside the stack that has written the volume. For a volume with a custom name,
+   * that record may be the only trace of a removed stack.
+   */
   private Optional<String> otherWriter(String stack, String volume) {
     return Volumes.named(state, volume).stream()
         .flatMap(copy -> copy.services().stream())

@@ -96,10 +96,11 @@ public final class Volumes {
   /** Returns why the volume's users do not all see the same data. */
   public static Optional<String> whyPerNode(Snapshot snapshot, String name) {
     List<NodeVolume> data = withData(snapshot, name);
-    return VolumeUsers.of(snapshot.services())
-        .whyPerNode(name)
-        .or(() ->
-            Optional.of("it has data on " + data.size() + " nodes").filter(_ -> data.size() > 1));
+    Optional<String> byUsers = VolumeUsers.of(snapshot.services()).whyPerNode(name);
+    if (byUsers.isPresent() || data.size() <= 1) {
+      return byUsers;
+    }
+    return Optional.of("it has data on " + data.size() + " nodes");
   }
 
   /** Returns the kind of a volume that a service mounts. */

@@ -77,11 +77,12 @@ public final class BackupPathsLabel {
 
   /** Returns the mode in the most precise entry, or else in the label of a bound volume. */
   public static Optional<Mode> of(ServiceSpec service, HostPathMount mount) {
-    return entries(service).stream()
-        .filter(entry -> entry.names(mount))
-        .max(Comparator.comparingInt(Entry::precision))
-        .flatMap(Entry::mode)
-        .or(() -> ofBoundVolume(service, mount.path()));
+    Optional<Mode> labelled =
+        entries(service).stream()
+            .filter(entry -> entry.names(mount))
+            .max(Comparator.comparingInt(Entry::precision))
+            .flatMap(Entry::mode);
+    return labelled.isPresent() ? labelled : ofBoundVolume(service, mount.path());
   }
 
   private static Optional<Mode> ofBoundVolume(ServiceSpec service, String path) {

@@ -121,7 +121,11 @@ public final class BackupCatalog {
         || isReplaced(state, saved);
   }
 
-  /** A restore begins a new branch, whose number follows the Raft index. */
+  /**
+   * Whether the volume has been restored since the snapshot was taken. A restore gives the data a
+   * new branch, whose number grows with the Raft index, so it can be compared with the backup's
+   * index.
+   */
   private static boolean isReplaced(Snapshot state, VolumeBackup saved) {
     String id = saved.getSnapshot().getId();
     long savedAt =

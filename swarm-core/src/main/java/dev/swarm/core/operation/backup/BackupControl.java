@@ -91,7 +91,10 @@ public record BackupControl(String requestId) {
                 .build());
   }
 
-  /** Only new credentials or a new image need the store, which may be unreachable or full. */
+  /**
+   * Changes the settings. Only new credentials or a new image must first be tried against the
+   * store. Other changes apply immediately, even if the store is unreachable or full.
+   */
   private Decision<EnableBackupsResponse> update(EnableBackupsRequest request) {
     return start(
         Kind.UPDATE,
@@ -193,7 +196,10 @@ public record BackupControl(String requestId) {
     return Optional.of(retries && retry.isBefore(scheduled) ? retry : scheduled);
   }
 
-  /** One volume's failure must not stop another volume's tasks three times in a night. */
+  /**
+   * Whether the last run has stopped tasks and saved their volume. Retries after another volume's
+   * failure must not stop those tasks again and again in one night.
+   */
   private static boolean hasStoppedTasks(Snapshot state) {
     Optional<String> last =
         BackupCatalog.operations(state)

@@ -262,7 +262,10 @@ public final class BackupGaps {
         .sorted();
   }
 
-  /** A deploy adds the digest if a registry or the managers have the image. */
+  /**
+   * Warns of an image without a digest, which may exist only on a node. A deploy would have added
+   * the digest if a registry or the managers had the image.
+   */
   private static Stream<String> image(Service service) {
     return Stream.of(service.spec().getTask().getContainer().getImage())
         .filter(

@@ -147,7 +147,10 @@ record BackupRetention(Snapshot state, Map<String, Boolean> listed) {
     return present.build();
   }
 
-  /** A backup with a future date expires in its turn, and costs no other backup its place. */
+  /**
+   * Returns the IDs of the backups to keep. The rules run once with and once without the backups
+   * that are dated in the future, so that such a backup expires normally but displaces no other.
+   */
   private static Set<String> kept(List<StoredBackup> newestFirst, BackupPlanOrBuilder plan) {
     if (newestFirst.isEmpty()) {
       return Set.of();

@@ -13,7 +13,10 @@ import java.util.List;
  * backup for leftovers. Each run therefore has its own tag.
  */
 final class BackupSeries {
-  /** Further runs share a tag until a clean-up succeeds. */
+  /**
+   * How many earlier tags the plan remembers. Beyond that, runs share one tag until a clean-up
+   * succeeds.
+   */
   private static final int TAGS_MAX = 100;
 
   private static final int TAGS_AFTER_CLEAN_UP = 10;

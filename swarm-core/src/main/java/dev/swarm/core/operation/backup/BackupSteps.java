@@ -36,7 +36,10 @@ import java.util.stream.Stream;
  * still in the phase in which the leader found it.
  */
 public record BackupSteps(String id, Phase phase) {
-  /** A node can list only about a quarter more. */
+  /**
+   * Above this number of snapshots, a backup warns. A node's listing of the repository has room for
+   * only about a quarter more.
+   */
   private static final int SNAPSHOTS_MAX = 25_000;
 
   private static final int NOTES_MAX = 100;

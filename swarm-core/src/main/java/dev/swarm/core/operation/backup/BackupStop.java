@@ -47,9 +47,16 @@ public final class BackupStop {
 
   /** Returns why the tasks cannot be stopped now. */
   public Optional<String> obstacle(Snapshot state) {
-    return MoveObstacles.ofNode(state, node)
-        .or(() -> OrchestrationPause.of(state).map(pause -> pause.refusal("stop tasks")))
-        .or(() -> VolumeControl.busy(state, names, node));
+    Optional<String> ofNode = MoveObstacles.ofNode(state, node);
+    if (ofNode.isPresent()) {
+      return ofNode;
+    }
+    Optional<String> paused =
+        OrchestrationPause.of(state).map(pause -> pause.refusal("stop tasks"));
+    if (paused.isPresent()) {
+      return paused;
+    }
+    return VolumeControl.busy(state, names, node);
   }
 
   /** Changes nothing if there is an obstacle, such as an earlier leader's freeze. */

@@ -75,13 +75,19 @@ final class DefaultPaths {
     if (copy.services().isEmpty()) {
       return asLastSaved(copy);
     }
-    return knownOmission(copy)
-        .or(() -> PathChecks.omission(state, copy).filter(found -> counts(found, copy)))
-        .map(copy::omitted)
-        .orElseGet(() -> copy.saved(Mode.PAUSE, savesWritten));
+    Optional<PathOmission> omission = knownOmission(copy);
+    if (omission.isEmpty()) {
+      omission = PathChecks.omission(state, copy).filter(found -> counts(found, copy));
+    }
+    return omission.isPresent()
+        ? copy.omitted(omission.get())
+        : copy.saved(Mode.PAUSE, savesWritten);
   }
 
-  /** The labels of a path leave with its services, so it is then saved as it was last. */
+  /**
+   * Gives a path that no service mounts the settings of its last backup, because its labels were
+   * removed with its services. Without such a backup, the path is omitted.
+   */
   private PathCopy asLastSaved(PathCopy copy) {
     return lastSaved.stream()
         .filter(saved -> saved.getName().equals(copy.path()))

@@ -25,7 +25,10 @@ import java.util.stream.Stream;
  * each state that {@link #next} names, and then records {@link #expire}.
  */
 public final class OtherHistories {
-  /** A node can add any number of snapshots. */
+  /**
+   * How many saved states are read at most. The limit is needed because a node can add any number
+   * of snapshots to the repository.
+   */
   private static final int READS_MAX = 20;
 
   private final SavedCatalog own;
@@ -92,7 +95,11 @@ public final class OtherHistories {
     return histories.heads().stream().filter(head -> !head.equals(own)).toList();
   }
 
-  /** Below feature level 12, the swarm forgets a spared snapshot, and leaves it to the other. */
+  /**
+   * Takes the snapshots that another history still needs off the list of expired ones. Below
+   * feature level 12, they are not recorded as shared: this swarm forgets them, and leaves them to
+   * the other history.
+   */
   private Change spare(Snapshot expired) {
     BackupPlan.Builder plan = BackupCatalog.plan(expired).toBuilder();
     Set<String> unused = new TreeSet<>(plan.getExpiredSnapshotsList());
@@ -117,7 +124,10 @@ public final class OtherHistories {
     return BackupCatalog.put(plan);
   }
 
-  /** An unreadable state, as of a copy with a newer version, may list any backup before it. */
+  /**
+   * Returns this swarm's backups that are not newer than the oldest unread state. That state,
+   * written for example by a copy of the swarm with a newer version, may list any of them.
+   */
   private Stream<StoredBackup> mayBeListed() {
     return histories.unknown().map(Listed::date).min(Comparator.naturalOrder()).stream()
         .flatMap(oldest ->

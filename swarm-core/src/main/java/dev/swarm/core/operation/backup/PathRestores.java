@@ -106,7 +106,8 @@ final class PathRestores {
           "host path %s stays on node %s; restore it there, or use --as"
               .formatted(path, state.nodeName(home)));
     }
-    return MoveObstacles.ofNode(state, node).or(() -> collision(state, path, home, node));
+    Optional<String> ofNode = MoveObstacles.ofNode(state, node);
+    return ofNode.isPresent() ? ofNode : collision(state, path, home, node);
   }
 
   static Optional<String> collision(Snapshot state, String path, NodeId home, NodeId node) {

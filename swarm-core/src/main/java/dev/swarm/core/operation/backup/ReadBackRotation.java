@@ -135,7 +135,10 @@ final class ReadBackRotation {
     return bucket;
   }
 
-  /** restic checks the whole structure with each part, so catching up takes large parts. */
+  /**
+   * Returns a larger part than usual if all its buckets are overdue. Catching up in large parts is
+   * cheaper, because restic checks the repository's whole structure with each part.
+   */
   private Part largestOverduePart(int bucket, int usualCount) {
     for (int count : PART_COUNTS) {
       Part part = Part.containing(bucket, count);

@@ -111,7 +111,10 @@ final class RepeatedRestores {
         .toList();
   }
 
-  /** A later backup that fails for the copy lists the snapshot again. */
+  /**
+   * Returns the oldest backup that lists the restore's snapshot. That backup took it; a later one
+   * that fails for the volume only lists it again.
+   */
   private static Optional<StoredBackup> backupOf(Snapshot state, StartedRestore started) {
     return BackupCatalog.stored(state).reversed().stream()
         .filter(

@@ -112,8 +112,14 @@ final class RestoreDestinations {
               PathRestores.obstacle(state, path, home, node.id());
           case TaskData.Volume _ -> RestoreFreeze.drained(state, restore);
         };
-    return ofNode
-        .or(() -> OrchestrationPause.of(state).map(pause -> pause.refusal("stop tasks")))
-        .or(() -> VolumeControl.busy(state, List.of(name), home, node.id()));
+    if (ofNode.isPresent()) {
+      return ofNode;
+    }
+    Optional<String> paused =
+        OrchestrationPause.of(state).map(pause -> pause.refusal("stop tasks"));
+    if (paused.isPresent()) {
+      return paused;
+    }
+    return VolumeControl.busy(state, List.of(name), home, node.id());
   }
 }

@@ -26,13 +26,18 @@ final class RestoreFreeze {
   /** Returns what has changed during the download, so that the restore cannot continue. */
   static Optional<String> obstacle(Snapshot state, VolumeRestore restore) {
     NodeId[] nodes = nodes(state, restore).toArray(NodeId[]::new);
-    Optional<String> obstacle =
-        VolumeControl.busy(state, List.of(restore.getName()), nodes)
-            .or(() -> drained(state, restore));
-    if (obstacle.isEmpty() && hasMoved(state, restore)) {
+    Optional<String> busy = VolumeControl.busy(state, List.of(restore.getName()), nodes);
+    if (busy.isPresent()) {
+      return busy;
+    }
+    Optional<String> drained = drained(state, restore);
+    if (drained.isPresent()) {
+      return drained;
+    }
+    if (hasMoved(state, restore)) {
       return Optional.of("the volume has changed its node meanwhile; try again");
     }
-    return obstacle;
+    return Optional.empty();
   }
 
   /** Tasks do not wait for data on a drained node, so they would start without it. */

@@ -47,7 +47,10 @@ final class RestoredCopies {
     return succeed(state, restore, source, restore.getMark());
   }
 
-  /** A single volume's tasks may have started elsewhere without their data, since the plan. */
+  /**
+   * Returns the copy that the restore replaces now. Since the restore was planned, a single
+   * volume's tasks may have started on another node without their data.
+   */
   private static Optional<NodeVolume> presentSource(Snapshot state, VolumeRestore restore) {
     List<NodeVolume> used = Volumes.withData(state, restore.getName());
     if (used.size() == 1
@@ -62,7 +65,10 @@ final class RestoredCopies {
     return StackVolumes.isAnonymous(copy.name()) && !Volumes.isMounted(state, copy);
   }
 
-  /** A project's next deploy takes an anonymous volume only if no service has written it. */
+  /**
+   * Records a restored anonymous volume without any services or writers. A project's next deploy
+   * takes an anonymous volume only if no service has written it.
+   */
   private static List<Change> succeedDetached(
       Snapshot state, VolumeRestore restore, NodeVolume copy) {
     return BackupSteps.concat(
@@ -101,7 +107,10 @@ final class RestoredCopies {
     return changes;
   }
 
-  /** Without a record, a lost copy is found again when its node returns, and then conflicts. */
+  /**
+   * Retires the copy that a restore has replaced. If its node is not ready, the record is removed,
+   * so that the copy is found again when the node returns, and is then reported as a conflict.
+   */
   private static Change retire(Snapshot state, NodeVolume old, VolumeRestore restore) {
     if (state.nodes().find(old.node()).filter(Node::isReady).isEmpty()) {
       return new Change.Remove(StoredKinds.VOLUMES, old.id());

@@ -20,7 +20,10 @@ import java.util.stream.Stream;
  * forgotten predecessor of another, such as the state of a run that failed long ago.
  */
 final class SavedHistories {
-  /** With a wrong key or an unreachable store, all states are unreadable. */
+  /**
+   * After this many unreadable states, no more are tried. With a wrong key or an unreachable store,
+   * all would fail.
+   */
   private static final int FAILURES_MAX = 3;
 
   private final List<Listed> latestDateFirst;

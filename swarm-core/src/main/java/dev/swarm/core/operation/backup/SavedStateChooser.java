@@ -82,7 +82,9 @@ public final class SavedStateChooser {
     try {
       Snapshot state = reader.read(listed.snapshot());
       histories.add(new SavedCatalog(state));
-      first = first.or(() -> Optional.of(state));
+      if (first.isEmpty()) {
+        first = Optional.of(state);
+      }
     } catch (IOException e) {
       histories.addUnreadable(listed);
       unreadable.add(new Unreadable(listed, e));
@@ -104,7 +106,10 @@ public final class SavedStateChooser {
     return Stream.concat(Stream.of(head), histories.forgottenBy(head)).toList();
   }
 
-  /** A history keeps its name while it gets further backups. */
+  /**
+   * Whether any backup of the history has this state snapshot. Older backups count, so that a
+   * history keeps its name while it gets further backups.
+   */
   private static boolean lists(SavedCatalog head, String snapshot) {
     return head.backups().stream().anyMatch(backup -> backup.getState().getId().equals(snapshot));
   }

@@ -167,8 +167,9 @@ final class ContainerOptionGate {
   }
 
   /**
-   * Every version that applies the keys records its deploys. A failed deploy may have been rolled
-   * back to specs without the options.
+   * Whether the stack was deployed only by versions that ignored the keys for container options.
+   * Every version that applies them records its deploys as revisions. A failed deploy does not
+   * count, because it may have been rolled back to specs without the options.
    */
   private boolean keysWereIgnored() {
     return cluster.history().stream()

@@ -154,7 +154,11 @@ public final class DeployCancellation {
             || UpdateRules.hasSlotsToUpdate(cluster.snapshot(), service));
   }
 
-  /** Only a deploy that may roll back records a baseline of which every version has completed. */
+  /**
+   * Returns the revision to which a cancellation rolls back: the newest one up to the deploy's
+   * baseline. Failed revisions are skipped, unless the deploy has automatic rollback, whose
+   * baseline contains only versions that have completed.
+   */
   private long target(Deployment deploy) throws RejectedException {
     if (DeployReport.isRollback(deploy) && hasFailed(deploy.getBaseline())) {
       // An earlier revision would not undo the rollback, and could even be its own target.

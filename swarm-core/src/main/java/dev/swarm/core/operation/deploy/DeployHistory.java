@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 final class DeployHistory {
   private static final int EARLIER_MAX = 32;
 
-  /** Each step of a deploy writes all outcomes again. */
+  /** Keeps the stored messages short, because each step of a deploy writes all outcomes again. */
   private static final int MESSAGE_BYTES_MAX = 300;
 
   private DeployHistory() {}

@@ -92,7 +92,10 @@ record StepRunner(
     }
   }
 
-  /** A deploy must also work for a stack that has no revisions. */
+  /**
+   * Records the deploy as a revision. A failure is at most a warning, because a deploy must also
+   * work for a stack that has no revisions.
+   */
   void record() {
     try {
       deploy.setRevision(recorded(cluster.record(revision(StackRevision.Cause.DEPLOY).build())));

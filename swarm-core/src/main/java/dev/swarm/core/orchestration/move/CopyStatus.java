@@ -55,7 +55,10 @@ record CopyStatus(Snapshot snapshot, String name, NodeId node) {
     return recorded().filter(copy -> UniqueWrites.mayBeIn(snapshot, copy)).isPresent();
   }
 
-  /** A copy keeps its last move, even if the data has come back or was written since. */
+  /**
+   * Describes the copy's last move, if that still explains its state. The record of a move stays
+   * even after the data has come back or was written again.
+   */
   private Optional<String> outcome(VolumeMove move, NodeVolume copy) {
     boolean leftBehind = copy.state() == State.LEFT_BEHIND;
     if (move.getState() == VolumeMove.State.DONE && leftBehind && !hasUniqueWrites()) {

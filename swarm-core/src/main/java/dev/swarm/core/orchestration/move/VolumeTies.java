@@ -85,7 +85,10 @@ final class VolumeTies {
     return Volumes.writers(snapshot, NodeVolume.of(name, source)).stream().map(Replica::of);
   }
 
-  /** A drain moves the readers of a per-node volume itself. */
+  /**
+   * Returns the replicas that use the volume on the source. On a drained node, merely running tasks
+   * do not count, because the drain itself moves the readers of a per-node volume.
+   */
   Stream<Replica> users(String name) {
     Stream<Replica> running =
         tasksUsing(name).stream()

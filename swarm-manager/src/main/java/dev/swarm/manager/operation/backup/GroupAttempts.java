@@ -52,7 +52,10 @@ record GroupAttempts(
         .thenApply(plus(culprits));
   }
 
-  /** The paths without a label keep their errors. */
+  /**
+   * Saves a failed group again without its host paths that have no backup label. Those paths keep
+   * their errors.
+   */
   private CompletionStage<List<VolumeBackup>> saveRequiredParts(List<VolumeBackup> failed) {
     return saveEach(requiredParts.get()).thenApply(plus(defaultPaths(failed)));
   }

@@ -131,7 +131,10 @@ final class GroupBackup {
     return waits ? Optional.of("waiting for the tasks to stop") : Optional.empty();
   }
 
-  /** The job is named after the freeze, because its result counts only if one freeze spans it. */
+  /**
+   * Saves the group while its tasks are stopped. The job's name contains the version of that stop,
+   * because a result counts only if the tasks were stopped without a break during the whole job.
+   */
   private CompletionStage<List<VolumeBackup>> saveFrozen(VolumeOperation freeze) {
     if (!isQuiet(freeze)) {
       return PhaseRun.failed("its tasks did not stop");

@@ -35,7 +35,8 @@ final class JobPoller {
   private static final Duration POLL_DELAY = Duration.ofMillis(200);
 
   /**
-   * A node delays its answer while the job runs. After so late an answer, a poll needs no delay.
+   * If an answer took at least this long, the next poll follows without a delay. A node holds its
+   * answer back while the job runs.
    */
   private static final Duration LONG_POLL = Duration.ofMillis(500);
 

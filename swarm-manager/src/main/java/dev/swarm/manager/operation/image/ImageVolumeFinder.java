@@ -109,17 +109,16 @@ public record ImageVolumeFinder(AgentRequests agents, ImageStorage pushed, Execu
   /** The node gets the credentials that the service's task would bring. */
   private static String credentials(ImageVolumeQuery query, DeployRequest request) {
     String name = query.service().getName();
-    return request.getSpec().getServicesList().stream()
-        .filter(each -> each.getSpec().getAnnotations().getName().equals(name))
-        .map(each -> each.getRegistryAuth())
-        .filter(auth -> !auth.isEmpty())
-        .findFirst()
-        .or(() ->
-            query
-                .snapshot()
-                .serviceNamed(name)
-                .map(each ->
-                    each.spec().getTask().getContainer().getPullOptions().getRegistryAuth()))
+    for (var service : request.getSpec().getServicesList()) {
+      if (service.getSpec().getAnnotations().getName().equals(name)
+          && !service.getRegistryAuth().isEmpty()) {
+        return service.getRegistryAuth();
+      }
+    }
+    return query
+        .snapshot()
+        .serviceNamed(name)
+        .map(stored -> stored.spec().getTask().getContainer().getPullOptions().getRegistryAuth())
         .orElse("");
   }
 

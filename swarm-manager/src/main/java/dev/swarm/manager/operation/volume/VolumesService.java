@@ -151,7 +151,10 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
         });
   }
 
-  /** A request that settles a recorded conflict does not also give up a file system. */
+  /**
+   * Resolves a conflict, or makes a node accept a host path's changed file system. One request does
+   * only one of the two.
+   */
   private String resolve(Snapshot snapshot, String name, NodeId keep) throws RejectedException {
     boolean asksNodes =
         TaskData.named(name) instanceof TaskData.HostPath

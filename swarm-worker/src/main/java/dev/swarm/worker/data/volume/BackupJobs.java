@@ -256,7 +256,10 @@ final class BackupJobs {
       }
     }
 
-    /** From then on, a cancellation must not leave a group half installed. */
+    /**
+     * Reports that the download is complete, and waits for the order to install. After this method,
+     * a cancellation must not interrupt the job, or it would leave a group half installed.
+     */
     private void awaitInstall() throws InterruptedException {
       synchronized (BackupJobs.this) {
         report(BackupJobStatus.newBuilder().setState(State.DOWNLOADED));

@@ -107,7 +107,10 @@ final class FileSystemGuard {
           .map(recorded -> new AwaitsFileSystem(path, recorded.getMountPoint()));
     }
 
-    /** A new path belongs on the file system that other paths have had around it. */
+    /**
+     * Returns the innermost recorded file system that contains the path. A new path is expected on
+     * the file system that other paths have had there.
+     */
     private Optional<PathFileSystem> ofNeighbor() {
       return records.all().stream()
           .filter(other -> !other.getRetired() && resolved.startsWith(other.getMountPoint()))

@@ -16,7 +16,10 @@ final class LivePasses {
 
   private LivePasses() {}
 
-  /** A pass is worth repeating while it copies much, and gets much shorter. */
+  /**
+   * Repeats the pass while it copies much, is not short, and takes at most half as long as the one
+   * before.
+   */
   static void run(Clock clock, Pass pass) throws IOException {
     long previous = Long.MAX_VALUE;
     for (int passes = 0; passes < PASSES_MAX; passes++) {

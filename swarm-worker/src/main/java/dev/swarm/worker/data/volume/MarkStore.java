@@ -17,7 +17,10 @@ public interface MarkStore {
 
     boolean hasFiles() throws IOException;
 
-    /** A mark without a data ID holds only while the files stay unchanged. */
+    /**
+     * Returns the volume's mark, if it has one. A mark without a data ID is valid only while the
+     * files stay unchanged.
+     */
     Optional<VolumeMark> mark() throws IOException;
 
     /** Returns the task that created the volume, if it is a kept anonymous volume. */

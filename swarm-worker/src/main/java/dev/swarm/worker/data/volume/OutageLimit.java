@@ -26,7 +26,10 @@ import java.util.regex.Pattern;
  * script therefore also reports how many bytes restic has written, which includes its sockets.
  */
 final class OutageLimit implements BackupTools {
-  /** Stopping restic's container takes up to 10 s more. */
+  /**
+   * How long restic may make no progress before it is stopped. Stopping its container takes up to
+   * 10 s more.
+   */
   private static final Duration IDLE_LIMIT = Duration.ofSeconds(40);
 
   private static final String REPORT = "written";
@@ -40,7 +43,10 @@ final class OutageLimit implements BackupTools {
       """
           .formatted(REPORT);
 
-  /** Less is what restic writes while it only waits. */
+  /**
+   * The bytes that restic must write between two reports for that to count as progress. It writes a
+   * little even while it only waits for the store.
+   */
   private static final long TRAFFIC_BYTES_MIN = 4 << 10;
 
   private static final int FAILED_TRANSFERS_MAX = 3;
@@ -115,7 +121,7 @@ final class OutageLimit implements BackupTools {
       if (moved) {
         failedSinceTraffic.clear();
       }
-      // A store can take all data, and refuse it each time.
+      // Traffic alone is no progress: a store can receive each upload in full, and then reject it.
       return moved
           && failedTransfers.values().stream().allMatch(count -> count < FAILED_TRANSFERS_MAX);
     }

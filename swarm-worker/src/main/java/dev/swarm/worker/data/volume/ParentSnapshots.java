@@ -28,7 +28,10 @@ final class ParentSnapshots {
 
   private ParentSnapshots() {}
 
-  /** A list ends with a reboot, because a power failure can keep a write but lose its ctime. */
+  /**
+   * Returns the list of the files in the source's last snapshot. The list is valid for one
+   * repository and one boot, because a power failure can keep a write but lose its ctime.
+   */
   static ParentSnapshot of(BackupSource source, Instant now) throws IOException {
     BackupRepository repository = source.restic().repository();
     String boot = BootId.read();
@@ -41,7 +44,10 @@ final class ParentSnapshots {
     return new ParentSnapshot(fileOf(source, now), Sha256.hex(scope));
   }
 
-  /** A backup that has been saved does not fail for want of a list. */
+  /**
+   * Writes the list of saved files. A failure is only logged, because the backup itself is
+   * complete.
+   */
   static void tryListing(BackupSource source, Listing listing) {
     try {
       listing.write();
@@ -65,7 +71,10 @@ final class ParentSnapshots {
     };
   }
 
-  /** No volume's name starts with a dot. */
+  /**
+   * Deletes the host paths' lists that were last written before {@code before}. Their names start
+   * with a dot, which no volume's name does.
+   */
   private static void removeUnused(Path volumes, Instant before) throws IOException {
     try (DirectoryStream<Path> lists = Files.newDirectoryStream(volumes, ".*" + SUFFIX)) {
       for (Path list : lists) {

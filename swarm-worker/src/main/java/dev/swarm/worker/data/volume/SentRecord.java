@@ -23,7 +23,7 @@ record SentRecord(Path data) {
     }
   }
 
-  /** No bytes delete the record. */
+  /** Replaces the record, or deletes it if {@code record} is empty. */
   void write(ByteString record) throws IOException {
     if (record.isEmpty()) {
       Files.deleteIfExists(file());

@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Stages and uploads the files of one directory that its last snapshot may lack. Calls block. */
 final class StagedVolume implements AutoCloseable {
-  /** A smaller volume is copied faster than restic runs twice more. */
+  /**
+   * From this size, a volume's first backup uploads a seed before staging. Copying a smaller volume
+   * takes less time than the two extra runs of restic.
+   */
   private static final long SEEDED_BYTES_MIN = 1L << 30;
 
   private final BackupSource source;
@@ -77,7 +80,7 @@ final class StagedVolume implements AutoCloseable {
     return estimatedBytes;
   }
 
-  /** Even a placeholder needs an inode. */
+  /** Reserves inodes for the staged copy. Even a placeholder for an unchanged file needs one. */
   void claimInodes() throws IOException {
     imageBytes = space.claimInodes(source.name(), estimatedInodes, source.staging());
     if (imageBytes > 0) {

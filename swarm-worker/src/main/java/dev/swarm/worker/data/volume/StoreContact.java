@@ -30,7 +30,10 @@ final class StoreContact {
     }
   }
 
-  /** A contact serves one job, because that job may fail for lack of the store. */
+  /**
+   * Whether a job of the same operation has just reached the same repository. Each contact is used
+   * only once, because the job that relies on it may find the store gone.
+   */
   synchronized boolean takeRecent(BackupJob job) {
     BackupJob previous = last;
     last = null;

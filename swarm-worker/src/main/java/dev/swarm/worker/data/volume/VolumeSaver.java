@@ -52,7 +52,10 @@ final class VolumeSaver implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(VolumeSaver.class);
   private static final int ATTEMPTS_WITH_PARENTS = 2;
 
-  /** Fewer placeholders cost less than an upload in place that is rejected. */
+  /**
+   * A volume with fewer inodes is staged even if nothing changes it. Staging so few files costs
+   * less than an upload in place that a concurrent write invalidates.
+   */
   private static final long IN_PLACE_INODES_MIN = 10_000;
 
   private final NodeVolumes volumes;
@@ -254,7 +257,10 @@ final class VolumeSaver implements AutoCloseable {
     copies.keySet().removeAll(quiet.keySet());
   }
 
-  /** The small copies get their space first, because a large one gains more from a seed. */
+  /**
+   * Reserves staging space for each copy, the smallest first. If the space runs out, it is then a
+   * large volume that needs a seed, and a large one gains more from it.
+   */
   private void makeRoom(boolean withParents) throws IOException {
     List<StagedVolume> bySize = new ArrayList<>(copies.values());
     bySize.sort(Comparator.comparingLong(StagedVolume::estimatedBytes));

@@ -107,7 +107,10 @@ final class DockerVolumeHolder implements VolumeHolder, AutoCloseable {
     }
   }
 
-  /** The engine lists the new state only after the exit. An inspection waits for that. */
+  /**
+   * Waits until the engine's list shows the container's new state. The list is updated only after
+   * the exit, and an inspection blocks until then.
+   */
   private void awaitListed(String container) {
     try {
       var _ = api.find("/containers/" + EngineApi.escape(container) + "/json");

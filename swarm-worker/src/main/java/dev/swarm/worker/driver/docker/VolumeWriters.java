@@ -58,7 +58,10 @@ record VolumeWriters(Set<String> running, Set<String> paused, Set<String> exited
         .isPresent();
   }
 
-  /** A container that has newly exited has run in between. */
+  /**
+   * Whether no writer runs now, or has run since {@code earlier}. A container that has exited since
+   * then must have run in between.
+   */
   boolean noneRanSince(VolumeWriters earlier) {
     return running.isEmpty() && paused.equals(earlier.paused) && earlier.exited.containsAll(exited);
   }

@@ -22,7 +22,10 @@ public final class BackupCopy implements AutoCloseable {
   /** A larger file may be mostly holes, which a comparison would read. */
   private static final long COMPARED_BYTES_MAX = 256 << 20;
 
-  /** A pause can copy this much again. */
+  /**
+   * If a pass copies no more than this, the rest can be copied during the pause, and no further
+   * pass is needed.
+   */
   private static final long FEW_BYTES = 16 << 20;
 
   /** Copying a file takes at least as long as copying this many bytes. */

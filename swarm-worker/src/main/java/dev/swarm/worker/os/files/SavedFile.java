@@ -29,7 +29,10 @@ record SavedFile(
       this.code = (byte) code;
     }
 
-    /** The entry of a later name never has the inode's extended attributes. */
+    /**
+     * Returns what a saved entry proves about its file. Only an entry of kind {@code FILE} shows
+     * whether there are extended attributes; that of a further hard link never has them.
+     */
     static Proof ofSaved(Entry entry) {
       boolean lacksXattrs = entry.kind() == Entry.Kind.FILE && entry.xattrs().isEmpty();
       return lacksXattrs ? CONTENT_AND_NO_XATTRS : CONTENT;

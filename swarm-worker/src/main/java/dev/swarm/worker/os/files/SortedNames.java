@@ -17,7 +17,10 @@ final class SortedNames implements AutoCloseable {
   private static final int STRING_OVERHEAD_BYTES = 56;
   private static final int RUN_BYTES = 2 << 20;
 
-  /** Lower than a run's size, because a walk holds the names of all enclosing directories. */
+  /**
+   * More names than this go to a file after the listing. The limit is lower than {@link
+   * #RUN_BYTES}, because a walk holds the names of all enclosing directories at the same time.
+   */
   private static final int RETAINED_BYTES = 64 << 10;
 
   private final Path scratchDirectory;

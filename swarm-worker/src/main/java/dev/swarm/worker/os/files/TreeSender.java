@@ -25,7 +25,10 @@ public final class TreeSender implements AutoCloseable {
   /** Lets the receiver work in parallel, and reveals a closed stream while nothing differs. */
   private static final int KEPT_RECORDS_MAX = 4096;
 
-  /** Fewer blocks are cheaper as part of a run of kept records. */
+  /**
+   * From this many unchanged blocks, the last pass sends a {@code SKIP}. Fewer blocks are cheaper
+   * to send as part of a run of kept records.
+   */
   private static final int SKIPPED_BLOCKS_MIN = 16;
 
   private final Path volume;

@@ -189,7 +189,10 @@ final class TreeWalker {
       return file.status().size() < status.size();
     }
 
-    /** Aligned blocks keep their ranges when the holes around them change. */
+    /**
+     * Returns the length from {@code offset} to the next multiple of {@code alignment}, or to
+     * {@code end}. Aligned blocks keep their ranges when the holes around them change.
+     */
     private static int span(long offset, long end, int alignment) {
       return (int) Math.min(end - offset, alignment - offset % alignment);
     }

@@ -59,9 +59,12 @@ public final class ComposeCompatibility {
     return ComposeOmissions.GLOBAL.stream().flatMap(ComposeOmissions.Rule::flags);
   }
 
-  /** The scanner prefers later flags, so a rule gets only the spellings that are still free. */
+  /**
+   * Adds a flag at the front of the list. The scanner prefers later flags, so the new flag gets
+   * only the spellings that no other flag has.
+   */
   private void add(Flag flag, ComposeOmissions.Rule rule) {
-    // In "run", the value tells Docker Compose's -p from the project's.
+    // The exception is -p of "run", whose value shows whether it is a port or the project's name.
     known.add(isPublish(flag) ? known.size() : 0, flag);
     rules.putIfAbsent(flag, rule);
   }

@@ -26,7 +26,10 @@ import java.util.stream.Stream;
 
 /** Implements {@code swarm compose cp}, with {@code exec} and the image's {@code tar}. */
 public final class ComposeCopyCommand {
-  /** A single letter is a drive of Windows. */
+  /**
+   * Matches {@code SERVICE:PATH}. On Windows, the service needs two characters, because {@code
+   * C:PATH} is a local path.
+   */
   private static final Pattern IN_TASK =
       Pattern.compile(File.separatorChar == '/' ? "(\\w[\\w.-]*):(.+)" : "(\\w[\\w.-]+):(.+)");
 

@@ -43,7 +43,7 @@ record ComposeJobRunner(
     CommandContext context, ParsedFlags flags, ServiceSpec spec, List<Node> nodes, boolean local) {
   private static final int PRECONDITION_REQUIRED = 428;
 
-  /** Enough to read the end of an empty file. */
+  /** How long to wait for the end of standard input, to detect an empty input such as /dev/null. */
   private static final Duration EMPTY_INPUT_WAIT = Duration.ofMillis(200);
 
   /** How long a pipe must stay idle before a job that cannot receive it starts anyway. */
@@ -140,7 +140,11 @@ record ComposeJobRunner(
     return code == 0 ? ExecClient.NOT_RUN : code;
   }
 
-  /** A script's input is often a terminal or an idle pipe, although its command reads nothing. */
+  /**
+   * Runs the job when no node can attach its input. It refuses only if input has arrived or was
+   * requested, because a script's input is often a terminal or an idle pipe that its command never
+   * reads.
+   */
   private int runUnattached(boolean typed, PeekedInput piped) throws IOException {
     String cause = "no suitable node has a current Swarm daemon without --no-exec";
     boolean empty = !typed && piped.endsEmptyWithin(IDLE_INPUT_WAIT);

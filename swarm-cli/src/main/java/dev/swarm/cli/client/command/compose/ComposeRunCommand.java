@@ -229,7 +229,10 @@ public final class ComposeRunCommand {
         .findFirst();
   }
 
-  /** A plan omits the registry login, which the user may just have allowed. */
+  /**
+   * Copies the request's registry login into a planned spec. A plan omits the login, and the user
+   * may only just have allowed sending it.
+   */
   private static ServiceSpec withLogin(ServiceSpec planned, DeployRequest request) {
     ServiceSpec.Builder spec = planned.toBuilder();
     request.getSpec().getServicesList().stream()

@@ -198,13 +198,16 @@ public final class ClusterVolumeRoutes {
   }
 
   private static Optional<Volume> find(List<Volume> volumes, String name) {
-    return first(volumes, volume -> volume.getId().equals(name))
-        .or(() ->
-            first(volumes, volume -> volume.getSpec().getAnnotations().getName().equals(name)))
-        .or(() ->
-            first(
-                volumes,
-                volume -> name.length() >= ID_PREFIX_MIN && volume.getId().startsWith(name)));
+    Optional<Volume> byId = first(volumes, volume -> volume.getId().equals(name));
+    if (byId.isPresent()) {
+      return byId;
+    }
+    Optional<Volume> byName =
+        first(volumes, volume -> volume.getSpec().getAnnotations().getName().equals(name));
+    if (byName.isPresent() || name.length() < ID_PREFIX_MIN) {
+      return byName;
+    }
+    return first(volumes, volume -> volume.getId().startsWith(name));
   }
 
   private static Optional<Volume> first(List<Volume> volumes, Predicate<Volume> condition) {

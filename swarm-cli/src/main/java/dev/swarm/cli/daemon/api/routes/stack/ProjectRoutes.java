@@ -52,7 +52,10 @@ public final class ProjectRoutes extends LeaderRoutes<TaskMovesBlockingStub> {
     };
   }
 
-  /** A confirmation covers one request to the leader. */
+  /**
+   * Sends all steps in one request, because the user's confirmation covers only one request to the
+   * leader. Returns the warnings.
+   */
   private List<String> runTogether(String stack, List<Step> steps) {
     ChangeStackRequest.Builder request = ChangeStackRequest.newBuilder().setStack(stack);
     steps.forEach(step -> request.addOperations(operation(step)));
