@@ -123,7 +123,7 @@ record ApiServices(
     IdSource ids = context.ids();
     ExecutorService blocking = context.blocking();
     WhatIfService whatIf = new WhatIfService(control::backlog, voters::status, clock, portCalls);
-    PreviewsService previews = new PreviewsService(whatIf, settings.voters(), clock);
+    PreviewsService previews = new PreviewsService(whatIf, settings.voters(), clock, ids);
     StateCache states = new StateCache(checkup::states, clock);
     List<GrpcService> services = new ArrayList<>();
     Collections.addAll(

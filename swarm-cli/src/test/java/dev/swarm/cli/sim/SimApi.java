@@ -78,7 +78,8 @@ final class SimApi {
     ControlLoop control = process.control();
     Executor direct = Runnable::run;
     WhatIfService whatIf = new WhatIfService(control::backlog, this::voterStatus, clock, direct);
-    PreviewsService previews = new PreviewsService(whatIf, simulation.raft().asVoters(), clock);
+    PreviewsService previews =
+        new PreviewsService(whatIf, simulation.raft().asVoters(), clock, simulation.ids());
     ConfirmedCalls confirmed = new ConfirmedCalls(whatIf, previews);
     Stream.<BindableService>of(
             new ControlService(

@@ -112,7 +112,7 @@ final class InProcessLeader implements AutoCloseable {
     WhatIfService whatIf =
         new WhatIfService(control::backlog, _ -> Optional.empty(), clock, Runnable::run);
     PreviewsService previews =
-        new PreviewsService(whatIf, new SoleVoter(bootstrap.node().id()), clock);
+        new PreviewsService(whatIf, new SoleVoter(bootstrap.node().id()), clock, ids);
     server =
         InProcessServerBuilder.forName(name)
             .directExecutor()

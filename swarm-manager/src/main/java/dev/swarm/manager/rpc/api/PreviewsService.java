@@ -1,6 +1,7 @@
 package dev.swarm.manager.rpc.api;
 
 import dev.swarm.core.api.Clock;
+import dev.swarm.core.api.IdSource;
 import dev.swarm.core.auth.Role;
 import dev.swarm.core.auth.permission.Permissions;
 import dev.swarm.core.auth.permission.ResponseFilter;
@@ -13,7 +14,6 @@ import dev.swarm.v1.Preview;
 import dev.swarm.v1.PreviewRequest;
 import dev.swarm.v1.PreviewsGrpc;
 import io.grpc.stub.StreamObserver;
-import java.util.UUID;
 import java.util.function.BooleanSupplier;
 
 /** Implements the Previews gRPC service. Previews share the queue of the what-if simulations. */
@@ -21,11 +21,13 @@ public final class PreviewsService extends PreviewsGrpc.PreviewsImplBase {
   private final WhatIfService whatIf;
   private final Voters voters;
   private final Clock clock;
+  private final IdSource ids;
 
-  public PreviewsService(WhatIfService whatIf, Voters voters, Clock clock) {
+  public PreviewsService(WhatIfService whatIf, Voters voters, Clock clock, IdSource ids) {
     this.whatIf = whatIf;
     this.voters = voters;
     this.clock = clock;
+    this.ids = ids;
   }
 
   @Override
@@ -53,8 +55,8 @@ public final class PreviewsService extends PreviewsGrpc.PreviewsImplBase {
     return (Preview) filter.apply(Role.DEPLOYER, whole);
   }
 
-  private static Preview withConfirmation(Preview preview) {
-    Confirmation confirmation = Confirmation.of(UUID.randomUUID().toString(), preview);
+  private Preview withConfirmation(Preview preview) {
+    Confirmation confirmation = Confirmation.of(ids.next(), preview);
     return preview.toBuilder().setConfirmation(confirmation.text()).build();
   }
 }
