@@ -34,7 +34,7 @@ public record Confirmation(String requestId, List<String> shown) {
   private static final int DIGESTS_MAX = 400;
 
   private static final int DIGEST_BYTES = 6;
-  private static final Pattern REQUEST_ID = Pattern.compile("[\\w-]{16,64}");
+  private static final Pattern REQUEST_ID = Pattern.compile("[\\w-]{8,64}");
   private static final Pattern DIGEST = Pattern.compile("[\\w-]{8}");
 
   /** Only the text of these effects says which backup, which data or how many managers. */
