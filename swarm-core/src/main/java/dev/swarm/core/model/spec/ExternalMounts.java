@@ -15,17 +15,21 @@ public final class ExternalMounts {
 
   public static List<Mount> of(Annotations service, TaskSpec task) {
     return service.containsLabels(StackLabel.KEY)
-        ? task.getContainer().getMountsList().stream().filter(ExternalMounts::isExternal).toList()
+        ? task.getContainer().getMountsList().stream().filter(mount -> isExternal(service, mount)).toList()
         : List.of();
   }
 
-  private static boolean isExternal(Mount mount) {
+  private static boolean isExternal(Annotations service, Mount mount) {
     Mount.VolumeOptions options = mount.getVolumeOptions();
     return mount.hasVolumeOptions()
         && Storage.isLocal(mount)
         && options.getDriverConfig().getName().isEmpty()
         && options.getDriverConfig().getOptionsCount() == 0
-        // A project sets the kind of all its volumes.
-        && options.getLabelsMap().keySet().stream().allMatch(VolumeKind.LABEL::equals);
+        && options.getLabelsMap().keySet().stream().allMatch(key -> isImplied(service, key));
+  }
+
+  /** A project sets the kind of all its volumes. In a stack, only the user sets that label. */
+  private static boolean isImplied(Annotations service, String volumeLabel) {
+    return volumeLabel.equals(VolumeKind.LABEL) && ProjectLabels.isProject(service);
   }
 }

@@ -11,6 +11,7 @@ import dev.swarm.core.control.volume.InventoryControl;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.model.spec.ProjectLabels;
 import dev.swarm.core.model.spec.StackLabel;
 import dev.swarm.core.orchestration.move.VolumeControl;
 import dev.swarm.core.report.health.Diagnoses;
@@ -135,6 +136,18 @@ class ExternalVolumesTest extends VolumeScenario {
             mount -> mount.getVolumeOptionsBuilder().putLabels(StackLabel.KEY, "shop")));
     cluster.run();
     assertEquals(TaskState.RUNNING, task("web").state());
+  }
+
+  @Test
+  void kindMakesAVolumeExternalOnlyInAProject() {
+    ServiceSpec added = ofKind(writing(WEB, "added"), "single");
+    cluster.submit(added);
+    cluster.run();
+    assertEquals(TaskState.RUNNING, task("web").state());
+
+    ServiceSpec project = label(replicated("app", 1), ProjectLabels.PROJECT, "shop");
+    cluster.submit(ofKind(external(project), "single"));
+    assertWaits("app", "lacks external volume nfs");
   }
 
   @Test
