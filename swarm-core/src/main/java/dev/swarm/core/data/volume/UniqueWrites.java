@@ -61,6 +61,7 @@ public final class UniqueWrites {
             .isPresent()
         || Volumes.named(snapshot, copy.name()).stream()
             .filter(other -> other.state() != State.MISSING && other.state() != State.INCOMPLETE)
+            .filter(other -> snapshot.nodes().contains(other.node()))
             .anyMatch(
                 other -> isOnBranch(other, mark) && other.mark().getGeneration() >= mark.getSent());
   }
@@ -77,6 +78,7 @@ public final class UniqueWrites {
         .filter(move -> move.volumes().contains(source.name()))
         .max(Comparator.comparingLong((VolumeOperation move) -> move.meta().version()))
         .filter(move -> move.source().equals(source.node()))
+        .filter(move -> snapshot.nodes().contains(move.destination()))
         .flatMap(move -> Volumes.find(snapshot, source.name(), move.destination()))
         .filter(next -> next.state() == State.CURRENT);
   }

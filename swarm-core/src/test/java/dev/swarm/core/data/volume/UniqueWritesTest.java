@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.swarm.core.control.node.NodeControl;
 import dev.swarm.core.control.service.ServiceControl;
 import dev.swarm.core.control.volume.DataGate;
+import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.orchestration.drain.DrainControl;
@@ -17,6 +18,7 @@ import dev.swarm.core.store.StoredKinds;
 import dev.swarm.v1.DrainNodeRequest;
 import dev.swarm.v1.VolumeCopy;
 import dev.swarm.v1.VolumeMark;
+import docker.swarmkit.v1.RemoveNodeRequest;
 import docker.swarmkit.v1.RemoveServiceRequest;
 import java.util.List;
 import java.util.Map;
@@ -83,6 +85,18 @@ class UniqueWritesTest extends MarkedVolumeScenario {
     assertHarmless(a);
 
     report(b, Map.of());
+    assertGuarded(a);
+  }
+
+  @Test
+  void sourceOfAMoveIsGuardedOnceTheDestinationIsRemoved() {
+    move(a, b);
+    report(a, SENT);
+    report(b, RECEIVED);
+
+    cluster.state(b, Node.State.DOWN);
+    accept(NodeControl.remove(RemoveNodeRequest.newBuilder().setNodeId(b.value()).setForce(true).build()));
+
     assertGuarded(a);
   }
 
