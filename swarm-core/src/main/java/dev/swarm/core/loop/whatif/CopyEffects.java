@@ -5,6 +5,7 @@ import dev.swarm.core.data.volume.UniqueWrites;
 import dev.swarm.core.data.volume.Volumes;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
+import dev.swarm.core.model.PathHome;
 import dev.swarm.core.model.VolumeOperation;
 import dev.swarm.core.model.spec.HostData;
 import dev.swarm.core.model.spec.TaskData;
@@ -19,6 +20,7 @@ import dev.swarm.v1.HeldPath;
 import dev.swarm.v1.VolumeRestore;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -61,6 +63,16 @@ record CopyEffects(Snapshot before) {
         .filter(held -> held.getReason() == HeldPath.Reason.LEFT_BEHIND)
         .filter(held -> HeldPaths.all(before).noneMatch(held::equals))
         .forEach(held -> effects.add(superseded(held)));
+    List<PathHome> givenUp =
+        before.table(StoredKinds.PATH_HOMES).stream()
+            .filter(home -> isGivenUp(home, requested))
+            .sorted(Comparator.comparing(PathHome::id))
+            .toList();
+    for (PathHome home : givenUp) {
+      for (String path : home.state().getLocalPathsList()) {
+        effects.add(Effects.givenUp(path, before.nodeName(home.node())));
+      }
+    }
     return effects;
   }
 
@@ -107,17 +119,18 @@ record CopyEffects(Snapshot before) {
     }
     if (changed != null && changed.isLatest()) {
       return copy.state() == NodeVolume.State.MISSING
-          ? Optional.of(givenUp(name, node))
+          ? Optional.of(Effects.givenUp(name, node))
           : Optional.empty();
     }
     if (!wasUsed) {
       String text = "the copy of volume %s on %s is kept, but not used".formatted(name, node);
-      return Optional.of(Effects.of(Kind.DATA_STAYS, name, node, "", text));
+      Effect stays = Effects.of(Kind.DATA_STAYS, name, node, "", text);
+      return Optional.of(Effects.harmfulIf(UniqueWrites.mayBeIn(before, copy), stays));
     }
     return Optional.of(
         chosen
             .map(other -> replaced(name, copy.node(), other.node()))
-            .orElseGet(() -> givenUp(name, node)));
+            .orElseGet(() -> Effects.givenUp(name, node)));
   }
 
   private boolean wasUnused(NodeVolume copy) {
@@ -127,23 +140,34 @@ record CopyEffects(Snapshot before) {
   private Effect deleted(NodeVolume copy) {
     String node = before.nodeName(copy.node());
     if (!before.nodes().contains(copy.node()) || copy.state() == NodeVolume.State.MISSING) {
-      return givenUp(copy.name(), node);
+      return Effects.givenUp(copy.name(), node);
     }
-    boolean leftOver =
-        copy.state() == NodeVolume.State.INCOMPLETE
-            || (copy.state() == NodeVolume.State.LEFT_BEHIND
-                && !UniqueWrites.mayBeIn(before, copy));
-    String text =
-        leftOver
-            ? "the outdated copy of volume %s on %s is deleted".formatted(copy.name(), node)
-            : "volume %s on %s is deleted, with data that no other copy may have"
-                .formatted(copy.name(), node);
-    return Effects.harmfulIf(!leftOver, Effects.of(Kind.DATA_LOST, copy.name(), node, "", text));
+    if (!isOutdated(copy)) {
+      return Effects.deletion(copy.name(), node);
+    }
+    String text = "the outdated copy of volume %s on %s is deleted".formatted(copy.name(), node);
+    return Effects.harmfulIf(false, Effects.of(Kind.DATA_LOST, copy.name(), node, "", text));
   }
 
-  private static Effect givenUp(String volume, String node) {
-    String text = "the data that volume %s had on %s is given up".formatted(volume, node);
-    return Effects.of(Kind.DATA_LOST, volume, node, "", text);
+  /** A driver may delete a shared volume's data for all nodes, whatever this node's record says. */
+  private boolean isOutdated(NodeVolume copy) {
+    if (copy.state() == NodeVolume.State.INCOMPLETE) {
+      return true;
+    }
+    return copy.state() == NodeVolume.State.LEFT_BEHIND
+        && !UniqueWrites.mayBeIn(before, copy)
+        && !Volumes.isShared(before, copy.name(), copy.node());
+  }
+
+  /** Whether the request ends a service's wait for the host paths of a removed node. */
+  private boolean isGivenUp(PathHome home, Snapshot requested) {
+    return !before.nodes().contains(home.node())
+        && !home.state().getReleased()
+        && requested
+            .table(StoredKinds.PATH_HOMES)
+            .find(home.id())
+            .filter(changed -> changed.state().getReleased())
+            .isPresent();
   }
 
   private Effect superseded(HeldPath held) {

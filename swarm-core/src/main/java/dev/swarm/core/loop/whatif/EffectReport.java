@@ -6,7 +6,7 @@ import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.Effect;
 import dev.swarm.v1.Prediction;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,8 +25,8 @@ final class EffectReport {
   private final MountEffects mountsAnyway;
   private final List<Effect> effects = new ArrayList<>();
 
-  /** The copies that move or are replaced or deleted, which no task therefore leaves behind. */
-  private final Set<Copy> explained = new HashSet<>();
+  /** What happens to the copies that move or are replaced or deleted. */
+  private final Map<Copy, List<Effect>> ofCopies = new HashMap<>();
 
   private record Copy(String name, String node) {
     static Copy of(Effect effect) {
@@ -61,7 +61,7 @@ final class EffectReport {
     List<Effect> all = new ArrayList<>(copies.ofRequest(states.requested()));
     all.addAll(copies.moves(states.after()));
     for (Effect effect : all) {
-      explained.add(Copy.of(effect));
+      ofCopies.computeIfAbsent(Copy.of(effect), _ -> new ArrayList<>()).add(effect);
       if (vacated.contains(effect.getFromNode()) || !anyway.contains(effect)) {
         effects.add(effect);
       }
@@ -84,10 +84,22 @@ final class EffectReport {
     }
     List<Effect> dataAnyway = anyway.map(mountsAnyway::of).orElse(List.of());
     for (Effect effect : mounts.of(slot)) {
-      if (!dataAnyway.contains(effect) && !explained.contains(Copy.of(effect))) {
+      if (!dataAnyway.contains(effect) && !isExplained(effect)) {
         effects.add(effect);
       }
     }
+  }
+
+  /**
+   * Whether the copy's own effect replaces what a task's mount suggests. A harmless effect hides a
+   * harmful one only if the data arrives on the task's new node.
+   */
+  private boolean isExplained(Effect ofMount) {
+    return ofCopies.getOrDefault(Copy.of(ofMount), List.of()).stream()
+        .anyMatch(ofCopy ->
+            ofCopy.getHarmful()
+                || !ofMount.getHarmful()
+                || ofCopy.getToNode().equals(ofMount.getToNode()));
   }
 
   void writeTo(Prediction.Builder prediction) {

@@ -1,12 +1,13 @@
 package dev.swarm.core.loop.whatif;
 
+import dev.swarm.core.model.spec.HostData;
 import dev.swarm.v1.Effect;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 
 /** Creates effects, and puts them in the order in which a user should read them. */
-final class Effects {
+public final class Effects {
   /** Limits the size of a response. */
   static final int LISTED_MAX = 1_000;
 
@@ -18,7 +19,7 @@ final class Effects {
   private Effects() {}
 
   /** Returns an effect that is harmful if its kind usually is. */
-  static Effect of(Effect.Kind kind, String subject, String from, String to, String text) {
+  public static Effect of(Effect.Kind kind, String subject, String from, String to, String text) {
     return Effect.newBuilder()
         .setKind(kind)
         .setSubject(subject)
@@ -27,6 +28,19 @@ final class Effects {
         .setText(text)
         .setHarmful(isHarmful(kind))
         .build();
+  }
+
+  /** Returns the deletion of a copy that is not known to be outdated. */
+  public static Effect deletion(String volume, String node) {
+    String text =
+        "volume %s on %s is deleted, with data that no other copy may have".formatted(volume, node);
+    return of(Effect.Kind.DATA_LOST, volume, node, "", text);
+  }
+
+  /** Returns the end of a wait for the data of a volume or a host path. */
+  public static Effect givenUp(String name, String node) {
+    String text = "the data that %s had on %s is given up".formatted(HostData.describe(name), node);
+    return of(Effect.Kind.DATA_LOST, name, node, "", text);
   }
 
   static Effect harmfulIf(boolean harmful, Effect effect) {

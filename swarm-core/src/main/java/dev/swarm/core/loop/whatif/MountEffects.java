@@ -1,13 +1,16 @@
 package dev.swarm.core.loop.whatif;
 
+import dev.swarm.core.data.csi.ClusterVolumes;
 import dev.swarm.core.data.csi.TaskVolumes;
 import dev.swarm.core.data.volume.HostPathRule;
 import dev.swarm.core.data.volume.VolumeRule;
 import dev.swarm.core.data.volume.Volumes;
+import dev.swarm.core.model.ClusterVolume;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
+import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.spec.HostData;
 import dev.swarm.core.store.Snapshot;
@@ -119,8 +122,11 @@ final class MountEffects {
   }
 
   private static boolean isUsed(Snapshot state, Data data) {
-    return Volumes.tasksUsing(state, data.name(), data.node()).stream()
-        .anyMatch(task -> task.isRunnable() && task.state() == TaskState.RUNNING);
+    return Volumes.tasksUsing(state, data.name(), data.node()).stream().anyMatch(MountEffects::runs);
+  }
+
+  private static boolean runs(Task task) {
+    return task.isRunnable() && task.state() == TaskState.RUNNING;
   }
 
   private Effect leftBehind(Data data, SlotOutcome slot) {
@@ -144,7 +150,7 @@ final class MountEffects {
     return Effects.of(Kind.DATA_STAYS, data.name(), node, "", text);
   }
 
-  /** A cluster volume follows its task. */
+  /** A single-node volume follows its task. Other cluster volumes are on no particular node. */
   private List<Effect> ofClusterVolumes(Task current, SlotOutcome slot) {
     Task next = slot.running().orElse(null);
     List<String> kept = next == null ? List.of() : clusterVolumes(after, next);
@@ -152,15 +158,28 @@ final class MountEffects {
     List<Effect> effects = new ArrayList<>();
     for (String name : clusterVolumes(before, current)) {
       if (next == null || !kept.contains(name)) {
-        String text = "cluster volume %s keeps its data".formatted(name);
-        effects.add(Effects.of(Kind.DATA_STAYS, name, "", "", text));
-      } else if (!next.node().equals(current.node())) {
+        if (!isUsedAfterwards(name)) {
+          String text = "cluster volume %s keeps its data".formatted(name);
+          effects.add(Effects.of(Kind.DATA_STAYS, name, "", "", text));
+        }
+      } else if (!next.node().equals(current.node()) && isSingleNode(name)) {
         String to = slot.nameOf(next.node());
         String text = "cluster volume %s moves from %s to %s".formatted(name, from, to);
         effects.add(Effects.of(Kind.DATA_MOVES, name, from, to, text));
       }
     }
     return effects;
+  }
+
+  private boolean isUsedAfterwards(String clusterVolume) {
+    return ClusterVolumes.named(after, clusterVolume).stream()
+        .flatMap(volume -> volume.state().getUsesList().stream())
+        .flatMap(use -> after.tasks().find(new TaskId(use.getTaskId())).stream())
+        .anyMatch(MountEffects::runs);
+  }
+
+  private boolean isSingleNode(String volume) {
+    return ClusterVolumes.named(before, volume).filter(ClusterVolume::isSingleNode).isPresent();
   }
 
   private static List<String> clusterVolumes(Snapshot state, Task task) {

@@ -28,7 +28,7 @@ final class SiteEffects {
     SortedMap<String, Status> is = was.isEmpty() ? was : addresses(after);
     List<Effect> effects = new ArrayList<>();
     was.forEach((address, status) -> {
-      if (status == Status.ONLINE && is.get(address) != Status.ONLINE) {
+      if (is.get(address) != status && is.get(address) != Status.ONLINE) {
         String text =
             is.get(address) == Status.MAINTENANCE
                 ? address + " shows its maintenance page"

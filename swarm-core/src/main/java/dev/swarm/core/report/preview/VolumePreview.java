@@ -5,6 +5,7 @@ import dev.swarm.core.control.node.NodeQueries;
 import dev.swarm.core.control.revision.StagedChanges;
 import dev.swarm.core.data.volume.FileSystemWait;
 import dev.swarm.core.data.volume.Volumes;
+import dev.swarm.core.loop.whatif.Effects;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.VolumeOperation;
 import dev.swarm.core.model.wire.VolumeProtocol;
@@ -12,11 +13,13 @@ import dev.swarm.core.operation.backup.PathConflicts;
 import dev.swarm.core.orchestration.move.VolumeControl;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.plan.Rejection.RejectedException;
+import dev.swarm.v1.Effect;
 import dev.swarm.v1.MoveVolumeRequest;
 import dev.swarm.v1.Preview;
 import dev.swarm.v1.RemoveVolumeRequest;
 import dev.swarm.v1.ResolveVolumeRequest;
 import dev.swarm.v1.VolumeReference;
+import java.util.List;
 
 /** Previews an administrator's requests about one copy of a volume, without asking its node. */
 record VolumePreview(StagedChanges staged, Preview.Builder preview) {
@@ -49,7 +52,12 @@ record VolumePreview(StagedChanges staged, Preview.Builder preview) {
 
   void remove(RemoveVolumeRequest request) throws RejectedException {
     VolumeControl copy = copy(request.getVolume());
-    Refuse.ifPresent(copy.refusalOfRemoval(staged.snapshot(), request.getForce()));
+    Snapshot state = staged.snapshot();
+    Refuse.ifPresent(copy.refusalOfRemoval(state, request.getForce()));
+    // Only its node knows a volume that no task has written, so no simulation sees it disappear.
+    if (Volumes.find(state, copy.name(), copy.node()).isEmpty()) {
+      preview.addEffects(Effects.deletion(copy.name(), state.nodeName(copy.node())));
+    }
     var _ = staged.submit(copy.removed());
   }
 
@@ -58,8 +66,14 @@ record VolumePreview(StagedChanges staged, Preview.Builder preview) {
         request.getKeepNode().isEmpty()
             ? NodeId.NONE
             : NodeQueries.resolve(staged.snapshot(), request.getKeepNode());
-    if (FileSystemWait.all(staged.snapshot()).stream()
-        .anyMatch(wait -> wait.isEndedBy(request.getName(), keep))) {
+    List<Effect> givenUp =
+        FileSystemWait.all(staged.snapshot()).stream()
+            .filter(wait -> wait.isEndedBy(request.getName(), keep))
+            .map(wait -> Effects.givenUp(wait.path(), staged.snapshot().nodeName(wait.node())))
+            .distinct()
+            .toList();
+    if (!givenUp.isEmpty()) {
+      preview.addAllEffects(givenUp);
       preview.addNotes(
           "Result: tasks use host path %s without its file system.".formatted(request.getName()));
       return;

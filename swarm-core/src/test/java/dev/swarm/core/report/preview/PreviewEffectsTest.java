@@ -2,6 +2,7 @@ package dev.swarm.core.report.preview;
 
 import static dev.swarm.core.stage.ServiceSpecFixtures.bind;
 import static dev.swarm.core.stage.ServiceSpecFixtures.constraint;
+import static dev.swarm.core.stage.ServiceSpecFixtures.cpus;
 import static dev.swarm.core.stage.ServiceSpecFixtures.global;
 import static dev.swarm.core.stage.ServiceSpecFixtures.label;
 import static dev.swarm.core.stage.ServiceSpecFixtures.replicas;
@@ -17,30 +18,52 @@ import dev.swarm.core.auth.Role;
 import dev.swarm.core.auth.permission.Permissions;
 import dev.swarm.core.auth.permission.ResponseFilter;
 import dev.swarm.core.base.level.FeatureLevel;
+import dev.swarm.core.control.node.NodeControl;
 import dev.swarm.core.control.node.RoleDecisions;
 import dev.swarm.core.control.node.Voters;
+import dev.swarm.core.control.volume.InventoryControl;
+import dev.swarm.core.data.csi.ClusterVolumes;
+import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.ProxyObject;
 import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.model.TaskReason;
+import dev.swarm.core.model.TaskState;
+import dev.swarm.core.model.TaskStatus;
 import dev.swarm.core.model.spec.DomainRoute;
+import dev.swarm.core.model.spec.LeaveVolumes;
 import dev.swarm.core.model.spec.StoppedServices;
 import dev.swarm.core.orchestration.move.Daemons;
+import dev.swarm.core.orchestration.move.MoveSteps;
+import dev.swarm.core.orchestration.move.VolumeControl;
 import dev.swarm.core.stage.ClusterFixture;
+import dev.swarm.core.stage.ServiceSpecFixtures;
 import dev.swarm.core.store.Change;
+import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.plan.Rejection.RejectedException;
+import dev.swarm.v1.ClusterVolumeState;
 import dev.swarm.v1.DrainNodeRequest;
 import dev.swarm.v1.Effect;
 import dev.swarm.v1.MoveVolumeRequest;
 import dev.swarm.v1.Preview;
 import dev.swarm.v1.PreviewRequest;
 import dev.swarm.v1.PreviewedOperation;
+import dev.swarm.v1.ProxyData;
 import dev.swarm.v1.RemoveVolumeRequest;
+import dev.swarm.v1.ResolveVolumeRequest;
+import dev.swarm.v1.VolumeInventory;
+import dev.swarm.v1.VolumeMark;
 import dev.swarm.v1.VolumeReference;
+import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.NodeRole;
 import docker.swarmkit.v1.NodeSpec;
+import docker.swarmkit.v1.RemoveNodeRequest;
 import docker.swarmkit.v1.RemoveServiceRequest;
 import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.UpdateConfig.UpdateOrder;
 import docker.swarmkit.v1.UpdateNodeRequest;
+import docker.swarmkit.v1.VolumeAccessMode.Scope;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -96,15 +119,17 @@ class PreviewEffectsTest {
     return id;
   }
 
-  private Preview preview(PreviewedOperation.Builder operation) throws RejectedException {
+  private Preview preview(PreviewedOperation.Builder... operations) throws RejectedException {
+    PreviewRequest.Builder request = PreviewRequest.newBuilder();
+    List.of(operations).forEach(request::addOperations);
     return new RequestPreview(
             cluster.backlog(), Permissions.ALL, voters, managers, cluster.now(), timedOut)
-        .of(PreviewRequest.newBuilder().addOperations(operation).build());
+        .of(request.build());
   }
 
   /** Marks a harmful effect with "!", and omits the scheduler's details. */
-  private List<String> effects(PreviewedOperation.Builder operation) throws RejectedException {
-    return preview(operation).getEffectsList().stream()
+  private List<String> effects(PreviewedOperation.Builder... operations) throws RejectedException {
+    return preview(operations).getEffectsList().stream()
         .map(one -> (one.getHarmful() ? "! " : "") + one.getText().replaceFirst(" \\([^0-9].*", ""))
         .toList();
   }
@@ -140,6 +165,73 @@ class PreviewEffectsTest {
   private static PreviewedOperation.Builder remove(ServiceId id) {
     return PreviewedOperation.newBuilder()
         .setRemoveService(RemoveServiceRequest.newBuilder().setServiceId(id.value()));
+  }
+
+  private static PreviewedOperation.Builder removeVolume(String name, String node) {
+    VolumeReference copy = VolumeReference.newBuilder().setName(name).setNode(node).build();
+    return PreviewedOperation.newBuilder()
+        .setRemoveVolume(RemoveVolumeRequest.newBuilder().setVolume(copy).setForce(true));
+  }
+
+  private static PreviewedOperation.Builder moveVolume(String from, String to) {
+    VolumeReference copy = VolumeReference.newBuilder().setName("shop_data").setNode(from).build();
+    return PreviewedOperation.newBuilder()
+        .setMoveVolume(MoveVolumeRequest.newBuilder().setVolume(copy).setDestination(to));
+  }
+
+  private static PreviewedOperation.Builder resolve(String name, String keep) {
+    return PreviewedOperation.newBuilder()
+        .setResolveVolume(ResolveVolumeRequest.newBuilder().setName(name).setKeepNode(keep));
+  }
+
+  private void lose(NodeId id) {
+    cluster.state(id, Node.State.DOWN);
+    var request = RemoveNodeRequest.newBuilder().setNodeId(id.value()).setForce(true).build();
+    var _ = cluster.accept(NodeControl.remove(request));
+    cluster.run();
+  }
+
+  private void runMove(NodeId from, NodeId to) {
+    MoveSteps steps = MoveSteps.of(cluster.accept(new VolumeControl("shop_data", from).move(to)));
+    for (var step : List.of(steps.freeze(), steps.beginInstall(), steps.commit())) {
+      var _ = cluster.accept(step);
+      cluster.run();
+    }
+  }
+
+  private void reportCopy(NodeId id) {
+    VolumeMark mark = VolumeMark.newBuilder().setDataId(7).setGeneration(10).build();
+    var inventory = VolumeInventory.newBuilder().putMarks("shop_data", mark).build();
+    var _ = cluster.accept(InventoryControl.record(id, inventory));
+    cluster.run();
+  }
+
+  private void installDriver(NodeId id) {
+    Node node = cluster.node(id);
+    var description = node.description().toBuilder();
+    description
+        .addCsiInfoBuilder()
+        .setPluginName("disks:latest")
+        .setNodeId(id.value())
+        .setController(true);
+    cluster.apply(new Change.PutNode(node.withDescription(description.build())));
+  }
+
+  /** Runs the service "db" on h1, with the cluster volume "pg". */
+  private ServiceId runOnClusterVolume(Scope scope) {
+    installDriver(manager(h1));
+    ClusterVolumeState.Builder volume = ClusterVolumeState.newBuilder().setId("id-pg");
+    volume.getInfoBuilder().setVolumeId("disk-1");
+    volume.getSpecBuilder().getAnnotationsBuilder().setName("pg");
+    volume.getSpecBuilder().getDriverBuilder().setName("disks");
+    volume.getSpecBuilder().getAccessModeBuilder().setScope(scope);
+    cluster.apply(ClusterVolumes.put(volume));
+    Mount mount =
+        Mount.newBuilder().setType(Mount.Type.CLUSTER).setSource("pg").setTarget("/data").build();
+    return cluster.running(
+        with(
+            replicated("db", 1),
+            spec -> spec.getTaskBuilder().getContainerBuilder().addMounts(mount)));
   }
 
   @ParameterizedTest
@@ -243,6 +335,17 @@ class PreviewEffectsTest {
   }
 
   @Test
+  void siteGoesOfflineIfItLosesItsMaintenancePage() throws RejectedException {
+    cluster.running(label(global("swarm-proxy"), "dev.swarm.proxy", ""));
+    ServiceId id = cluster.running(label(replicated("web", 0), DomainRoute.LABEL, "shop.test"));
+    ProxyData.Builder page = ProxyData.newBuilder();
+    page.getMaintenancePageBuilder().setDomain("shop.test");
+    cluster.apply(new Change.Put<>(StoredKinds.PROXY, new ProxyObject(Meta.NONE, page.build())));
+
+    assertEquals(List.of("! shop.test goes offline"), effects(remove(id)));
+  }
+
+  @Test
   void stopOfAGlobalServiceStopsEachTask() throws RejectedException {
     node("h2");
     ServiceId id = cluster.running(global("agent"));
@@ -256,22 +359,161 @@ class PreviewEffectsTest {
   void moveAndRemovalOfAVolumeNameItsData() throws RejectedException {
     ServiceId db = cluster.running(DB);
     node("h2");
-    VolumeReference data = VolumeReference.newBuilder().setName("shop_data").setNode("h1").build();
 
     assertEquals(
         List.of("volume shop_data moves from h1 to h2", "shop_db.1 moves from h1 to h2"),
-        effects(
-            PreviewedOperation.newBuilder()
-                .setMoveVolume(
-                    MoveVolumeRequest.newBuilder().setVolume(data).setDestination("h2"))));
+        effects(moveVolume("h1", "h2")));
 
     cluster.update(db, replicas(DB, 0));
     cluster.run();
     assertEquals(
         List.of("! volume shop_data on h1 is deleted, with data that no other copy may have"),
-        effects(
-            PreviewedOperation.newBuilder()
-                .setRemoveVolume(RemoveVolumeRequest.newBuilder().setVolume(data).setForce(true))));
+        effects(removeVolume("shop_data", "h1")));
+  }
+
+  @Test
+  void removalOfAVolumeThatNoTaskHasWrittenLosesItsData() throws RejectedException {
+    assertEquals(
+        List.of("! volume photos on h1 is deleted, with data that no other copy may have"),
+        effects(removeVolume("photos", "h1")));
+  }
+
+  @Test
+  void removalOfAMovesSourceIsHarmlessOnlyWhileTheDestinationExists() throws RejectedException {
+    cluster.running(DB);
+    NodeId h2 = node("h2");
+    runMove(h1, h2);
+    assertEquals(
+        List.of("the outdated copy of volume shop_data on h1 is deleted"),
+        effects(removeVolume("shop_data", "h1")));
+
+    lose(h2);
+    assertEquals(
+        List.of("! volume shop_data on h1 is deleted, with data that no other copy may have"),
+        effects(removeVolume("shop_data", "h1")));
+  }
+
+  @Test
+  void eitherChoiceInAConflictWarnsOfTheOtherCopy() throws RejectedException {
+    cluster.running(DB);
+    reportCopy(h1);
+    reportCopy(node("h2"));
+
+    assertEquals(
+        List.of("! the copy of volume shop_data on h2 is kept, but not used"),
+        effects(resolve("shop_data", "h1")));
+    assertEquals(
+        List.of(
+            "! tasks use the copy of volume shop_data on h2, without the writes on h1",
+            "shop_db.1 moves from h1 to h2"),
+        effects(resolve("shop_data", "h2")));
+  }
+
+  @Test
+  void resolutionGivesUpTheDataOfARemovedNode() throws RejectedException {
+    cluster.running(DB);
+    cluster.running(bind(replicated("files", 1), "/srv/files"));
+    node("h2");
+    lose(h1);
+
+    assertEquals(
+        List.of("! the data that volume shop_data had on h1 is given up", "shop_db.1 starts on h2"),
+        effects(resolve("shop_data", "")));
+    assertEquals(
+        List.of(
+            "! the data that host path /srv/files had on h1 is given up", "files.1 starts on h2"),
+        effects(resolve("/srv/files", "")));
+  }
+
+  @Test
+  void resolutionGivesUpTheDataOfAMissingFileSystem() throws RejectedException {
+    ServiceId id = cluster.service(bind(replicated("files", 1), "/srv/files"));
+    cluster.settle();
+    String error = new TaskReason.AwaitsFileSystem("/srv/files", "/srv").error();
+    TaskStatus waits = TaskStatus.of(TaskState.PREPARING, cluster.now(), "").withErr(error);
+    cluster.apply(Change.AdvanceTask.report(cluster.only(cluster.tasks(id)).id(), waits));
+
+    assertEquals(
+        List.of("! the data that host path /srv/files had on h1 is given up"),
+        effects(resolve("/srv/files", "")));
+  }
+
+  @Test
+  void moveOfAVolumeDoesNotHideATaskThatLeavesWithoutIt() throws RejectedException {
+    cluster.running(DB);
+    ServiceSpec indexer = volume(replicated("indexer", 1), "shop_data");
+    ServiceId id = cluster.running(indexer);
+    node("h2");
+    node("h3");
+    ServiceSpec leaving = label(constraint(indexer, "node.id==h3"), LeaveVolumes.LABEL, "true");
+
+    assertEquals(
+        List.of(
+            "! volume shop_data is left behind on h1, and indexer.1 starts on h3 without that data",
+            "volume shop_data moves from h1 to h2"),
+        effects(moveVolume("h1", "h2"), update(id, leaving)).subList(0, 2));
+  }
+
+  @Test
+  void drainTakesASingleNodeVolumeToANodeWithItsDriver() throws RejectedException {
+    runOnClusterVolume(Scope.SINGLE_NODE);
+    node("h2");
+    installDriver(node("h3"));
+
+    assertEquals(
+        List.of("cluster volume pg moves from h1 to h3", "db.1 moves from h1 to h3"),
+        effects(drain(_ -> {})));
+  }
+
+  @Test
+  void drainDoesNotMoveAMultiNodeVolume() throws RejectedException {
+    runOnClusterVolume(Scope.MULTI_NODE);
+    installDriver(node("h2"));
+
+    assertEquals(List.of("db.1 moves from h1 to h2"), effects(drain(_ -> {})));
+  }
+
+  @Test
+  void clusterVolumeKeepsItsDataIfItsTaskWaitsOrStops() throws RejectedException {
+    ServiceId db = runOnClusterVolume(Scope.SINGLE_NODE);
+    node("h2");
+
+    List<String> drained = effects(setDrain());
+
+    assertTrue(drained.getFirst().startsWith("! db.1 stops on h1"), drained::toString);
+    assertEquals(List.of("cluster volume pg keeps its data"), drained.subList(1, drained.size()));
+    assertEquals(
+        List.of("! db.1 stops on h1", "cluster volume pg keeps its data"), effects(remove(db)));
+  }
+
+  @Test
+  void drainWithoutAnotherNodeSaysWhenTheTaskStops() throws RejectedException {
+    cluster.running(startFirst(replicated("web", 1)));
+    String reason = ", and waits: no suitable node (1 node not available for new tasks)";
+
+    assertEquals(
+        List.of("! web.1 stops on h1 at the drain's deadline" + reason), effects(setDrain()));
+    assertEquals(
+        List.of("! web.1 stops on h1" + reason),
+        effects(drain(options -> options.setAllowPending(true))));
+  }
+
+  @Test
+  void taskStaysIfItsReplacementFitsOnNoNode() throws RejectedException {
+    ServiceSpec web = startFirst(replicated("web", 1));
+    ServiceId id = cluster.running(web);
+
+    List<Effect> effects = preview(update(id, cpus(web, 1_000))).getEffectsList();
+
+    assertEquals(List.of(Effect.Kind.TASK_STAYS), effects.stream().map(Effect::getKind).toList());
+    assertTrue(effects.getFirst().getHarmful());
+    assertTrue(
+        effects.getFirst().getText().startsWith("web.1 keeps running on h1: no suitable node"),
+        effects::toString);
+  }
+
+  private static ServiceSpec startFirst(ServiceSpec spec) {
+    return ServiceSpecFixtures.update(spec, update -> update.setOrder(UpdateOrder.START_FIRST));
   }
 
   @Test
