@@ -79,6 +79,17 @@ class PreviewSimulationTest {
       swarm volume rm --force --node=host-0 data
       """;
 
+  private static final String CLUSTER_VOLUMES =
+      """
+      cluster --seed=1 --managers=3 --workers=3 --manager-machines --cluster-volumes
+      swarm volume create --driver=disks pg
+      swarm service create --name=db --constraint=node.hostname==host-0 --mount=type=cluster,target=/data,source=pg db:0 serve
+      swarm service update --constraint-rm=node.hostname==host-0 db
+      swarm node drain --wait --deadline=30s host-0
+      swarm service rm db
+      swarm volume rm pg
+      """;
+
   private static Script previewed(String text) {
     Script script = Script.of(text);
     List<ScriptLine> lines = new ArrayList<>(List.of(script.lines().getFirst()));
@@ -90,7 +101,7 @@ class PreviewSimulationTest {
   @Test
   void everyRequestWithAPreviewIsComparedWithItsOutcome() {
     Set<RequestCase> missing = EnumSet.complementOf(EnumSet.of(RequestCase.REQUEST_NOT_SET));
-    for (String text : List.of(ROLES, SERVICES, STACKS, DATA)) {
+    for (String text : List.of(ROLES, SERVICES, STACKS, DATA, CLUSTER_VOLUMES)) {
       Script script = previewed(text);
       Simulation simulation = new Simulation(script.setup());
       simulation.simulate(script);

@@ -2,6 +2,7 @@ package dev.swarm.cli.sim;
 
 import dev.swarm.cli.sim.SimDiskService.Disk;
 import dev.swarm.cli.sim.outcome.Container;
+import dev.swarm.cli.sim.outcome.WrittenData;
 import dev.swarm.core.data.csi.DriverCalls;
 import dev.swarm.v1.DriverCall;
 import dev.swarm.v1.DriverResult;
@@ -25,7 +26,7 @@ import java.util.stream.Stream;
 
 /** The CSI plugins of one simulated machine, and their mounts. */
 final class SimCsiHost implements CsiHost {
-  private static final String ROOT = "/plugin/";
+  private static final String ROOT = WrittenData.PLUGIN_MOUNTS;
 
   /** A staged file system. It is stale once its disk has been detached, even if that returns. */
   static final class Staged {

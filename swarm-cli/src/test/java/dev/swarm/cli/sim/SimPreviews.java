@@ -1,8 +1,9 @@
 package dev.swarm.cli.sim;
 
-import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import dev.swarm.cli.sim.outcome.PreviewedRequest;
+import dev.swarm.manager.rpc.api.ConfirmedCalls;
+import dev.swarm.v1.ChangeStackRequest;
 import dev.swarm.v1.Preview;
 import dev.swarm.v1.PreviewRequest;
 import dev.swarm.v1.PreviewedOperation;
@@ -10,8 +11,6 @@ import dev.swarm.v1.PreviewsGrpc;
 import docker.swarmkit.v1.Service;
 import io.grpc.MethodDescriptor;
 import java.util.List;
-import java.util.Locale;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -22,15 +21,11 @@ record SimPreviews(SimClient client) {
 
   /** Returns the request as an operation, if the command wants a preview and the method has one. */
   Optional<PreviewedOperation> operation(MethodDescriptor<?, ?> method, Message request) {
-    if (!client.line().variables().containsKey(VARIABLE)) {
+    if (!client.line().variables().containsKey(VARIABLE) || request instanceof ChangeStackRequest) {
       return Optional.empty();
     }
-    String name = Objects.requireNonNull(method.getBareMethodName());
-    FieldDescriptor field =
-        PreviewedOperation.getDescriptor()
-            .findFieldByName(name.replaceAll("(?<=.)(?=[A-Z])", "_").toLowerCase(Locale.ROOT));
-    return Optional.ofNullable(field)
-        .map(found -> PreviewedOperation.newBuilder().setField(found, request).build());
+    return Optional.ofNullable(ConfirmedCalls.previewOf(method, request))
+        .map(preview -> preview.getOperations(0));
   }
 
   /** Records the operation's preview, or its refusal. */

@@ -1,5 +1,6 @@
 package dev.swarm.cli.sim;
 
+import dev.swarm.cli.sim.outcome.Container;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.data.volume.Volumes;
 import dev.swarm.core.model.NodeId;
@@ -28,6 +29,7 @@ import io.grpc.stub.StreamObserver;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -109,10 +111,20 @@ final class SimVolumesService extends VolumesGrpc.VolumesImplBase {
         onEngine(
             copy,
             draft -> copy.refusalOfRemoval(draft, request.getForce()),
-            engine -> engine.setVolume(copy.name(), null, null),
+            engine -> delete(copy, engine),
             copy.removed()),
         _ -> RemoveVolumeResponse.getDefaultInstance(),
         out);
+  }
+
+  private void delete(VolumeControl copy, SimEngine engine) {
+    Set<Container.Write> lost = new HashSet<>(engine.data().getOrDefault(copy.name(), Set.of()));
+    engine.setVolume(copy.name(), null, null);
+    for (SimWorkerHost other : simulation.hosts()) {
+      lost.removeAll(other.engine().data().getOrDefault(copy.name(), Set.of()));
+    }
+    String host = simulation.host(copy.node()).orElseThrow().toString();
+    simulation.history().deleted(copy.name(), host, !lost.isEmpty(), simulation.elapsed());
   }
 
   @Override

@@ -3,15 +3,17 @@ package dev.swarm.cli.sim.outcome;
 import dev.swarm.cli.sim.outcome.Container.End;
 import dev.swarm.v1.Effect;
 import dev.swarm.v1.Preview;
-import docker.swarmkit.v1.Mount;
 import docker.swarmkit.v1.Service;
 import docker.swarmkit.v1.ServiceSpec;
+import docker.swarmkit.v1.VolumeAccessMode;
+import docker.swarmkit.v1.VolumeAssignment;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
@@ -123,12 +125,18 @@ final class ObservedEffects {
     String subject = effect.getSubject();
     return switch (effect.getKind()) {
       case DATA_MOVES ->
-          effect.getText().startsWith("cluster volume")
+          hasNewTaskWithDisk(subject, effect.getToNode())
               ? ""
               : "%s moves to %s".formatted(subject, effect.getToNode());
       case DATA_LEFT_BEHIND ->
           isRestored(subject) || hasNewTaskWithout(subject) ? "" : subject + " is left behind";
       case DATA_REPLACED -> request.request().hasRestoreVolume() ? subject + " is restored" : "";
+      case DATA_LOST -> {
+        if (request.request().hasRemoveVolume()) {
+          yield "%s is deleted on %s".formatted(subject, effect.getFromNode());
+        }
+        yield isStillRead(subject, effect.getFromNode()) ? subject + " is lost" : "";
+      }
       case DATA_STAYS ->
           isUsed(subject, effect.getFromNode()) ? subject + " is no longer used" : "";
       case SITE_OFFLINE -> isJudged(subject) ? subject + " goes offline" : "";
@@ -156,6 +164,7 @@ final class ObservedEffects {
             isInPeriod(restore.at())
                 && !isAnnounced(restore.volume(), Effect.Kind.DATA_LEFT_BEHIND))
         .forEach(restore -> facts.add(restore.volume() + " is restored"));
+    history.deletions().filter(one -> isInPeriod(one.at())).forEach(one -> addDeletion(one, facts));
     if (request.request().hasRunJob()) {
       history
           .containers(request.command().line().target())
@@ -169,6 +178,16 @@ final class ObservedEffects {
     return facts;
   }
 
+  private void addDeletion(RunHistory.Deletion deletion, Set<String> facts) {
+    facts.add("%s is deleted on %s".formatted(deletion.volume(), deletion.host()));
+    boolean warned =
+        effectsOn(deletion.volume())
+            .anyMatch(one -> one.getKind() == Effect.Kind.DATA_LOST && one.getHarmful());
+    if (deletion.losesWrites() && !warned) {
+      facts.add(deletion.volume() + " loses writes");
+    }
+  }
+
   private void addReplica(
       String replica, @Nullable Container old, @Nullable Container next, Set<String> facts) {
     if (old == null) {
@@ -180,6 +199,12 @@ final class ObservedEffects {
     } else if (next != old && !old.runsAt(until)) {
       facts.add("%s is replaced on %s".formatted(replica, next.host()));
     }
+    if (next != null && !next.host().equals(old.host())) {
+      singleNodeDisks(next)
+          .filter(disk -> singleNodeDisks(old).anyMatch(disk::equals))
+          .filter(disk -> effectsOn(disk).noneMatch(one -> one.getToNode().equals(next.host())))
+          .forEach(disk -> facts.add("%s moves to %s".formatted(disk, next.host())));
+    }
     for (String data : written(old)) {
       if (next != null && next != old && lacks(next, data, old)) {
         if (!isAnnounced(
@@ -187,34 +212,74 @@ final class ObservedEffects {
           facts.add("%s starts without %s".formatted(replica, data));
         }
       } else if (next == null
-          && !isUsed(data, old.host())
+          && !isUsed(data, isClusterVolume(data, old) ? "" : old.host())
           && !isAnnounced(data, Effect.Kind.values())) {
         facts.add("%s stays on %s".formatted(data, old.host()));
       }
     }
   }
 
-  /** Returns the local volumes and unshared host paths that the container has written. */
+  /** Returns the volumes and unshared host paths that the container has written. */
   private List<String> written(Container container) {
     Stream<String> volumes =
         history
             .writes()
-            .filter(write -> write.by() == container && !hasClusterVolume(container))
-            .map(Container.Write::volume);
+            .filter(write -> write.by() == container)
+            .map(write -> nameOf(write.volume(), container));
     Stream<String> paths =
         container.paths().keySet().stream()
-            .filter(path -> !path.startsWith(WrittenData.SHARED_MOUNT));
+            .filter(path -> !path.startsWith(WrittenData.SHARED_MOUNT))
+            .filter(path -> !path.startsWith(WrittenData.PLUGIN_MOUNTS));
     return Stream.concat(volumes, paths).distinct().toList();
   }
 
-  private static boolean hasClusterVolume(Container container) {
-    return container.task().getSpec().getContainer().getMountsList().stream()
-        .anyMatch(mount -> mount.getType() == Mount.Type.CLUSTER);
+  /** The history knows a cluster volume by its disk's ID, and a preview by its name. */
+  private static String nameOf(String volume, Container container) {
+    return container.task().getClusterVolumesList().stream()
+        .filter(one -> one.getVolumeId().equals(volume))
+        .map(VolumeAssignment::getName)
+        .findFirst()
+        .orElse(volume);
+  }
+
+  /** Returns what the container found in a volume, if it mounts that volume. */
+  private static Optional<Set<Container.Write>> found(Container container, String name) {
+    return container.volumes().entrySet().stream()
+        .filter(volume -> nameOf(volume.getKey(), container).equals(name))
+        .map(Map.Entry::getValue)
+        .findFirst();
+  }
+
+  private static boolean isClusterVolume(String name, Container container) {
+    return container.task().getClusterVolumesList().stream()
+        .anyMatch(one -> one.getName().equals(name));
+  }
+
+  private static Stream<String> singleNodeDisks(Container container) {
+    return container.task().getClusterVolumesList().stream()
+        .filter(one -> one.getAccessMode().getScope() == VolumeAccessMode.Scope.SINGLE_NODE)
+        .map(VolumeAssignment::getName);
+  }
+
+  private boolean hasNewTaskWithDisk(String name, String host) {
+    return history
+        .containers()
+        .filter(one -> isNew(one) && one.host().equals(host))
+        .anyMatch(one -> singleNodeDisks(one).anyMatch(name::equals));
+  }
+
+  /** Whether a new container has found an earlier write from the host in the volume. */
+  private boolean isStillRead(String volume, String host) {
+    return history
+        .containers()
+        .filter(this::isNew)
+        .flatMap(one -> found(one, volume).orElse(Set.of()).stream())
+        .anyMatch(write -> write.by().host().equals(host) && !isInPeriod(write.at()));
   }
 
   /** Whether the container mounts the data, but did not find what the writer had written there. */
   private static boolean lacks(Container container, String data, Container writer) {
-    Set<Container.Write> writes = container.volumes().get(data);
+    Set<Container.Write> writes = found(container, data).orElse(null);
     if (writes != null) {
       return writes.stream().noneMatch(write -> write.by() == writer);
     }
@@ -234,10 +299,11 @@ final class ObservedEffects {
         .anyMatch(one -> writers.stream().anyMatch(writer -> lacks(one, data, writer)));
   }
 
+  /** An effect on a cluster volume names no host, so an empty {@code host} stands for any. */
   private boolean isUsed(String data, String host) {
     return after.values().stream()
-        .filter(one -> one.runsAt(until) && one.host().equals(host))
-        .anyMatch(one -> one.volumes().containsKey(data) || one.paths().containsKey(data));
+        .filter(one -> one.runsAt(until) && (host.isEmpty() || one.host().equals(host)))
+        .anyMatch(one -> found(one, data).isPresent() || one.paths().containsKey(data));
   }
 
   private boolean isRestored(String data) {
@@ -245,8 +311,12 @@ final class ObservedEffects {
   }
 
   private boolean isAnnounced(String data, Effect.Kind... kinds) {
+    return effectsOn(data).anyMatch(one -> List.of(kinds).contains(one.getKind()));
+  }
+
+  private Stream<Effect> effectsOn(String subject) {
     return request.preview().orElseThrow().getEffectsList().stream()
-        .anyMatch(one -> one.getSubject().equals(data) && List.of(kinds).contains(one.getKind()));
+        .filter(one -> one.getSubject().equals(subject));
   }
 
   /** A site is online while a container of its service and one of the proxy run. */

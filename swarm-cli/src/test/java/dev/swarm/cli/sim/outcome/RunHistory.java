@@ -25,6 +25,7 @@ public final class RunHistory {
   private final Map<Container.Write, Set<String>> destinations = new HashMap<>();
   private final List<PreviewedRequest> previews = new ArrayList<>();
   private final List<Move> moves = new ArrayList<>();
+  private final List<Deletion> deletions = new ArrayList<>();
   private final NavigableMap<Duration, Long> voters = new TreeMap<>(Map.of(Duration.ZERO, 0L));
   private final List<Restore> restores = new ArrayList<>();
   private final Map<String, Duration> joins = new HashMap<>();
@@ -388,6 +389,21 @@ public final class RunHistory {
 
   Stream<Move> moves() {
     return moves.stream();
+  }
+
+  /**
+   * A volume that a user has deleted from a host.
+   *
+   * @param losesWrites whether the volume had a write that no other host has
+   */
+  record Deletion(String volume, String host, boolean losesWrites, Duration at) {}
+
+  public void deleted(String volume, String host, boolean losesWrites, Duration at) {
+    deletions.add(new Deletion(volume, host, losesWrites, at));
+  }
+
+  Stream<Deletion> deletions() {
+    return deletions.stream();
   }
 
   public void previewed(PreviewedRequest request) {

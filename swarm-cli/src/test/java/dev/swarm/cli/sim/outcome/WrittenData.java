@@ -14,6 +14,9 @@ public record WrittenData(Mount mount, String name) {
   /** The network file system that every simulated host mounts. */
   public static final String SHARED_MOUNT = "/mnt/nfs";
 
+  /** Below this directory, a host's CSI plugins mount the cluster volumes. */
+  public static final String PLUGIN_MOUNTS = "/plugin/";
+
   /** On every host, this path is too large for a backup without a label. */
   public static final String LARGE_PATH = "/srv/data";
 

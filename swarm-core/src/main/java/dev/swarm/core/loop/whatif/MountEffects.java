@@ -122,7 +122,8 @@ final class MountEffects {
   }
 
   private static boolean isUsed(Snapshot state, Data data) {
-    return Volumes.tasksUsing(state, data.name(), data.node()).stream().anyMatch(MountEffects::runs);
+    return Volumes.tasksUsing(state, data.name(), data.node()).stream()
+        .anyMatch(MountEffects::runs);
   }
 
   private static boolean runs(Task task) {

@@ -15,7 +15,9 @@ public final class ExternalMounts {
 
   public static List<Mount> of(Annotations service, TaskSpec task) {
     return service.containsLabels(StackLabel.KEY)
-        ? task.getContainer().getMountsList().stream().filter(mount -> isExternal(service, mount)).toList()
+        ? task.getContainer().getMountsList().stream()
+            .filter(mount -> isExternal(service, mount))
+            .toList()
         : List.of();
   }
 

@@ -95,7 +95,9 @@ class UniqueWritesTest extends MarkedVolumeScenario {
     report(b, RECEIVED);
 
     cluster.state(b, Node.State.DOWN);
-    accept(NodeControl.remove(RemoveNodeRequest.newBuilder().setNodeId(b.value()).setForce(true).build()));
+    accept(
+        NodeControl.remove(
+            RemoveNodeRequest.newBuilder().setNodeId(b.value()).setForce(true).build()));
 
     assertGuarded(a);
   }
