@@ -4,7 +4,7 @@ import { choose, type Option } from "./choose";
 import { ask } from "./dialog";
 import { type Fetched, useFetched } from "./fetched";
 import { Empty, Facts, State } from "./parts";
-import { BackupProblems } from "./problems";
+import { PageProblems } from "./problems";
 import { mayAct } from "./swarm";
 import { Table } from "./table";
 import { ago, bytes, count } from "./words";
@@ -144,7 +144,7 @@ export function Backups() {
         )}
       </header>
       {error !== undefined && <p class="notice">Cannot list the backups: {error}</p>}
-      <BackupProblems />
+      <PageProblems page="backups" />
       <div role="status">{value?.Operation && <LastOperation of={value.Operation} />}</div>
       {value && <Details of={value} />}
     </>

@@ -12,7 +12,6 @@ import { useStates } from "./states";
 import { nodeName, serviceName, swarm } from "./swarm";
 import { CanaryTag } from "./tasks";
 import type { Node, Service, Task } from "./types";
-import { MissingData } from "./volumes";
 import { ago, alphabetic, byName, count, isOver, isUnreachable, isUpdating, isWanted, look, taskName, why } from "./words";
 
 /** Older ends of tasks are history; they are on the service's page. */
@@ -33,7 +32,6 @@ export function Overview() {
   return (
     <>
       <h1 class="unseen">Overview</h1>
-      <MissingData />
       <Figures />
       <div class="columns">
         <div class="side">

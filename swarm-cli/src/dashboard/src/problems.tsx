@@ -58,11 +58,11 @@ export function ObjectProblems({ of }: { of?: ObjectState }) {
   );
 }
 
-/** A later restore replaces a failed backup as the last operation, but its problem stays. */
-export function BackupProblems() {
+/** Shows the problems that link to a page. */
+export function PageProblems({ page }: { page: "backups" | "volumes" }) {
   const { report } = useStates();
   if (!report) return <Unavailable />;
-  return <ProblemCard problems={report.Problems?.filter((each) => pageOf(each.Problem) === "backups") ?? []} />;
+  return <ProblemCard problems={report.Problems?.filter((each) => pageOf(each.Problem) === page) ?? []} />;
 }
 
 function Unavailable() {

@@ -17,7 +17,6 @@ import { mayOperate, nodeName, swarm } from "./swarm";
 import { Table } from "./table";
 import { TaskTable } from "./tasks";
 import type { Port, Service, Task } from "./types";
-import { MissingData } from "./volumes";
 import { UpdateButtons } from "./updates";
 import { ServiceUsage, useServiceUsage } from "./usage";
 import {
@@ -204,7 +203,6 @@ export function ServicePage({ id, tab = "tasks" }: { id: string; tab?: string })
         </p>
       )}
       <ObjectProblems of={states.services.get(id)} />
-      <MissingData service={spec.Name} />
       <ServiceProgress service={service} />
       <Facts
         of={[

@@ -64,13 +64,12 @@ export function removeCopy({ Name, NodeID, NodeName }: CopyReference): void {
   });
 }
 
-export function resolve(volume: string, done?: () => void): void {
+export function resolve(volume: string): void {
   const question = {
     title: `Resolve ${volume}`,
     body: <p>The tasks use only the data that you keep. The other copies stay on their nodes.</p>,
     button: "Resolve",
     destroys: true,
-    done,
   };
   void choose(question, "Data to keep", async () => {
     const { Resolutions = [] } = await get<Choices>("swarm/volumes", { name: volume, choices: 1 });

@@ -3,6 +3,7 @@ import { get } from "./api";
 import { ClusterVolumes } from "./cluster-volumes";
 import { useFetched } from "./fetched";
 import { Empty, Link, ServiceName, State } from "./parts";
+import { PageProblems } from "./problems";
 import { mayAct, swarm } from "./swarm";
 import { Table } from "./table";
 import { cancelMove, type CopyReference, moveCopy, removeCopy, resolve } from "./volume-actions";
@@ -35,19 +36,7 @@ interface VolumeList {
   Warnings: string[];
 }
 
-/** A copy on which a task started without its latest data, in GET /swarm/health. */
-interface Loss {
-  Volume: string;
-  Node: string;
-  Services: string[];
-  /** Empty if no node is known to have the data. */
-  DataLeftOn: string;
-  /** Whether the task started on older data, rather than on none. */
-  Outdated: boolean;
-}
-
 const PAGE_REFRESH_MS = 3_000;
-const NOTICE_REFRESH_MS = 15_000;
 
 const STATE_LOOKS: Record<string, Look> = {
   current: "running",
@@ -85,7 +74,7 @@ export function Volumes() {
           </button>
         </div>
       </header>
-      <MissingData />
+      <PageProblems page="volumes" />
       {sizes.error && <p class="notice">Cannot measure the volumes: {sizes.error}</p>}
       {error !== undefined ? (
         <Empty title="Cannot list the volumes.">{error}</Empty>
@@ -186,32 +175,5 @@ function MoveProgress({ move }: { move: Move }) {
         </>
       )}
     </span>
-  );
-}
-
-/** Warns about tasks that run without their earlier data: in one service, or in all. */
-export function MissingData({ service }: { service?: string }) {
-  const [resolved, setResolved] = useState(0);
-  const { value } = useFetched(
-    String(resolved),
-    () => get<{ MissingData?: Loss[] }>("swarm/health"),
-    NOTICE_REFRESH_MS,
-  );
-  return (value?.MissingData ?? [])
-    .filter((loss) => !service || loss.Services.includes(service))
-    .map((loss) => (
-      <Notice key={`${loss.Volume} ${loss.Node}`} of={loss} done={() => setResolved(resolved + 1)} />
-    ));
-}
-
-function Notice({ of, done }: { of: Loss; done: () => void }) {
-  const { Volume, Node, Services, DataLeftOn, Outdated } = of;
-  return (
-    <p class="refusal missing-data" role="alert">
-      A task of {Services.join(" or ")} started on {Node}{" "}
-      {Outdated ? "on an older copy of" : "without its earlier data in"} volume <b>{Volume}</b>.{" "}
-      {DataLeftOn && `The data was left on ${DataLeftOn}. `}
-      {mayAct("admin") && <button onClick={() => resolve(Volume, done)}>Resolve</button>}
-    </p>
   );
 }

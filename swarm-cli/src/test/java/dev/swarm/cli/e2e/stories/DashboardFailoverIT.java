@@ -97,12 +97,12 @@ final class DashboardFailoverIT {
         host -> {
           host.engine().sharingMounts();
           host.engine().start();
+          plugins.installDisks(host, "a");
           List<String> options = new ArrayList<>(host.equals(manager) ? dashboard : List.of());
           options.add("--engine=" + host.engine().url());
           host.daemon()
               .with(DockerEngine.PREFER_OFFLINE_IMAGE, "1")
               .start(options.toArray(String[]::new));
-          plugins.installDisks(host, "a");
         });
     run("init --availability drain --advertise-addr " + manager.address());
     for (Host worker : List.of(first, spare)) {

@@ -141,6 +141,7 @@ final class DashboardIT {
             "rolled back",
             "logs stream",
             "hostile text stays text",
+            "a cut-off reason opens in full",
             "the drain dialog shows the prediction",
             "usage is beside reservations",
             "a stack lists its revisions",

@@ -213,11 +213,20 @@ async function projectStopsStartsAndRestarts() {
   await stateIs('running');
   const forced = () => inspect('service', 'shop_db').Spec.TaskTemplate.ForceUpdate;
   const before = forced();
-  await act('Restart');
+  // The database's only replica stops first. The web service starts first, so the project is not down.
+  const [state] = await Promise.all([projectStateWhileDown('shop_db'), act('Restart')]);
+  assert.strictEqual(state, 'degraded');
   assert.strictEqual(forced(), before + 1);
-  // Each service has one replica, so the restart is also an outage.
-  await stateIs(/^(down|degraded|updating)$/);
   await stateIs('running');
+}
+
+/** Waits until a project's page shows a service as down, and returns the project's state at that moment. */
+async function projectStateWhileDown(service) {
+  const state = await page.waitForFunction((name) => {
+    const tally = document.querySelector(`.service-row:has(a[title="${name}"]) .tally`);
+    return tally?.textContent === '0/1 down' && document.querySelector('.head .pill').textContent;
+  }, service);
+  return state.jsonValue();
 }
 
 async function scalingIsRefusedAsTheCommandIs() {
@@ -236,6 +245,7 @@ async function scalingIsRefusedAsTheCommandIs() {
   swarm('service', 'update', '-d', '--replicas=2', '--multiple-writers', 'shop_db');
   await press(button(dialog(), 'Scale'));
   await shows('The plan has changed', dialog());
+  await tallyIs('2/2');
   await type(dialog().getByLabel('Replicas'), '1');
   await shows('Replicas: 2 -> 1', dialog());
   await confirm('Scale');

@@ -35,6 +35,8 @@ exports.shop = (version) => ({
     ),
     db: service({
       command: says('checkpoint complete'),
+      // The shell ignores SIGTERM, so each restart is an outage that the page has time to show.
+      stop_grace_period: '3s',
       environment: { DB_PASSWORD: `hunter${version}`, VERSION: String(version) },
       volumes: ['data:/data'],
     }),

@@ -50,7 +50,7 @@ async function main() {
   console.log('the overview shows nodes and tasks');
 
   await open('web');
-  await main_.getByRole('button', { name: 'Scale' }).click();
+  await main_.getByRole('button', { name: 'Scale', exact: true }).click();
   await page.getByLabel('Replicas').fill('8');
   await page.getByRole('dialog').getByRole('button', { name: 'Scale' }).click();
   await tally('8/8');
@@ -86,11 +86,15 @@ async function main() {
   assert.notStrictEqual(await page.title(), 'taken');
   console.log('hostile text stays text');
 
+  await open('mailer');
+  await cutOffReasonOpens(page);
+  console.log('a cut-off reason opens in full');
+
   const drainDialog = async () => {
     await go('nodes');
     await main_.getByRole('link', { name: 'worker0' }).click();
     await main_.getByRole('button', { name: 'Drain' }).click();
-    await page.getByRole('list', { name: 'Tasks', exact: true }).waitFor();
+    await page.getByRole('dialog').getByRole('list', { name: 'Tasks', exact: true }).waitFor();
   };
   await drainDialog();
   await page
@@ -152,7 +156,7 @@ async function main() {
     await page.screenshot({ path: `${records}/nodes-${look.colorScheme}.png` });
     await open('web');
     await accessible(page, `service ${look.colorScheme}`);
-    await main_.getByRole('button', { name: 'Remove' }).click();
+    await main_.getByRole('button', { name: 'Remove', exact: true }).click();
     await accessible(page, `dialog ${look.colorScheme}`);
     await page.keyboard.press('Escape');
     await page.screenshot({ path: `${records}/service-${look.colorScheme}.png` });
@@ -173,6 +177,24 @@ async function main() {
   await browser.close();
   assert.deepStrictEqual(complaints, []);
   console.log('done');
+}
+
+async function cutOffReasonOpens(page) {
+  const isCutOff = (text) => text.evaluate((each) => each.scrollWidth > each.clientWidth);
+  await page.setViewportSize(PHONE);
+  const reason = page.locator('.task-row').getByRole('button', { name: 'node.labels.zone==north' });
+  assert.ok(await isCutOff(reason));
+
+  await reason.press('Enter');
+  const popover = page.getByRole('note');
+  await popover.getByText(await reason.textContent(), { exact: true }).waitFor();
+  assert.ok(!(await isCutOff(popover)));
+  await accessible(page, 'full text');
+  await page.screenshot({ path: `${records}/full-text.png` });
+
+  await page.keyboard.press('Escape');
+  await popover.waitFor({ state: 'hidden' });
+  await page.setViewportSize(PICTURE);
 }
 
 async function rollbackLabel(page, go) {
@@ -204,17 +226,26 @@ async function volumeActions(page, go, drainDialog) {
   ];
   const Destinations = [{ NodeID: 'worker1id', Text: 'worker1' }];
   const Resolutions = [{ Text: 'The copy in use, on worker0' }, { NodeID: 'worker1id', Text: 'The copy on worker1' }];
-  let MissingData = [{ Volume: 'data', Node: 'worker0', Services: ['web'], DataLeftOn: 'worker1' }];
+  const Problem = {
+    Kind: 'VolumeDataMissing',
+    Object: 'volume/data',
+    Severity: 'critical',
+    Since: new Date().toISOString(),
+    Summary: 'volume data: a task of web started on node worker0 without its earlier data',
+    Remedy: "to accept that, run 'swarm volume resolve data'",
+  };
+  let Problems = [{ Problem, Actions: [{ Kind: 'resolve-volume', Target: 'data' }] }];
   await page.route(/\/api\/preview\/(swarm\/volumes|nodes\/\w+\/drain)/, (route) =>
     route.fulfill({ json: { Services: [], Restarts: [], Warnings: [], Notes: [] } }),
   );
-  await page.route('**/api/swarm/health', (route) => route.fulfill({ json: { MissingData } }));
+  await page.route('**/api/swarm/states?*', (route) => route.fulfill({ json: { Problems } }));
   await page.route(/\/api\/(swarm\/volumes|nodes\/\w+\/drain)/, (route) => {
     const size = route.request().url().endsWith('sizes=1') ? { SizeBytes: 0 } : {};
     const Volumes = copies.map((each) => ({ ...each, ...size }));
     return route.fulfill({ json: { Volumes, Warnings: [], Destinations, Resolutions } });
   });
   const dialog = page.getByRole('dialog');
+  const problems = page.getByRole('region', { name: 'Problems' });
   const press = (within, name) => within.getByRole('button', { name, exact: true }).click();
   const row = (name) => page.getByRole('group', { name });
   const choose = async (label) => (await dialog.getByRole('combobox').selectOption({ label }))[0];
@@ -233,6 +264,7 @@ async function volumeActions(page, go, drainDialog) {
 
   await go('volumes');
   await page.getByText(hostile).waitFor();
+  await problems.getByText(Problem.Summary).waitFor();
   await press(page, 'Measure sizes');
   await page.getByText('local driver, 0 B').first().waitFor();
   await page.screenshot({ path: `${records}/volumes.png` });
@@ -242,10 +274,10 @@ async function volumeActions(page, go, drainDialog) {
   await confirm('Cancel the move', /^POST .*\/files\/cancel-move\?node=worker0id$/, {});
   await press(row('data on worker1'), 'Remove');
   await confirm('Remove', /^DELETE .*\/data\?node=worker1id$/, null);
-  await press(page.locator('.missing-data'), 'Resolve');
-  MissingData = [];
+  await press(problems, 'Choose the data');
+  Problems = [];
   await confirm('Resolve', /^POST .*\/data\/resolve$/, { KeepNode: '' });
-  await page.locator('.missing-data').waitFor({ state: 'detached' });
+  await problems.waitFor({ state: 'detached' });
   await press(row('data on worker1'), 'Resolve');
   await choose('The copy on worker1');
   await confirm('Resolve', /^POST .*\/data\/resolve$/, { KeepNode: 'worker1id' });
