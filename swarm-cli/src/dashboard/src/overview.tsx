@@ -98,9 +98,11 @@ const NodeBox = memo(({ node, tasks, named }: { node: Node; tasks: Task[]; named
     <article class={`box ${node.Status.State} ${node.Spec.Availability}`}>
       <h3>
         <Link to={`nodes/${node.ID}`}>{name}</Link>
-        <NodeTag node={node} />
       </h3>
-      <p class="dim">{count(running, "task")}</p>
+      <p>
+        <span class="dim">{count(running, "task")}</span>
+        <NodeTag node={node} />
+      </p>
       <div class="cells" aria-hidden="true">
         {shown.map((task) => (
           <a

@@ -92,7 +92,7 @@ function Card({ of }: { of: Project }) {
       </header>
       <p class={isTroubled(state) ? "why warn-text" : "why"}>
         {reasons[0] ?? count(servicesOf(Name).length, "service")}
-        {reasons.length > 1 && `, and ${reasons.length - 1} more`}
+        {reasons.length > 1 && ` (and ${count(reasons.length - 1, "more problem")})`}
       </p>
       <div class="sites">
         {Sites.slice(0, SITES_MAX).map((site) => (

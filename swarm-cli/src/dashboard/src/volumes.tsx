@@ -138,7 +138,8 @@ function Row({ copy, size }: { copy: Copy; size?: number }) {
         ))}
       </span>
       <span class="dim">
-        {copy.Driver || "unknown"} driver{size !== undefined && `, ${bytes(size)}`}
+        {copy.Driver || "unknown"} driver{size !== undefined && ", "}
+        {size !== undefined && <span class="size">{bytes(size)}</span>}
       </span>
       <State look={lookOf(copy)}>{copy.State.replace("-", " ")}</State>
       <span>
