@@ -175,6 +175,15 @@ const stale = {
 let reading = false;
 let timer = 0;
 
+let lastRead: Promise<unknown> = Promise.resolve();
+
+/** Runs one read at a time, so that an older response never replaces a newer one. */
+function inTurn(read: () => Promise<unknown>): Promise<unknown> {
+  const result = lastRead.then(read);
+  lastRead = result.catch(() => {});
+  return result;
+}
+
 function readSoon(): void {
   if (!timer && !reading && swarm.loaded) {
     timer = window.setTimeout(() => void readStale(), GATHER_MS);
@@ -182,31 +191,37 @@ function readSoon(): void {
 }
 
 async function readStale(): Promise<void> {
+  const { signal } = attempt;
   timer = 0;
   reading = true;
   try {
-    if (stale.tasks.size > EVERYTHING_FROM) {
-      stale.tasks.clear();
-      replaceTasks(await get<TaskReply[]>("tasks", NO_VALUES));
-    }
     while (stale.tasks.size + stale.nodes.size + stale.services.size + stale.lists.size > 0) {
-      await Promise.all([
-        readChanged<TaskReply>("tasks", stale.tasks, (ids, found) => {
-          const edit = new TaskEdit();
-          ids.forEach((id) => edit.drop(id));
-          found.forEach((task) => edit.put(slim(task)));
-        }),
-        readChanged<Node>("nodes", stale.nodes, into(swarm.nodes)),
-        readChanged<Service>("services", stale.services, into(swarm.services)),
-        readLists([...stale.lists]),
-      ]);
+      await inTurn(() => readBatch(signal));
       tell();
     }
   } catch (failure) {
-    reconnect(failure);
+    if (!signal.aborted) reconnect(failure);
   } finally {
     reading = false;
   }
+}
+
+async function readBatch(signal: AbortSignal): Promise<void> {
+  signal.throwIfAborted();
+  if (stale.tasks.size > EVERYTHING_FROM) {
+    stale.tasks.clear();
+    replaceTasks(await get<TaskReply[]>("tasks", NO_VALUES, signal));
+  }
+  await Promise.all([
+    readChanged<TaskReply>("tasks", stale.tasks, signal, (ids, found) => {
+      const edit = new TaskEdit();
+      ids.forEach((id) => edit.drop(id));
+      found.forEach((task) => edit.put(slim(task)));
+    }),
+    readChanged<Node>("nodes", stale.nodes, signal, into(swarm.nodes)),
+    readChanged<Service>("services", stale.services, signal, into(swarm.services)),
+    readLists([...stale.lists], signal),
+  ]);
 }
 
 const into =
@@ -219,26 +234,27 @@ const into =
 async function readChanged<T>(
   kind: string,
   changed: Set<string>,
+  signal: AbortSignal,
   put: (ids: string[], found: T[]) => void,
 ): Promise<void> {
   const ids = [...changed].slice(0, IDS_MAX);
   if (ids.length === 0) return;
   ids.forEach((id) => changed.delete(id));
-  put(ids, await get<T[]>(kind, { ...NO_VALUES, filters: { id: ids } }));
+  put(ids, await get<T[]>(kind, { ...NO_VALUES, filters: { id: ids } }, signal));
 }
 
-async function readLists(kinds: ("networks" | "secrets" | "configs")[]): Promise<void> {
+async function readLists(kinds: ("networks" | "secrets" | "configs")[], signal: AbortSignal): Promise<void> {
   kinds.forEach((kind) => stale.lists.delete(kind));
   for (const kind of kinds) {
     switch (kind) {
       case "networks":
-        swarm.networks = await get<Network[]>("networks", { filters: { scope: ["swarm"] } });
+        swarm.networks = await get<Network[]>("networks", { filters: { scope: ["swarm"] } }, signal);
         break;
       case "secrets":
-        swarm.secrets = await get<Stored[]>("secrets");
+        swarm.secrets = await get<Stored[]>("secrets", {}, signal);
         break;
       case "configs":
-        swarm.configs = (await get<Stored[]>("configs", { omitData: 1 })).map(
+        swarm.configs = (await get<Stored[]>("configs", { omitData: 1 }, signal)).map(
           ({ ID, Version, CreatedAt, UpdatedAt, Spec: { Name, Labels } }) => ({
             ...{ ID, Version, CreatedAt, UpdatedAt, Spec: { Name, Labels } },
           }),
@@ -260,8 +276,8 @@ const byId = <T extends Meta>(found: T[]): Map<string, T> =>
   new Map(found.map((object) => [object.ID, object]));
 
 /** An older daemon lacks the route, and has only administrators. */
-const readCaller = (): Promise<Caller> =>
-  get<Caller>("swarm/whoami").catch((failure: unknown) => {
+const readCaller = (signal: AbortSignal): Promise<Caller> =>
+  get<Caller>("swarm/whoami", {}, signal).catch((failure: unknown) => {
     if (failure instanceof ApiError && failure.status === 404) return { Name: "", Role: "admin" };
     throw failure;
   });
@@ -280,14 +296,14 @@ export const mayOperate = (stack: string): boolean =>
     stack !== "" &&
     (swarm.caller.Stacks ?? []).some((glob) => globPattern(glob).test(stack)));
 
-async function readEverything(): Promise<void> {
+async function readEverything(signal: AbortSignal): Promise<void> {
   const [info, caller, nodes, services, tasks] = await Promise.all([
-    get<Info>("info"),
-    readCaller(),
-    get<Node[]>("nodes"),
-    get<Service[]>("services", NO_VALUES),
-    get<TaskReply[]>("tasks", NO_VALUES),
-    readLists(["networks", "secrets", "configs"]),
+    get<Info>("info", {}, signal),
+    readCaller(signal),
+    get<Node[]>("nodes", {}, signal),
+    get<Service[]>("services", NO_VALUES, signal),
+    get<TaskReply[]>("tasks", NO_VALUES, signal),
+    readLists(["networks", "secrets", "configs"], signal),
   ]);
   swarm.info = info;
   swarm.caller = caller;
@@ -299,10 +315,10 @@ async function readEverything(): Promise<void> {
 
 function happened(event: SwarmEvent): void {
   const id = event.Actor.ID;
-  const at = event.timeNano / 1e6;
-  // What the lists had already needs no second look.
+  const at = Math.round(event.timeNano / 1e6);
+  // What the lists had already needs no second look. Two changes can have the same time.
   const isNews = (updated: number | undefined): boolean =>
-    updated === undefined || event.Action === "remove" || at > updated;
+    updated === undefined || event.Action === "remove" || at >= updated;
   const updatedAt = (object?: Meta): number | undefined =>
     object && Date.parse(object.UpdatedAt);
   switch (event.Type) {
@@ -365,7 +381,7 @@ async function follow(signal: AbortSignal): Promise<void> {
 /** The stream is open: what changes from now on, it tells. */
 async function begin(signal: AbortSignal): Promise<void> {
   try {
-    await readEverything();
+    await inTurn(() => readEverything(signal));
     if (signal.aborted) return;
     retryMs = 500;
     swarm.connection = { state: "live" };

@@ -218,6 +218,8 @@ async function projectStopsStartsAndRestarts() {
   assert.strictEqual(state, 'degraded');
   assert.strictEqual(forced(), before + 1);
   await stateIs('running');
+  await open('service', 'shop_db');
+  await page.locator('.task-row:not(.over) .cell.running').waitFor();
 }
 
 /** Waits until a project's page shows a service as down, and returns the project's state at that moment. */
