@@ -16,7 +16,7 @@ import { mayAct, mayOperate } from "./swarm";
 import { PromoteStack } from "./updates";
 
 const EFFECTS = {
-  Stop: "The services stop and keep their named volumes. Their logs are removed, and jobs continue.",
+  Stop: "The services stop and keep their named volumes and logs. Jobs continue.",
   Start: "Stopped services and exited tasks start. The running tasks stay.",
   Restart: "All tasks are replaced under their update policies, and stopped services start. Outside Compose projects, only a single replica keeps its anonymous volumes.",
 };
