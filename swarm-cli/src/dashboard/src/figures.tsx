@@ -1,7 +1,7 @@
 import { useBackups } from "./backups";
 import { Link } from "./parts";
 import { stateOf, useProxy } from "./sites";
-import { isTroubled, wordOfState } from "./state-report";
+import { isTroubled, isUp, wordOfState } from "./state-report";
 import { useStates } from "./states";
 import { nodeName, swarm } from "./swarm";
 import { ago } from "./words";
@@ -56,7 +56,7 @@ function exceptions(states: string[], normal: string): string {
     .join(", ");
 }
 
-/** Counts the objects without trouble, and names the states other than `normal`. */
+/** Counts the objects that are up, and names the states other than `normal`. */
 function Objects(props: { name: string; page: "stacks" | "services" | "nodes"; normal: string }) {
   const { name, page, normal } = props;
   const states = useStates();
@@ -67,7 +67,7 @@ function Objects(props: { name: string; page: "stacks" | "services" | "nodes"; n
     <Figure
       name={name}
       page={page}
-      value={`${objects.length - troubled.length}/${objects.length}`}
+      value={`${objects.filter(isUp).length}/${objects.length}`}
       note={exceptions(objects.map(wordOfState), normal) || (objects.length > 0 ? `all ${normal}` : "none")}
       bad={troubled.some((each) => each.State === "down")}
       warn={troubled.length > 0}

@@ -88,5 +88,10 @@ export const wordOfState = (object?: ObjectState): string => object?.State?.repl
 
 export const isTroubled = (object?: ObjectState): boolean => ["failed", "waiting"].includes(lookOfState(object));
 
+const UP = ["running", "updating", "scheduled", "completed", "ready", "paused"];
+
+/** Whether the object does its work. A stopped or drained object is not troubled, but is not up either. */
+export const isUp = (object?: ObjectState): boolean => UP.includes(object?.State ?? "");
+
 /** Orders the troubled objects first. */
 export const troubledFirst = (a?: ObjectState, b?: ObjectState): number => Number(isTroubled(b)) - Number(isTroubled(a));

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { indexed, isTroubled, lookOfState, problemsOf, wordOfState } from "../src/state-report";
+import { indexed, isTroubled, isUp, lookOfState, problemsOf, wordOfState } from "../src/state-report";
 
 test("only a running or ready object is green", () => {
   const states = ["down", "failed", "degraded", "updating", "running", "stopped", "ready", "of-a-later-release", undefined];
@@ -11,6 +11,14 @@ test("only a running or ready object is green", () => {
   assert.deepEqual(
     states.filter((State) => isTroubled({ State })),
     ["down", "failed", "degraded"],
+  );
+});
+
+test("a stopped, starting or drained object does not count as up", () => {
+  const states = ["down", "degraded", "starting", "updating", "running", "stopped", "scheduled", "ready", "drained", undefined];
+  assert.deepEqual(
+    states.filter((State) => isUp({ State })),
+    ["updating", "running", "scheduled", "ready"],
   );
 });
 
