@@ -10,6 +10,7 @@ import dev.swarm.core.base.docker.PushedReference;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.spec.AccessLogLine;
+import dev.swarm.core.model.spec.RouteOption;
 import dev.swarm.core.model.wire.LogCursor;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.plan.Rejection.RejectedException;
@@ -18,6 +19,7 @@ import dev.swarm.v1.Effect;
 import dev.swarm.v1.NodeImage;
 import dev.swarm.v1.ProjectState;
 import dev.swarm.v1.ServiceProgress;
+import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.Config;
 import docker.swarmkit.v1.ContainerSpec;
 import docker.swarmkit.v1.LogContext;
@@ -81,6 +83,17 @@ public final class ResponseFilter {
             .addAllNames(
                 image.getNamesList().stream().map(VisibleErrors::withShortDigests).toList())
             .build();
+  }
+
+  /** Other labels stay, because proxies such as Traefik read them through a viewer's socket. */
+  private static Annotations withoutHeaderValues(Annotations annotations) {
+    Annotations.Builder visible = annotations.toBuilder();
+    for (String key : annotations.getLabelsMap().keySet()) {
+      if (RouteOption.isHeaderLabel(key)) {
+        visible.putLabels(key, VisibleErrors.HIDDEN);
+      }
+    }
+    return visible.build();
   }
 
   /**
@@ -173,6 +186,7 @@ public final class ResponseFilter {
   private Object filter(FieldDescriptor field, Object value, boolean own) {
     return switch (value) {
       case NodeImage image -> filter(withShortDigests(image), own);
+      case Annotations annotations when !own -> filter(withoutHeaderValues(annotations), own);
       case Message inner -> filter(inner, own);
       case String entry when !own && field.equals(ENV) ->
           entry.replaceFirst("(?s)=.*", "=" + VisibleErrors.HIDDEN);

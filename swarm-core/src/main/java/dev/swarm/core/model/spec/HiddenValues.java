@@ -229,7 +229,7 @@ public final class HiddenValues {
 
   /** Whether Swarm itself reads or writes the label, and its value is not free text. */
   private static boolean isSetting(String label) {
-    if (label.startsWith(RouteOption.HEADER.label())) {
+    if (RouteOption.isHeaderLabel(label)) {
       return false;
     }
     return label.startsWith("com.docker.stack.")

@@ -64,6 +64,11 @@ public enum RouteOption {
     return key.startsWith(PREFIX);
   }
 
+  /** Whether the label sets a header, whose value may be a credential. */
+  public static boolean isHeaderLabel(String key) {
+    return key.startsWith(HEADER.label());
+  }
+
   /** Returns the option that a label's key names. */
   public static Optional<RouteOption> of(String key) {
     String name = key.split("@", 2)[0];

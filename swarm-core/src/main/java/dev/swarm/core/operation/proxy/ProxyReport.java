@@ -4,6 +4,7 @@ import dev.swarm.core.model.ProxyObject;
 import dev.swarm.core.model.spec.BackendProtocol;
 import dev.swarm.core.model.spec.DomainWildcards;
 import dev.swarm.core.model.spec.Durations;
+import dev.swarm.core.model.spec.HiddenValues;
 import dev.swarm.core.model.spec.RouteOptions;
 import dev.swarm.core.network.route.ProtectedRoutes;
 import dev.swarm.core.store.Drill;
@@ -96,7 +97,9 @@ public final class ProxyReport {
     if (options.corsPreflight()) {
       names.add("cors-preflight");
     }
-    options.headers().forEach((name, value) -> names.add("header." + name + "=" + value));
+    for (String header : options.headers().keySet()) {
+      names.add("header." + header + "=" + HiddenValues.HIDDEN);
+    }
     if (options.protocol() != BackendProtocol.HTTP) {
       names.add("protocol=" + options.protocol().name().toLowerCase(Locale.ROOT));
     }

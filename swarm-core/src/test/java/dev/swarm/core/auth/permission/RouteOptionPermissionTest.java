@@ -17,9 +17,11 @@ import dev.swarm.core.model.spec.RouteOption;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.plan.Rejection.RejectedException;
+import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.LogMessage;
 import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.SubscribeLogsMessage;
+import docker.swarmkit.v1.Task;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,6 +47,29 @@ class RouteOptionPermissionTest {
         DeployerFixture.create(
             web(spec ->
                 spec.getAnnotationsBuilder().putLabels(RouteOption.HEADER.label() + ".X", "1"))));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"DEPLOYER, shop, k3y", "DEPLOYER, bank, (hidden)", "VIEWER, shop, (hidden)"})
+  void onlyTheStacksDeployerReadsAHeadersValue(Role role, String stack, String expected) {
+    String header = RouteOption.HEADER.label() + ".X-Key@a.test";
+    ServiceSpec spec =
+        service(
+            stack,
+            stack + "_web",
+            web -> web.getAnnotationsBuilder().putLabels(header, "k3y").putLabels("team", "a"));
+    Principal user =
+        role == Role.DEPLOYER ? DeployerFixture.CI : new Principal("v", role, List.of(), List.of());
+    ResponseFilter filter = new ResponseFilter(user, shop.api.snapshot);
+    Task task = Task.newBuilder().setServiceAnnotations(spec.getAnnotations()).build();
+
+    for (Annotations shown :
+        List.of(
+            ((ServiceSpec) filter.apply(Role.VIEWER, spec)).getAnnotations(),
+            ((Task) filter.apply(Role.VIEWER, task)).getServiceAnnotations())) {
+      assertEquals(expected, shown.getLabelsOrThrow(header));
+      assertEquals("a", shown.getLabelsOrThrow("team"));
+    }
   }
 
   @ParameterizedTest

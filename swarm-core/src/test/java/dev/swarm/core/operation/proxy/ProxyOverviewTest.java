@@ -37,7 +37,8 @@ class ProxyOverviewTest {
     DomainStatus site = summary().getSites(0);
     assertEquals("shop.example.com", site.getName());
     assertEquals(
-        List.of("compress", "header.X-A=b", "protocol=h2c"), site.getBackends(0).getOptionsList());
+        List.of("compress", "header.X-A=(hidden)", "protocol=h2c"),
+        site.getBackends(0).getOptionsList());
   }
 
   @Test
