@@ -71,6 +71,17 @@ class DashboardWordingTest {
   }
 
   @Test
+  void warningOfADrainNamesTheDialogsChoice() {
+    String warning =
+        "the drain of node w1 leaves volume data behind, so the tasks of service db start without"
+            + " that data. To take data along, ";
+
+    assertEquals(
+        warning + "choose \"Move them with their tasks\".",
+        DashboardWording.of(warning + "drain with --move-volumes.", "w1"));
+  }
+
+  @Test
   void textOfATaskStays() {
     String message = "task web.1 on node w1: the lock is held; use --force to delete it";
 

@@ -53,17 +53,21 @@ public final class MountWarnings {
     if (!(update || rollback) || cannotOverlap(spec)) {
       return Optional.empty();
     }
-    String remedy =
-        update && rollback
-            ? "--update-order stop-first and --rollback-order stop-first"
-            : "--%s-order stop-first".formatted(update ? "update" : "rollback");
+    String remedy = stopFirstRemedy(update, rollback);
     // A cluster volume's sharing mode decides whether two tasks may overlap.
     return written(spec, mount -> mount.getType() != Mount.Type.CLUSTER)
         .map(mounts ->
             ("service %s uses the order start-first, so an old and a new task can write to %s"
-                    + " at the same time. Unless the application supports that, set %s (in a"
+                    + " at the same time. Unless the application supports that, %s (in a"
                     + " Compose file, order: stop-first), or mount the data read-only.")
                 .formatted(spec.getAnnotations().getName(), mounts, remedy));
+  }
+
+  private static String stopFirstRemedy(boolean update, boolean rollback) {
+    if (update && rollback) {
+      return "set --update-order stop-first and --rollback-order stop-first";
+    }
+    return update ? "set --update-order stop-first" : "set --rollback-order stop-first";
   }
 
   /** Returns a warning if a change gives a second replica the data that only one has written. */
