@@ -13,6 +13,7 @@ import dev.swarm.core.model.TaskStatus;
 import dev.swarm.core.model.spec.StackLabel;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.plan.Verdict;
+import dev.swarm.manager.rpc.api.ConfirmedCalls;
 import dev.swarm.manager.rpc.tls.CallingUser;
 import dev.swarm.v1.ApplyDataRequest;
 import dev.swarm.v1.DataKind;
@@ -21,6 +22,8 @@ import dev.swarm.v1.DeploysGrpc;
 import dev.swarm.v1.ExecGrpc;
 import dev.swarm.v1.ExecInput;
 import dev.swarm.v1.FinishRevisionRequest;
+import dev.swarm.v1.PreviewRequest;
+import dev.swarm.v1.PreviewsGrpc;
 import dev.swarm.v1.RecordRevisionRequest;
 import dev.swarm.v1.RemoveRevisionsRequest;
 import dev.swarm.v1.RestartServiceRequest;
@@ -201,6 +204,31 @@ class DeployerCallsTest {
     onlyOwner(
         ControlGrpc.getRemoveServiceMethod(),
         RemoveServiceRequest.newBuilder().setServiceId(web.getId()).build());
+  }
+
+  @Test
+  void onlyTheOwnerPreviewsOrConfirmsARequest() throws Exception {
+    var create = CreateServiceRequest.newBuilder().setSpec(web(1)).build();
+    String id = call(OWNER, ControlGrpc.getCreateServiceMethod(), create).getService().getId();
+    var removal = RemoveServiceRequest.newBuilder().setServiceId(id).build();
+    PreviewRequest.Builder preview = PreviewRequest.newBuilder();
+    preview.addOperationsBuilder().setRemoveService(removal);
+    String confirmation =
+        onlyOwner(PreviewsGrpc.getGetPreviewMethod(), preview.build()).getConfirmation();
+    var confirmed =
+        ControlGrpc.newBlockingStub(manager.localChannel())
+            .withInterceptors(ConfirmedCalls.with(confirmation));
+    var list = ListServicesRequest.getDefaultInstance();
+
+    StatusRuntimeException denial =
+        assertThrows(
+            StatusRuntimeException.class,
+            () -> CallingUser.as(OTHER).call(() -> confirmed.removeService(removal)));
+    assertEquals(Status.Code.PERMISSION_DENIED, denial.getStatus().getCode());
+    assertEquals(1, call(OWNER, ControlGrpc.getListServicesMethod(), list).getServicesCount());
+
+    var _ = CallingUser.as(OWNER).call(() -> confirmed.removeService(removal));
+    assertEquals(0, call(OWNER, ControlGrpc.getListServicesMethod(), list).getServicesCount());
   }
 
   @Test

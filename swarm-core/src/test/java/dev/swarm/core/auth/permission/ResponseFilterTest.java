@@ -71,6 +71,7 @@ class ResponseFilterTest {
       Task.blocks_outbound Task.log_limit_bytes VolumeCopy.last_write ProjectState.checkouts
       VolumeAccessMode.MountVolume.mount_flags VolumeInfo.volume_context
       VolumePublishStatus.publish_context
+      ListVolumesResponse.destinations ListVolumesResponse.resolutions VolumeCopy.actions
       """;
 
   @Test
