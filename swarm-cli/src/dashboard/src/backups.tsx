@@ -19,6 +19,7 @@ interface VolumeBackup {
   Snapshot?: { SizeBytes?: number };
   Error?: string;
   LacksEarlierData?: boolean;
+  Rejected?: boolean;
 }
 
 interface Backup {
@@ -246,6 +247,7 @@ function VolumeRow({ of }: { of: VolumeBackup }) {
       <State look={of.Error !== undefined ? "failed" : of.Snapshot ? "running" : "waiting"}>
         {of.TakenAt ? ago(Date.parse(of.TakenAt)) : "never"}
         {of.LacksEarlierData && ", without its earlier data"}
+        {of.Rejected && ", of a rejected copy"}
         {of.Mode === "live" && ", live"}
       </State>
       <div class="buttons" role="group" aria-label={`Backups of ${of.Name}`}>

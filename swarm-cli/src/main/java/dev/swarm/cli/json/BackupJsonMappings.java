@@ -38,6 +38,7 @@ public final class BackupJsonMappings {
           .field("Paused", "paused")
           .field("Error", "error")
           .field("LacksEarlierData", "lacks_earlier_data")
+          .field("Rejected", "rejected")
           .field("Stacks", "stacks")
           .field("EarlierRepository", "earlier_repository")
           .build();

@@ -144,6 +144,9 @@ public final class BackupFormatter {
     if (!volume.has("NodeName")) {
       return "the volume no longer exists";
     }
+    if (volume.path("Rejected").asBoolean()) {
+      return "of a rejected copy";
+    }
     if (volume.path("LacksEarlierData").asBoolean()) {
       return "without its earlier data";
     }

@@ -12,6 +12,7 @@ import dev.swarm.v1.BackupData;
 import dev.swarm.v1.BackupOperation;
 import dev.swarm.v1.BackupOperation.Phase;
 import dev.swarm.v1.BackupPlan;
+import dev.swarm.v1.BackupPlanOrBuilder;
 import dev.swarm.v1.BackupTarget;
 import dev.swarm.v1.StoredBackup;
 import dev.swarm.v1.VolumeBackup;
@@ -83,9 +84,16 @@ public final class BackupCatalog {
     return backups(state).stream().filter(StoredBackup::hasState).findFirst();
   }
 
-  /** Returns the snapshots of each volume name in the present repository, newest first. */
+  /**
+   * Returns the snapshots of each volume name in the present repository, newest first. Omits those
+   * of rejected copies.
+   */
   static Map<String, List<VolumeBackup>> snapshots(Snapshot state) {
-    return snapshots(backups(state));
+    BackupPlan plan = plan(state);
+    Map<String, List<VolumeBackup>> snapshots = snapshots(backups(state));
+    snapshots.replaceAll(
+        (_, saved) -> saved.stream().filter(one -> !isRejected(plan, one)).toList());
+    return snapshots;
   }
 
   static Map<String, List<VolumeBackup>> snapshots(List<StoredBackup> backups) {
@@ -108,9 +116,13 @@ public final class BackupCatalog {
   /**
    * Whether a snapshot is that of emptied data, or was taken after a loss that the operator has not
    * accepted. Only a copy that is still in use shows that acceptance. An operator who has replaced
-   * the copy, as with an earlier backup, has rejected it.
+   * the copy, as with an earlier backup, has rejected it. A snapshot of a copy that a resolve has
+   * rejected always lacks the chosen data.
    */
   static boolean lacksMissedData(Snapshot state, VolumeBackup saved) {
+    if (isRejected(plan(state), saved)) {
+      return true;
+    }
     if (!saved.getLacksEarlierData()) {
       return false;
     }
@@ -140,11 +152,15 @@ public final class BackupCatalog {
         .anyMatch(copy -> copy.mark().getBranch() > savedAt);
   }
 
+  static boolean isRejected(BackupPlanOrBuilder plan, VolumeBackup saved) {
+    return plan.getRejectedSnapshotsList().contains(saved.getSnapshot().getId());
+  }
+
   /** Returns the newest snapshot of the copy that {@code volume} describes. */
   static Optional<VolumeBackup> lastOf(
       VolumeBackup volume, Map<String, List<VolumeBackup>> snapshots) {
     return snapshots.getOrDefault(volume.getName(), List.of()).stream()
-        .filter(saved -> isSameCopy(saved, volume))
+        .filter(saved -> isSameCopy(saved, volume) && !saved.getRejected())
         .findFirst();
   }
 

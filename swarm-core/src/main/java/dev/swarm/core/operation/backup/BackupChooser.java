@@ -314,7 +314,8 @@ final class BackupChooser {
   }
 
   private Stream<VolumeBackup> withoutData(List<Entry> all, List<NodeVolume> companions) {
-    return withCompanions(all, companions).filter(saved -> goodBefore(saved).isPresent());
+    return withCompanions(all, companions)
+        .filter(saved -> saved.getRejected() || goodBefore(saved).isPresent());
   }
 
   /**
@@ -378,6 +379,9 @@ final class BackupChooser {
     List<Entry> saved = ofVolume.stream().filter(one -> one.isIn(backup)).toList();
     if (saved.isEmpty()) {
       return Optional.of("lacks " + HostData.describe(name));
+    }
+    if (saved.stream().anyMatch(one -> one.volume.getRejected())) {
+      return Optional.of("has a rejected copy of " + HostData.describe(name));
     }
     if (saved.stream().anyMatch(this::lacksMissedData)) {
       return Optional.of("has %s without its earlier data".formatted(HostData.describe(name)));
@@ -581,6 +585,7 @@ final class BackupChooser {
     return entriesOf(copy.name()).stream()
         .filter(one -> BackupCatalog.isSameCopy(one.volume, described))
         .map(Entry::saved)
+        .filter(saved -> !saved.getRejected() || goodBefore(saved).isPresent())
         .findFirst();
   }
 
@@ -589,7 +594,7 @@ final class BackupChooser {
     Instant horizon = time(chosen.getTakenAt()).minus(LOSS_WINDOW);
     VolumeBackup later = chosen;
     for (Entry entry : predecessors(chosen)) {
-      if (goodBefore(entry.saved()).isPresent()) {
+      if (entry.volume.getRejected() || goodBefore(entry.saved()).isPresent()) {
         continue;
       }
       VolumeBackup earlier = entry.volume;

@@ -190,6 +190,10 @@ public record BackupControl(String requestId) {
     }
     Instant last = Durations.toJava(plan.getAttemptedAt());
     Instant scheduled = BackupTargets.next(plan.getTarget().getSettings(), last);
+    Instant extra = Durations.toJava(plan.getExtraRunAt());
+    if (extra.isAfter(last) && extra.isBefore(scheduled)) {
+      scheduled = extra;
+    }
     Instant retry = last.plus(RETRY_AFTER);
     boolean retries =
         plan.getFailures() > 0 && plan.getFailures() <= RETRIES_MAX && !hasStoppedTasks(state);

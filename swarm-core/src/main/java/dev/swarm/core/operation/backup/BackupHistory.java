@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -45,9 +46,22 @@ public final class BackupHistory {
    * Returns all backups, newest first. Each volume names its repository if that is an earlier one.
    */
   static List<StoredBackup> backups(Snapshot state) {
+    Set<String> rejected = Set.copyOf(BackupCatalog.plan(state).getRejectedSnapshotsList());
     return BackupCatalog.stored(state).stream()
         .map(backup -> locate(backup, earlierRepository(state, backup)))
+        .map(backup -> markRejected(backup, rejected))
         .toList();
+  }
+
+  private static StoredBackup markRejected(StoredBackup backup, Set<String> rejected) {
+    if (rejected.isEmpty()) {
+      return backup;
+    }
+    StoredBackup.Builder marked = backup.toBuilder();
+    for (VolumeBackup.Builder volume : marked.getVolumesBuilderList()) {
+      volume.setRejected(rejected.contains(volume.getSnapshot().getId()));
+    }
+    return marked.build();
   }
 
   private static StoredBackup locate(StoredBackup backup, String url) {

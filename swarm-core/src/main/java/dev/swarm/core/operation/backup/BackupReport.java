@@ -134,7 +134,9 @@ public final class BackupReport {
     List<String> paths = PathCoverage.all(state).stream().map(PathCopy::path).toList();
     snapshots.forEach((name, saved) -> {
       if (Volumes.named(state, name).isEmpty() && !paths.contains(name)) {
-        volumes.add(saved.getFirst().toBuilder().clearNodeId().clearNodeName().build());
+        VolumeBackup last =
+            saved.stream().filter(one -> !one.getRejected()).findFirst().orElse(saved.getFirst());
+        volumes.add(last.toBuilder().clearNodeId().clearNodeName().build());
       }
     });
     return volumes;
@@ -149,7 +151,8 @@ public final class BackupReport {
       Map<String, List<VolumeBackup>> attempts,
       Map<String, List<VolumeBackup>> snapshots) {
     Optional<VolumeBackup> attempt = BackupCatalog.lastOf(now, attempts);
-    if (attempt.isPresent()) {
+    if (attempt.isPresent()
+        && !BackupCatalog.isRejected(BackupCatalog.plan(state), attempt.get())) {
       return attempt.get();
     }
     Optional<VolumeBackup> snapshot = BackupCatalog.lastOf(now, snapshots);

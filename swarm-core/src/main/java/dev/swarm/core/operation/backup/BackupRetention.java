@@ -74,7 +74,8 @@ record BackupRetention(Snapshot state, Map<String, Boolean> listed) {
       if (missing == 0 && !kept.contains(backup.getId())) {
         List<VolumeBackup> last =
             backup.getVolumesList().stream()
-                .filter(volume -> !isForgotten(backup, volume, plan) && isLastGood(volume, newer))
+                .filter(
+                    volume -> !isForgotten(backup, volume, plan) && isLastGood(volume, newer, plan))
                 .toList();
         backup.clearState().clearVolumes().addAllVolumes(last);
       }
@@ -112,11 +113,16 @@ record BackupRetention(Snapshot state, Map<String, Boolean> listed) {
     return backup.getIndex() <= plan.getForgottenVolumesOrDefault(volume.getName(), 0);
   }
 
-  private static boolean isLastGood(VolumeBackup volume, Map<String, List<VolumeBackup>> newer) {
+  private static boolean isLastGood(
+      VolumeBackup volume, Map<String, List<VolumeBackup>> newer, BackupPlanOrBuilder plan) {
     return volume.hasSnapshot()
         && newer.getOrDefault(volume.getName(), List.of()).stream()
             .filter(other -> BackupCatalog.isSameCopy(other, volume))
-            .allMatch(other -> other.getLacksEarlierData() && !volume.getLacksEarlierData());
+            .allMatch(other -> lacksData(other, plan) && !lacksData(volume, plan));
+  }
+
+  private static boolean lacksData(VolumeBackup volume, BackupPlanOrBuilder plan) {
+    return volume.getLacksEarlierData() || BackupCatalog.isRejected(plan, volume);
   }
 
   static Stream<String> snapshots(StoredBackup backup) {
@@ -184,7 +190,7 @@ record BackupRetention(Snapshot state, Map<String, Boolean> listed) {
 
   private static Stream<String> emptiedVolumes(StoredBackup backup, BackupPlanOrBuilder plan) {
     return backup.getVolumesList().stream()
-        .filter(volume -> volume.getLacksEarlierData() && !isForgotten(backup, volume, plan))
+        .filter(volume -> lacksData(volume, plan) && !isForgotten(backup, volume, plan))
         .map(VolumeBackup::getName);
   }
 

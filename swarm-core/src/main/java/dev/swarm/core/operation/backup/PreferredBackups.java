@@ -26,9 +26,9 @@ final class PreferredBackups {
     this.state = state;
     unfinished = RepeatedRestores.all(state);
     boolean hasLoss =
-        BackupCatalog.stored(state).stream()
+        BackupHistory.backups(state).stream()
             .flatMap(backup -> backup.getVolumesList().stream())
-            .anyMatch(VolumeBackup::getLacksEarlierData);
+            .anyMatch(saved -> saved.getLacksEarlierData() || saved.getRejected());
     chooser =
         (hasLoss || !unfinished.isEmpty())
             ? Optional.of(new BackupChooser(state))

@@ -62,6 +62,9 @@ record RestoreNotes(Snapshot state, BackupChooser chooser, BackupOperation.Build
         .formerPath(backup)
         .filter(path -> !path.equals(restore.getName()))
         .ifPresent(path -> sentences.add("The path was then at %s.".formatted(path)));
+    if (backup.getRejected()) {
+      sentences.add("That backup is of a copy that 'swarm volume resolve' has rejected.");
+    }
     if (backup.getLacksEarlierData()) {
       sentences.add(
           "That backup lacks the earlier data; see 'swarm backup ls %s'."

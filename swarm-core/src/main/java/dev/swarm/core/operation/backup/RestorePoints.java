@@ -117,6 +117,9 @@ public final class RestorePoints {
     parts.add(taken.toString());
     parts.add(chosen.size() == 1 ? chosen.getFirst().getNodeName() : chosen.size() + " volumes");
     parts.add(DurationAndSizeFormatter.bytes(bytes));
+    if (chosen.stream().anyMatch(VolumeBackup::getRejected)) {
+      parts.add("of a rejected copy");
+    }
     if (chosen.stream().anyMatch(VolumeBackup::getLacksEarlierData)) {
       parts.add("without its earlier data");
     }

@@ -5,6 +5,7 @@ import dev.swarm.core.control.node.NodeQueries;
 import dev.swarm.core.control.volume.VolumeChanges;
 import dev.swarm.core.data.volume.CopyUse;
 import dev.swarm.core.data.volume.MoveObstacles;
+import dev.swarm.core.data.volume.RejectedBackups;
 import dev.swarm.core.data.volume.UnfinishedInstalls;
 import dev.swarm.core.data.volume.UniqueWrites;
 import dev.swarm.core.data.volume.VolumeConflict;
@@ -27,6 +28,7 @@ import dev.swarm.core.store.plan.Rejection;
 import dev.swarm.core.store.plan.Rejection.RejectedException;
 import dev.swarm.core.store.plan.Verdict;
 import dev.swarm.v1.BackupOperation;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -154,9 +156,18 @@ public record VolumeControl(String name, NodeId node) {
             Refuse.precondition(
                 "cannot resolve volume %s while it is being moved or exported".formatted(name)));
       }
-      return keep.isNone() || draft.nodes().contains(keep)
-          ? VolumeChanges.resolve(draft, name, draft.nodes().find(keep))
-          : Verdict.reject(Refuse.notFound("node", keep.value()));
+      if (!keep.isNone() && !draft.nodes().contains(keep)) {
+        return Verdict.reject(Refuse.notFound("node", keep.value()));
+      }
+      Verdict<String> verdict = VolumeChanges.resolve(draft, name, draft.nodes().find(keep));
+      if (!(verdict instanceof Verdict.Accepted<String> accepted)) {
+        return verdict;
+      }
+      List<Change> changes = new ArrayList<>(accepted.changes());
+      Volumes.find(draft, name, keep)
+          .flatMap(kept -> RejectedBackups.afterKeeping(draft, kept, context.now()))
+          .ifPresent(changes::add);
+      return Verdict.accept(changes, accepted.reply());
     };
   }
 

@@ -8,11 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.core.base.level.FeatureLevel;
 import dev.swarm.core.control.volume.VolumeChanges;
+import dev.swarm.core.model.Node;
+import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.spec.Durations;
 import dev.swarm.core.model.spec.StackLabel;
 import dev.swarm.core.operation.backup.BackupCatalog;
 import dev.swarm.core.operation.backup.PathConflicts;
 import dev.swarm.core.operation.backup.VolumeRestores;
+import dev.swarm.core.orchestration.move.VolumeControl;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Generations;
 import dev.swarm.core.store.plan.Rejection.RejectedException;
@@ -291,6 +294,48 @@ class RestoredBackupTest extends BackupScenario {
         VolumeMark.newBuilder().setDataId(7).setGeneration(started).setBranch(started).build());
     backUp();
     assertTrue(status().getVolumes(0).getLacksEarlierData());
+  }
+
+  /** The operator accepts an empty replacement, backs it up, and returns to the original. */
+  private NodeId rejectASavedReplacement() {
+    backUpAReplacement();
+    NodeId replacement = task("db").node();
+    cluster.state(a, Node.State.READY);
+    accept(VolumeControl.resolve("data", NodeId.NONE));
+    pass(Duration.ofHours(1));
+    backUp();
+    ruined = cluster.now();
+    accept(VolumeControl.resolve("data", a));
+    return replacement;
+  }
+
+  @Test
+  void backupOfARejectedCopyIsNeitherTheLastNorTheDefault() {
+    rejectASavedReplacement();
+    assertEquals(good, Durations.toJava(status().getVolumes(0).getTakenAt()));
+    assertEquals(cluster.now().plusSeconds(60), Durations.toJava(status().getNextAt()));
+    assertRestores(named("data"), good, "data");
+    assertContains("has a rejected copy of volume data", operation().getNotes(0));
+    assertRestores(named("data").setAt(Durations.toWire(ruined)), ruined, "data");
+    assertContains("has rejected", String.join(" ", operation().getNotesList()));
+    lose(a);
+    assertAdvises(good);
+  }
+
+  @Test
+  void returnToARejectedCopyMakesItsBackupCountAgain() {
+    NodeId replacement = rejectASavedReplacement();
+    accept(VolumeControl.resolve("data", replacement));
+    assertRestores(named("data"), ruined, "data");
+  }
+
+  @Test
+  void restoreOfTheSwarmSkipsARejectedCopyIfTheChosenOneCouldNotBeSaved() throws RejectedException {
+    rejectASavedReplacement();
+    lose(a);
+    backUp();
+    restoreSwarm();
+    assertPlanned(good, "data");
   }
 
   @Test
