@@ -59,6 +59,12 @@ final class ServiceHealthRules {
           "end the task's container, process or thread on its node, or restart the program that"
               + " runs the task");
     }
+    AwaitedEngines engines =
+        stored
+            .filter(_ -> service.running() < service.desired())
+            .map(found -> AwaitedEngines.of(state, found))
+            .orElse(AwaitedEngines.NONE);
+    engines.linkTo(name, problems);
     if (service.isCrashLooping()) {
       Finding finding =
           problems.add(
@@ -70,15 +76,7 @@ final class ServiceHealthRules {
                   .formatted(name, name));
       offer(finding, RemedyAction.Kind.ROLL_BACK_SERVICE, revertible);
     } else if (service.overdue() > explained + stuck.size()) {
-      Finding finding =
-          problems.add(
-              ProblemKind.SERVICE_BELOW_REPLICAS,
-              name,
-              "service %s stays below its desired replica count, with %d of %d tasks running (%s)"
-                  .formatted(name, service.running(), service.desired(), service.reason()),
-              "find the cause with 'swarm service ps --no-trunc %s'; 'swarm service update --force %s' restarts its tasks"
-                  .formatted(name, name));
-      offer(finding, RemedyAction.Kind.RESTART_SERVICE, stored);
+      reportBelowReplicas(service, stored, engines, problems);
     }
     if (service.pausedUpdate().isPresent()) {
       Finding finding =
@@ -91,6 +89,27 @@ final class ServiceHealthRules {
                   .formatted(name, name));
       offer(finding, RemedyAction.Kind.ROLL_BACK_SERVICE, revertible);
     }
+  }
+
+  private static void reportBelowReplicas(
+      ServiceHealth service, Optional<Service> stored, AwaitedEngines engines, ProblemList problems) {
+    String name = service.name();
+    String summary =
+        "service %s stays below its desired replica count, with %d of %d tasks running (%s)"
+            .formatted(name, service.running(), service.desired(), service.reason());
+    if (engines.explainAll()) {
+      // After a restart, the new tasks would wait for the same engines.
+      problems.add(ProblemKind.SERVICE_BELOW_REPLICAS, name, summary, engines.remedy());
+      return;
+    }
+    Finding finding =
+        problems.add(
+            ProblemKind.SERVICE_BELOW_REPLICAS,
+            name,
+            summary,
+            "find the cause with 'swarm service ps --no-trunc %s'; 'swarm service update --force %s' restarts its tasks"
+                .formatted(name, name));
+    offer(finding, RemedyAction.Kind.RESTART_SERVICE, stored);
   }
 
   /** The leader owns the spec of a system service. */
