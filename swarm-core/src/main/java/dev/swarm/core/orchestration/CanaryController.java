@@ -137,7 +137,7 @@ public final class CanaryController implements Controller<CanaryController.Canar
   private static void fail(Canaries canaries, Task failed, Instant now, Plan.Builder plan) {
     Service service = canaries.service();
     Snapshot snapshot = canaries.snapshot();
-    String error = failed.status().err();
+    String error = failed.maskedError();
     String failure =
         Printable.of(
             "canary %s.%s on node %s: %s"

@@ -61,7 +61,7 @@ record RunTasks(Snapshot snapshot, Service job) {
   }
 
   private static String describe(Task task) {
-    String error = task.status().err();
+    String error = task.maskedError();
     return error.isEmpty()
         ? "task %s did not complete".formatted(task.id())
         : "task %s: %s"

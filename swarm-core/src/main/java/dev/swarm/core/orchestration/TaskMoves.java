@@ -131,7 +131,7 @@ public final class TaskMoves {
     }
     MovingSlot moving = MovingSlot.of(snapshot, service.id(), slot, move);
     if (moving.replacement().isEmpty()) {
-      String error = moving.endedReplacement().map(task -> task.status().err()).orElse("");
+      String error = moving.endedReplacement().map(Task::maskedError).orElse("");
       return new Progress(
           slot,
           move,
@@ -171,7 +171,7 @@ public final class TaskMoves {
             .formatted(snapshot.nodeName(replacement.node()), goal);
     int failures = replacement.attempt().failures();
     String detail =
-        failures > 0 ? TaskPhrase.ATTEMPT.text(failures + 1) : replacement.status().err();
+        failures > 0 ? TaskPhrase.ATTEMPT.text(failures + 1) : replacement.maskedError();
     return new Progress(slot, move, Phase.STARTING, withDetail(waitingFor, detail));
   }
 

@@ -215,7 +215,7 @@ public final class DrainReport {
     if (!accepted && drain.filter(found -> found.paced() && found.isOverdue(now)).isPresent()) {
       report.setForced(true);
     }
-    String error = next.status().err();
+    String error = next.maskedError();
     report
         .setState(State.STOPPED)
         .setMessage(

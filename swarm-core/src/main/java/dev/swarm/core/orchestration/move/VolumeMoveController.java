@@ -127,7 +127,7 @@ public final class VolumeMoveController implements Controller<SourceKey> {
   }
 
   private static String describe(Task task) {
-    String error = task.status().err();
+    String error = task.maskedError();
     return "task %s is not running yet%s"
         .formatted(VolumeControl.describe(task), error.isEmpty() ? "" : ": " + error);
   }

@@ -74,7 +74,7 @@ public final class MoveRequests {
             FailureMessages.ofMove(
                 name(snapshot, service, task.slot()),
                 snapshot.nodeName(task.node()),
-                hasFailed(task) ? task.status().err() : TaskPhrase.REPLACEMENT_EXITED.text()))
+                hasFailed(task) ? task.maskedError() : TaskPhrase.REPLACEMENT_EXITED.text()))
         .toList();
   }
 

@@ -197,6 +197,41 @@ class ObjectStatesTest {
   }
 
   @Test
+  void projectThatWaitsForAnEngineNamesItsNodeAndOffersNoRestart() {
+    cluster.running(ServiceSpecFixtures.volume(replicas(WEB, 1), "data"));
+    cluster.runtimes(a, Node.ENGINE_AWAY);
+    cluster.settle();
+    cluster.advanceTime(Duration.ofMinutes(2));
+
+    assertEquals(List.of("EngineDown", "ServiceBelowReplicas"), problems(shop()));
+    var below = report().getProblems(shop().getProblems(1));
+    assertEquals("start the container engine on node a", below.getProblem().getRemedy());
+    assertEquals(List.of(), below.getActionsList());
+  }
+
+  @Test
+  void failedRunHidesTheValuesThatItsErrorQuotes() {
+    ServiceSpec.Builder spec =
+        restart(job("report", 1, 1), RestartCondition.NONE, Duration.ZERO).toBuilder();
+    spec.getTaskBuilder().getContainerBuilder().addEnv("DB_PW=hunter2");
+    cluster.submit(label(spec.build(), Schedule.LABEL, "0 * * * *"));
+    cluster.run();
+    ServiceId job = cluster.snapshot().serviceNamed("report").orElseThrow().id();
+    while (cluster.liveTasks(job).isEmpty()) {
+      cluster.advanceTime(Duration.ofMinutes(1));
+      cluster.run();
+    }
+
+    TaskStatus failed = TaskStatus.of(TaskState.FAILED, cluster.now(), "").withErr("bad hunter2");
+    cluster.apply(Change.AdvanceTask.report(cluster.liveTasks(job).getLast().id(), failed));
+    cluster.settle();
+
+    String shown = report().toString();
+    assertTrue(shown.contains("bad ${DB_PW}"), shown);
+    assertFalse(shown.contains("hunter2"), shown);
+  }
+
+  @Test
   void downNodeHasItsProblemsAndItsTasksAreUnreachable() {
     NodeId b = cluster.node("b");
     ServiceId db = cluster.running(DB);
