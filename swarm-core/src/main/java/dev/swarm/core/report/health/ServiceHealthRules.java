@@ -92,7 +92,10 @@ final class ServiceHealthRules {
   }
 
   private static void reportBelowReplicas(
-      ServiceHealth service, Optional<Service> stored, AwaitedEngines engines, ProblemList problems) {
+      ServiceHealth service,
+      Optional<Service> stored,
+      AwaitedEngines engines,
+      ProblemList problems) {
     String name = service.name();
     String summary =
         "service %s stays below its desired replica count, with %d of %d tasks running (%s)"
