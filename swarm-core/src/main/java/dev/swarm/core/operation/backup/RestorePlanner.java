@@ -70,7 +70,7 @@ final class RestorePlanner {
   }
 
   /** Returns the snapshots of the volumes that the request names. */
-  List<VolumeBackup> choose(RestoreVolumeRequest request, Consumer<String> explanations)
+  private List<VolumeBackup> choose(RestoreVolumeRequest request, Consumer<String> explanations)
       throws RejectedException {
     List<String> names = RestoreRequests.names(state, chooser, request);
     return chooser.choose(names, findCompanions(names, request), request, explanations);

@@ -2,9 +2,7 @@ package dev.swarm.core.operation.backup;
 
 import dev.swarm.core.base.text.DurationAndSizeFormatter;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.core.store.plan.Decision;
 import dev.swarm.core.store.plan.Rejection.RejectedException;
-import dev.swarm.v1.BackupOperation;
 import dev.swarm.v1.GetBackupsRequest;
 import dev.swarm.v1.RestorePoint;
 import dev.swarm.v1.RestoreVolumeRequest;
@@ -91,18 +89,9 @@ public final class RestorePoints {
       return List.of();
     }
     List<RestorePoint> points = new ArrayList<>(dated);
-    points.addFirst(point(request, describeDefault(request)));
+    // A date in this text would be wrong once a newer backup ends. The request's preview has it.
+    points.addFirst(point(request, "Recommended backup"));
     return points;
-  }
-
-  private String describeDefault(RestoreVolumeRequest request) {
-    Decision.Context trial = new Decision.Context(state.at(), state.index() + 1, () -> "trial");
-    RestorePlanner planner = new RestorePlanner(state, trial, BackupOperation.newBuilder());
-    try {
-      return "Recommended: " + describe(planner.choose(request, _ -> {}));
-    } catch (RejectedException _) {
-      return "Recommended"; // the preview has the reason for the refusal
-    }
   }
 
   /** Writes the time as a restore's notes do. */

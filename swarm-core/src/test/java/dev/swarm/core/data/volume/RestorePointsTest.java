@@ -71,7 +71,7 @@ class RestorePointsTest extends BackupScenario {
     List<RestorePoint> points = ofVolume("data");
 
     assertEquals(3, points.size());
-    assertContains("Recommended: " + good, points.getFirst().getText());
+    assertEquals("Recommended backup", points.getFirst().getText());
     assertFalse(points.getFirst().getRequest().hasAt());
     assertContains("without its earlier data", points.get(1).getText());
     assertContains("from the backup of " + good, restore(points.getFirst()));
@@ -92,7 +92,7 @@ class RestorePointsTest extends BackupScenario {
     List<RestorePoint> points = ofStack("shop");
 
     assertEquals(
-        List.of("Recommended: " + second, second.toString(), first.toString()),
+        List.of("Recommended backup", second.toString(), first.toString()),
         points.stream().map(point -> point.getText().split(", 2 volumes")[0]).toList());
     List<String> notes = restore(points.getLast()).lines().toList();
     assertEquals(2, notes.stream().filter(note -> note.contains("backup of " + first)).count());
@@ -101,16 +101,28 @@ class RestorePointsTest extends BackupScenario {
   }
 
   @Test
+  void textOfEachPointStaysTrueAfterANewerBackup() {
+    enable();
+    Instant first = now();
+    List<RestorePoint> shown = ofVolume("data");
+    Instant second = backUpNextDay();
+
+    assertEquals(shown.getFirst(), ofVolume("data").getFirst());
+    assertContains("from the backup of " + second, restore(shown.getFirst()));
+    assertContains("from the backup of " + first, restore(shown.getLast()));
+  }
+
+  @Test
   void liveBackupIsMarked() {
     cluster.submit(labelled(writing(replicated("web", 1), "files"), "live"));
     cluster.run();
     enable();
 
-    RestorePoint point = ofVolume("files").getFirst();
+    RestorePoint point = ofVolume("files").getLast();
 
     assertContains(", live", point.getText());
     assertContains("That backup is live", restore(point));
-    assertFalse(ofVolume("data").getFirst().getText().contains("live"));
+    assertFalse(ofVolume("data").getLast().getText().contains("live"));
   }
 
   @ParameterizedTest

@@ -34,7 +34,8 @@ async function restoresTheOlderBackupOfTheProject() {
   await button(main(), 'Restore data').click();
   await dialog().getByRole('combobox').waitFor();
   const [recommended, newer, older] = await options();
-  assert.strictEqual(recommended, `Recommended: ${newer}`);
+  assert.strictEqual(recommended, 'Recommended backup');
+  await shows(`from the backup of ${newer.split(',')[0]}`, dialog());
   assert.match(older, /, live$/);
   await dialog().getByRole('combobox').selectOption({ label: older });
   await shows(`from the backup of ${older.split(',')[0]}`, dialog());
