@@ -47,6 +47,11 @@ record CopyStatus(Snapshot snapshot, String name, NodeId node) {
     if (hasUniqueWrites()) {
       notes.add("may have writes that no other copy has");
     }
+    if (copy.state() == State.CURRENT) {
+      copy.services().stream()
+          .filter(service -> snapshot.serviceNamed(service).isEmpty())
+          .forEach(service -> notes.add("service %s was removed".formatted(service)));
+    }
     lastMove.flatMap(move -> outcome(move, copy)).ifPresent(notes::add);
     return notes;
   }

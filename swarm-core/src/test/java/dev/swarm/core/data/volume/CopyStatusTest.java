@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.orchestration.move.CopyChoices;
 import dev.swarm.core.orchestration.move.VolumeControl;
+import dev.swarm.core.store.Change;
 import dev.swarm.v1.VolumeCopy.Action;
 import dev.swarm.v1.VolumeMark;
 import java.util.List;
@@ -65,6 +66,15 @@ class CopyStatusTest extends MarkedVolumeScenario {
 
     failMoveInItsLastPass();
     assertEquals(List.of("the move to b failed: the disk is full"), listed(a).getNotesList());
+  }
+
+  @Test
+  void currentCopyNamesItsRemovedService() {
+    cluster.apply(new Change.RemoveService(service("db").id()));
+    assertEquals(List.of("service db was removed"), listed(a).getNotesList());
+
+    cluster.submit(DB);
+    assertEquals(List.of(), listed(a).getNotesList());
   }
 
   @Test
