@@ -97,9 +97,22 @@ record CopyEffects(Snapshot before) {
     String text =
         from.equals(to)
             ? "%s replaces the data of %s on %s".formatted(backup, data, to)
-            : "%s is restored on %s, and replaces the data of %s on %s"
-                .formatted(backup, to, data, from);
+            : "%s is restored on %s, and tasks no longer use the data of %s on %s%s"
+                .formatted(backup, to, data, from, displacedCopy(restore));
     return Effects.of(Kind.DATA_REPLACED, name, from, to, text);
+  }
+
+  /** Describes an unused copy on a restore's destination. Empty if the node has none. */
+  private String displacedCopy(VolumeRestore restore) {
+    NodeId node = new NodeId(restore.getNodeId());
+    NodeVolume copy = Volumes.find(before, restore.getName(), node).orElse(null);
+    if (copy == null || copy.state() == NodeVolume.State.MISSING) {
+      return "";
+    }
+    String writes =
+        UniqueWrites.mayBeIn(before, copy) ? ", which may have writes that no other copy has," : "";
+    return "; the copy on %s%s moves to a volume %s-replaced-TIME"
+        .formatted(before.nodeName(node), writes, restore.getName());
   }
 
   private Optional<Effect> changed(NodeVolume copy, Snapshot requested) {
@@ -107,7 +120,7 @@ record CopyEffects(Snapshot before) {
     String node = before.nodeName(copy.node());
     NodeVolume changed = Volumes.find(requested, name, copy.node()).orElse(null);
     if (changed != null && changed.state() == copy.state()) {
-      return Optional.empty();
+      return isPassedOver(copy, requested) ? Optional.of(unused(copy)) : Optional.empty();
     }
     boolean wasUsed = copy.isLatest();
     Optional<NodeVolume> chosen =
@@ -123,14 +136,30 @@ record CopyEffects(Snapshot before) {
           : Optional.empty();
     }
     if (!wasUsed) {
-      String text = "the copy of volume %s on %s is kept, but not used".formatted(name, node);
-      Effect stays = Effects.of(Kind.DATA_STAYS, name, node, "", text);
-      return Optional.of(Effects.harmfulIf(UniqueWrites.mayBeIn(before, copy), stays));
+      return Optional.of(unused(copy));
     }
     return Optional.of(
         chosen
             .map(other -> replaced(name, copy.node(), other.node()))
             .orElseGet(() -> Effects.givenUp(name, node)));
+  }
+
+  /** Whether the request accepts that the tasks have started without this copy's writes. */
+  private boolean isPassedOver(NodeVolume copy, Snapshot requested) {
+    if (copy.state() != NodeVolume.State.LEFT_BEHIND || !UniqueWrites.mayBeIn(before, copy)) {
+      return false;
+    }
+    return Volumes.named(before, copy.name()).stream()
+        .filter(NodeVolume::isUnresolved)
+        .flatMap(used -> Volumes.find(requested, used.name(), used.node()).stream())
+        .anyMatch(used -> used.isLatest() && !used.isUnresolved());
+  }
+
+  private Effect unused(NodeVolume copy) {
+    String node = before.nodeName(copy.node());
+    String text = "the copy of volume %s on %s is kept, but not used".formatted(copy.name(), node);
+    Effect stays = Effects.of(Kind.DATA_STAYS, copy.name(), node, "", text);
+    return Effects.harmfulIf(UniqueWrites.mayBeIn(before, copy), stays);
   }
 
   private boolean wasUnused(NodeVolume copy) {

@@ -6,6 +6,7 @@ import dev.swarm.core.data.volume.ExternalVolumes;
 import dev.swarm.core.data.volume.HostPathLimits;
 import dev.swarm.core.data.volume.HostPathRule;
 import dev.swarm.core.data.volume.MoveObstacles;
+import dev.swarm.core.data.volume.UniqueWrites;
 import dev.swarm.core.data.volume.VolumeConflict;
 import dev.swarm.core.data.volume.VolumeRule;
 import dev.swarm.core.data.volume.Volumes;
@@ -208,7 +209,8 @@ public final class VolumeGroup {
         candidates(now).stream()
             .flatMap(id -> snapshot.nodes().find(id).stream())
             .filter(node -> node.isActive() && node.isReady() && canRestore(node))
-            .sorted(Comparator.comparing(this::hasConflictingCopy))
+            .sorted(
+                Comparator.comparing(this::hasConflictingCopy).thenComparing(this::hasUniqueWrites))
             .toList();
     for (Node node : usable) {
       if (misfit(node).isEmpty()) {
@@ -216,6 +218,13 @@ public final class VolumeGroup {
       }
     }
     return usable.stream().map(Node::id).findFirst();
+  }
+
+  /** Whether a restore on the node would move aside writes that no other copy has. */
+  private boolean hasUniqueWrites(Node node) {
+    return volumes.stream()
+        .flatMap(name -> Volumes.find(snapshot, name, node.id()).stream())
+        .anyMatch(copy -> UniqueWrites.mayBeIn(snapshot, copy));
   }
 
   /**

@@ -323,6 +323,14 @@ class RestoredBackupTest extends BackupScenario {
   }
 
   @Test
+  void restoreAvoidsTheNodeOfACopyWithWritesOfItsOwn() {
+    NodeId replacement = rejectASavedReplacement();
+    lose(a);
+    accept(CONTROL.restoreVolume(named("data").build()));
+    assertEquals((replacement.equals(b) ? c : b).value(), restores().getFirst().getNodeId());
+  }
+
+  @Test
   void returnToARejectedCopyMakesItsBackupCountAgain() {
     NodeId replacement = rejectASavedReplacement();
     accept(VolumeControl.resolve("data", replacement));

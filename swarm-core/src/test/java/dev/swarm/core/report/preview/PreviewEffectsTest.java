@@ -64,6 +64,7 @@ import docker.swarmkit.v1.ServiceSpec;
 import docker.swarmkit.v1.UpdateConfig.UpdateOrder;
 import docker.swarmkit.v1.UpdateNodeRequest;
 import docker.swarmkit.v1.VolumeAccessMode.Scope;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -407,6 +408,23 @@ class PreviewEffectsTest {
             "! tasks use the copy of volume shop_data on h2, without the writes on h1",
             "shop_db.1 moves from h1 to h2"),
         effects(resolve("shop_data", "h2")));
+  }
+
+  @Test
+  void acceptanceOfAnEmptyReplacementWarnsOfTheCopyThatWasLeftBehind() throws RejectedException {
+    cluster.running(DB);
+    cluster.rescheduleAfter("5m");
+    node("h2");
+    cluster.state(h1, Node.State.DOWN);
+    cluster.run();
+    cluster.advanceTime(Duration.ofHours(1));
+    cluster.run();
+    cluster.state(h1, Node.State.READY);
+    cluster.run();
+
+    assertEquals(
+        List.of("! the copy of volume shop_data on h1 is kept, but not used"),
+        effects(resolve("shop_data", "")));
   }
 
   @Test
