@@ -23,6 +23,7 @@ final class EffectReport {
   private final Snapshot baseline;
   private final MountEffects mounts;
   private final MountEffects mountsAnyway;
+  private final ImageEffects images;
   private final List<Effect> effects = new ArrayList<>();
 
   /** What happens to the copies that move or are replaced or deleted. */
@@ -48,6 +49,7 @@ final class EffectReport {
     baseline = states.baseline();
     mounts = new MountEffects(before, states.after(), scenario.lost());
     mountsAnyway = new MountEffects(before, baseline, Set.of());
+    images = new ImageEffects(before);
     effects.addAll(SiteEffects.between(baseline, states.after()));
     effects.addAll(ManagerEffects.between(before, states.after(), managers));
     addCopies(states, scenario);
@@ -81,6 +83,9 @@ final class EffectReport {
     if (task.isPresent() && !task.equals(anyway.flatMap(TaskEffects::of))) {
       String reason = slot.stuckTask().map(stuck -> ": " + reasons.apply(stuck)).orElse("");
       effects.add(task.get().toBuilder().setText(task.get().getText() + reason).build());
+      if (task.get().getKind() == Effect.Kind.TASK_MOVES) {
+        effects.addAll(images.ofMove(slot));
+      }
     }
     List<Effect> dataAnyway = anyway.map(mountsAnyway::of).orElse(List.of());
     for (Effect effect : mounts.of(slot)) {

@@ -54,12 +54,13 @@ public final class Effects {
   private static boolean isHarmful(Effect.Kind kind) {
     return switch (kind) {
       case TASK_STARTS, TASK_RESTARTS, TASK_MOVES, DATA_MOVES, DATA_STAYS -> false;
-      case TASK_STAYS, TASK_WAITS, TASK_STOPS, SITE_OFFLINE, MANAGERS_CHANGE -> true;
+      case TASK_STAYS, TASK_WAITS, TASK_STOPS, SITE_OFFLINE, MANAGERS_CHANGE, IMAGE_MISSING -> true;
       case DATA_LEFT_BEHIND, DATA_REPLACED, DATA_LOST, KIND_UNSPECIFIED, UNRECOGNIZED -> true;
     };
   }
 
   private static boolean isAboutTask(Effect effect) {
-    return effect.getKind().name().startsWith("TASK_");
+    return effect.getKind().name().startsWith("TASK_")
+        || effect.getKind() == Effect.Kind.IMAGE_MISSING;
   }
 }

@@ -4,6 +4,7 @@ import static dev.swarm.core.stage.ServiceSpecFixtures.bind;
 import static dev.swarm.core.stage.ServiceSpecFixtures.constraint;
 import static dev.swarm.core.stage.ServiceSpecFixtures.cpus;
 import static dev.swarm.core.stage.ServiceSpecFixtures.global;
+import static dev.swarm.core.stage.ServiceSpecFixtures.image;
 import static dev.swarm.core.stage.ServiceSpecFixtures.label;
 import static dev.swarm.core.stage.ServiceSpecFixtures.replicas;
 import static dev.swarm.core.stage.ServiceSpecFixtures.replicated;
@@ -18,6 +19,8 @@ import dev.swarm.core.auth.Role;
 import dev.swarm.core.auth.permission.Permissions;
 import dev.swarm.core.auth.permission.ResponseFilter;
 import dev.swarm.core.base.level.FeatureLevel;
+import dev.swarm.core.base.text.LocalImageWarning;
+import dev.swarm.core.base.text.StatusWarnings;
 import dev.swarm.core.control.node.NodeControl;
 import dev.swarm.core.control.node.RoleDecisions;
 import dev.swarm.core.control.node.Voters;
@@ -28,6 +31,7 @@ import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.ProxyObject;
 import dev.swarm.core.model.ServiceId;
+import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskReason;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
@@ -481,6 +485,44 @@ class PreviewEffectsTest {
     assertEquals(
         List.of("cluster volume pg moves from h1 to h3", "db.1 moves from h1 to h3"),
         effects(drain(_ -> {})));
+  }
+
+  private void runFromLocalImage() {
+    ServiceId service = cluster.running(image(replicated("loc", 1), "only:1"));
+    TaskId task = cluster.only(cluster.liveTasks(service)).id();
+    String warning = LocalImageWarning.of("only:1", false, "access denied");
+    String message = StatusWarnings.message("started", "", List.of(warning));
+    cluster.apply(
+        Change.AdvanceTask.report(task, TaskStatus.of(TaskState.RUNNING, cluster.now(), message)));
+  }
+
+  @Test
+  void moveOfATaskWhoseImageCouldNotBePulledIsHarmful() throws RejectedException {
+    runFromLocalImage();
+    var _ = node("h2");
+
+    assertEquals(
+        List.of(
+            "! loc.1 may not start on h2, because image only:1 could not be pulled and may exist"
+                + " only on h1: run 'swarm image push only:1' on h1, and deploy again with the"
+                + " image pushed.swarm/only:1",
+            "loc.1 moves from h1 to h2"),
+        effects(drain(_ -> {})));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void taskThatRanOnTheDestinationShowsThatItHasTheImage(boolean ended) throws RejectedException {
+    runFromLocalImage();
+    var _ = node("h2");
+    ServiceSpec spec = constraint(image(replicated("other", 1), "only:1"), "node.id==h2");
+    ServiceId other = cluster.running(spec);
+    if (ended) {
+      cluster.report(cluster.only(cluster.liveTasks(other)).id(), TaskState.FAILED);
+      cluster.run();
+    }
+
+    assertEquals(List.of("loc.1 moves from h1 to h2"), effects(drain(_ -> {})));
   }
 
   @Test

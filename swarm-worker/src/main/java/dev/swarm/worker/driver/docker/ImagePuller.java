@@ -5,6 +5,7 @@ import dev.swarm.core.base.docker.ImageReference;
 import dev.swarm.core.base.docker.PushedReference;
 import dev.swarm.core.base.io.AgentLink;
 import dev.swarm.core.base.io.Reason;
+import dev.swarm.core.base.text.LocalImageWarning;
 import dev.swarm.core.model.TaskPhrase;
 import dev.swarm.core.model.spec.LifecycleHook;
 import dev.swarm.core.model.spec.LifecycleHooks;
@@ -271,12 +272,7 @@ final class ImagePuller {
       LOG.warn("cannot pull {}: {}", image, reason);
       throw new EngineException(TaskPhrase.PULL_FAILED.text(reason) + " (image " + image + ")");
     }
-    String warning =
-        "using the local image %s, which %s, because the pull failed: %s"
-            .formatted(
-                found.get(),
-                digest.isPresent() ? "has the same digest" : "may be outdated",
-                reason);
+    String warning = LocalImageWarning.of(found.get(), digest.isPresent(), reason);
     LOG.warn("{}", warning);
     return new Image(found.get(), Optional.of(warning));
   }
