@@ -70,14 +70,32 @@ export const unseenWarnings = (warnings: string[], seen: Plan): string[] =>
 
 const topicOf = ({ Kind }: Effect): string => TOPICS.get(Kind.split("-")[0] ?? "") ?? OTHER_TOPIC;
 
+const ALIKE_MAX = 3;
+
+/** Equal for the replicas of a service that wait for the same reason. */
+const likeness = ({ Kind, Text }: Effect): string =>
+  Kind === "task-waits" ? Text.replace(/^(\S+)\.\d+ /, "$1 ") : Text;
+
+/** Returns the effects' texts, with one line for many replicas that wait alike. */
+function folded(effects: Effect[]): string[] {
+  const alike = new Map<string, string[]>();
+  for (const effect of effects) {
+    const key = likeness(effect);
+    alike.set(key, [...(alike.get(key) ?? []), effect.Text]);
+  }
+  return [...alike.values()].flatMap((texts) =>
+    texts.length > ALIKE_MAX ? [`${texts[0]} (likewise ${texts.length - 1} more replicas)`] : texts,
+  );
+}
+
 /** Groups effects by their topic. The harmful groups come first. */
 export function grouped(effects: Effect[]): EffectGroup[] {
   const groups: EffectGroup[] = [];
   for (const harmful of [true, false]) {
     for (const topic of [...TOPICS.values(), OTHER_TOPIC]) {
-      const texts = effects
-        .filter((effect) => Boolean(effect.Harmful) === harmful && topicOf(effect) === topic)
-        .map((effect) => effect.Text);
+      const texts = folded(
+        effects.filter((effect) => Boolean(effect.Harmful) === harmful && topicOf(effect) === topic),
+      );
       if (texts.length > 0) groups.push({ topic, harmful, texts });
     }
   }
