@@ -63,6 +63,30 @@ public final class RejectedBackups {
     return Optional.of(new Change.Put<>(StoredKinds.BACKUPS, new BackupObject(Meta.NONE, data)));
   }
 
+  /** Lists a backup's new snapshots of the copies that a resolve has rejected while it ran. */
+  public static void addOvertaken(
+      Snapshot state, List<VolumeBackup> results, BackupPlan.Builder plan, Instant now) {
+    if (!state.has(ClusterFeature.DATA_SAFETY)) {
+      return;
+    }
+    for (VolumeBackup saved : results) {
+      if (saved.hasSnapshot() && saved.getError().isEmpty() && isOfRejectedCopy(state, saved)) {
+        plan.addRejectedSnapshots(saved.getSnapshot().getId())
+            .setExtraRunAt(Durations.toWire(now.plus(BACKUP_DELAY)));
+      }
+    }
+  }
+
+  /** Until a resolve, a copy that the tasks have left behind still has the wanted data. */
+  private static boolean isOfRejectedCopy(Snapshot state, VolumeBackup saved) {
+    NodeVolume copy =
+        Volumes.find(state, saved.getName(), new NodeId(saved.getNodeId())).orElse(null);
+    return copy != null
+        && copy.state() == State.LEFT_BEHIND
+        && UniqueWrites.mayBeIn(state, copy)
+        && Volumes.named(state, copy.name()).stream().noneMatch(NodeVolume::isUnresolved);
+  }
+
   /** Returns the IDs of all rejected snapshots, without those that have expired. */
   private static Set<String> rejected(Snapshot state, NodeVolume kept, Set<String> before) {
     List<StoredBackup> oldestFirst =

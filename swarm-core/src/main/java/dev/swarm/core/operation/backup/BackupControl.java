@@ -127,6 +127,7 @@ public record BackupControl(String requestId) {
           BackupTargets.refuseIfInherited(BackupCatalog.isReadOnly(draft));
           forget(draft, request.getForgetVolumesList(), plan);
           BackupSeries.beginRun(plan, operation.getId());
+          plan.clearExtraRunAt();
           operation.getWorkBuilder().setRun(request);
         });
   }
@@ -191,7 +192,7 @@ public record BackupControl(String requestId) {
     Instant last = Durations.toJava(plan.getAttemptedAt());
     Instant scheduled = BackupTargets.next(plan.getTarget().getSettings(), last);
     Instant extra = Durations.toJava(plan.getExtraRunAt());
-    if (extra.isAfter(last) && extra.isBefore(scheduled)) {
+    if (plan.hasExtraRunAt() && extra.isBefore(scheduled)) {
       scheduled = extra;
     }
     Instant retry = last.plus(RETRY_AFTER);

@@ -1,6 +1,7 @@
 package dev.swarm.core.operation.backup;
 
 import dev.swarm.core.control.Refuse;
+import dev.swarm.core.data.volume.RejectedBackups;
 import dev.swarm.core.model.BackupObject;
 import dev.swarm.core.model.spec.Durations;
 import dev.swarm.core.model.spec.HostData;
@@ -310,6 +311,7 @@ public record BackupSteps(String id, Phase phase) {
       plan.setEnabled(true).setTarget(target).clearCandidate();
       plan.setFailures(operation.getWork().getGaps().isEmpty() ? 0 : 1);
     }
+    RejectedBackups.addOvertaken(draft, operation.getWork().getSavedList(), plan, at);
     changes.add(BackupCatalog.put(plan.setFailure(failure).setAttemptedAt(Durations.toWire(at))));
     changes.add(
         BackupCatalog.put(

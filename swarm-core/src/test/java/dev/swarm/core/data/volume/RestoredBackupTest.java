@@ -21,6 +21,8 @@ import dev.swarm.core.store.Generations;
 import dev.swarm.core.store.plan.Rejection.RejectedException;
 import dev.swarm.v1.ContinueRestoreRequest;
 import dev.swarm.v1.RestoreVolumeRequest;
+import dev.swarm.v1.RunBackupRequest;
+import dev.swarm.v1.VolumeBackup;
 import dev.swarm.v1.VolumeMark;
 import dev.swarm.v1.VolumeRestore;
 import docker.swarmkit.v1.ServiceSpec;
@@ -328,6 +330,27 @@ class RestoredBackupTest extends BackupScenario {
     lose(a);
     accept(CONTROL.restoreVolume(named("data").build()));
     assertEquals((replacement.equals(b) ? c : b).value(), restores().getFirst().getNodeId());
+  }
+
+  @Test
+  void resolveDuringABackupRejectsItsSnapshotAndGetsOneMoreBackup() {
+    backUpAReplacement();
+    cluster.state(a, Node.State.READY);
+    accept(VolumeControl.resolve("data", NodeId.NONE));
+    accept(CONTROL.run(RunBackupRequest.getDefaultInstance()));
+    VolumeBackup.Builder saved = status().getVolumes(0).toBuilder().clearLacksEarlierData();
+    saved.setTakenAt(Durations.toWire(cluster.now())).getSnapshotBuilder().setId("overtaken");
+    accept(steps().volumesSaved(List.of(saved.build())));
+    accept(VolumeControl.resolve("data", a));
+    Instant savedAt = cluster.now();
+    accept(steps().stateSaved(savedAt, contents.setId("state").build(), List.of()));
+    pass(Duration.ofMinutes(10));
+    accept(steps().fail("the store does not answer"));
+
+    assertEquals(good, Durations.toJava(status().getVolumes(0).getTakenAt()));
+    assertEquals(savedAt.plusSeconds(60), Durations.toJava(status().getNextAt()));
+    accept(CONTROL.run(RunBackupRequest.getDefaultInstance()));
+    assertTrue(Durations.toJava(status().getNextAt()).isAfter(cluster.now()));
   }
 
   @Test
