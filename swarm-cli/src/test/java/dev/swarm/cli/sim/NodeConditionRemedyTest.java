@@ -70,6 +70,12 @@ class NodeConditionRemedyTest extends SimRemedyScenario {
   }
 
   @Test
+  @Repairs(ProblemKind.TASK_PAUSED)
+  void resumingAPausedContainerEndsTheProblem() throws Exception {
+    repairOnTheNode(Kind.TASK_PAUSED, "db", "resume it with 'docker unpause'");
+  }
+
+  @Test
   @Repairs(ProblemKind.ENGINE_DOWN)
   void startedEngineKeepsItsTasksAndData() {
     simulate(

@@ -51,7 +51,9 @@ public record NodeCondition(Kind kind, String detail) {
     /** The node uses an address that its machine never had, as behind NAT. That is the detail. */
     ADDRESS_NOT_LOCAL,
     /** An embedded task's thread still runs long after its interrupt. The detail is its name. */
-    TASK_IGNORES_STOP;
+    TASK_IGNORES_STOP,
+    /** A task's container is paused, but not by a backup. The detail is its service's name. */
+    TASK_PAUSED;
 
     private final String pluginType =
         "Condition/" + name().toLowerCase(Locale.ROOT).replace('_', '-');

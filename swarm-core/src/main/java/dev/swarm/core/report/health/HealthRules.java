@@ -100,6 +100,7 @@ public final class HealthRules {
                     + " Please report this with the leader's daemon log"));
     FileSystemHealthRules.check(state, problems);
     MountHealthRules.check(state, problems);
+    PausedTaskHealthRules.check(facts.nodes(), state, problems);
     checkServices(facts, state, problems);
     MemoryKillHealthRules.check(state, facts.at(), problems);
     ServiceHealthRules.checkTaskLimit(state, problems);

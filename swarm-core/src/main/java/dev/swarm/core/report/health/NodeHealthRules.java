@@ -201,6 +201,7 @@ final class NodeHealthRules {
               "stop it with 'docker stop' on the node, because two databases corrupt their common files; if it is meant to share them, give it the label %s=true"
                   .formatted(HostData.SHARED_WRITER_LABEL));
       case ADDRESS_NOT_LOCAL -> {} // only advice
+      case TASK_PAUSED -> {} // a problem of the service: see PausedTaskHealthRules
       case LOW_DISK -> DiskHealthRules.check(condition, who, nodeReference, problems);
     }
   }

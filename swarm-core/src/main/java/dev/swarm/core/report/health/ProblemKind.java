@@ -38,6 +38,7 @@ public enum ProblemKind {
   TASKS_PENDING("TasksPending", "service", Severity.WARNING, 300),
   TASKS_WAITING("TasksWaiting", "service", Severity.WARNING, 300),
   TASK_STUCK("TaskStuck", "service", Severity.WARNING, 300),
+  TASK_PAUSED("TaskPaused", "service", Severity.WARNING, 120),
   MOUNT_STUCK("MountStuck", "service", Severity.WARNING, 120),
   UPDATE_PAUSED("UpdatePaused", "service", Severity.WARNING, 60),
   RUN_FAILED("RunFailed", "service", Severity.WARNING, 0),

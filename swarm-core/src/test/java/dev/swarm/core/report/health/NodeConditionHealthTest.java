@@ -8,7 +8,9 @@ import dev.swarm.core.model.NodeCondition;
 import dev.swarm.core.model.NodeCondition.Kind;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.stage.ClusterFixture;
+import dev.swarm.core.stage.ServiceSpecFixtures;
 import dev.swarm.core.store.Change;
+import dev.swarm.v1.ObjectState.State;
 import docker.swarmkit.v1.NodeDescription;
 import docker.swarmkit.v1.PluginDescription;
 import java.util.List;
@@ -47,6 +49,35 @@ class NodeConditionHealthTest {
         1, problems.stream().filter(text -> text.contains("w1")).count(), problems::toString);
     assertTrue(problems.getFirst().contains(problem), problems::toString);
     assertTrue(problems.getFirst().contains(remedy), problems::toString);
+  }
+
+  private State stateOfTheService() {
+    return ObjectStates.of(clusterFixture.snapshot(), clusterFixture.now())
+        .getServices(0)
+        .getState();
+  }
+
+  @Test
+  void pausedContainerDegradesItsService() {
+    var _ = clusterFixture.running(ServiceSpecFixtures.replicated("db", 1));
+    assertEquals(State.RUNNING, stateOfTheService());
+
+    report(new NodeCondition(Kind.TASK_PAUSED, "db").toPlugin());
+
+    assertEquals(State.DEGRADED, stateOfTheService());
+    String problems = Diagnoses.of(clusterFixture).report().problems().toString();
+    assertTrue(problems.contains("service db has a paused container on node w1"), problems);
+    assertTrue(problems.contains("docker unpause"), problems);
+  }
+
+  @Test
+  void pausedContainerOfAServiceWithoutATaskOnTheNodeIsIgnored() {
+    var _ = clusterFixture.running(ServiceSpecFixtures.replicated("db", 0));
+    List<String> before = Diagnoses.of(clusterFixture).report().problems();
+
+    report(new NodeCondition(Kind.TASK_PAUSED, "db").toPlugin());
+
+    assertEquals(before, Diagnoses.of(clusterFixture).report().problems());
   }
 
   @Test

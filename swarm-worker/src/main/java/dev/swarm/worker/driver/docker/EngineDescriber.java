@@ -100,7 +100,9 @@ final class EngineDescriber {
                 .build());
     return recordSwarmMode(info).isPresent()
         ? offer.away()
-        : offer.withConditions(new OtherWriters(api).conditions());
+        : offer
+            .withConditions(new OtherWriters(api).conditions())
+            .withConditions(new PausedTasks(api).conditions());
   }
 
   private Map<String, Boolean> sharedMounts(JsonNode info) {
