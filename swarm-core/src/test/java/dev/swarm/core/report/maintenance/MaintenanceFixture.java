@@ -43,9 +43,9 @@ final class MaintenanceFixture implements MaintenanceFacts {
     cluster.cluster(FeatureLevel.known(), 5);
     for (String id : List.of("m1", "m2", "m3", "w1", "w2")) {
       Node node = cluster.node(cluster.node(id));
-      cluster.apply(
-          new Change.PutNode(
-              node.withRole(id.startsWith("m") ? NodeRole.MANAGER : NodeRole.WORKER)));
+      NodeRole role = id.startsWith("m") ? NodeRole.MANAGER : NodeRole.WORKER;
+      var spec = node.spec().toBuilder().setDesiredRole(role).build();
+      cluster.apply(new Change.PutNode(node.withRole(role).withSpec(spec)));
     }
   }
 
