@@ -77,7 +77,7 @@ record ReleasedApiObjectsFixture(Map<String, Map<String, JsonNode>> kinds, JsonN
     return new ReleasedApiObjectsFixture(
         kinds,
         Files.exists(responses)
-            ? json.readTree(withCurrentAdvice(Files.readString(responses)))
+            ? json.readTree(withHiddenHeaders(withCurrentAdvice(Files.readString(responses))))
             : json.createObjectNode());
   }
 
@@ -87,6 +87,11 @@ record ReleasedApiObjectsFixture(Map<String, Map<String, JsonNode>> kinds, JsonN
         "(image (\\S+), which may exist only on a node: if no registry has it,) use 'swarm image"
             + " push' and deploy again",
         "$1 run 'swarm image push $2', and deploy again with the image pushed.swarm/$2");
+  }
+
+  /** Up to 0.4.0, the proxy's status had a header's value. The service's label still has it. */
+  private static String withHiddenHeaders(String responses) {
+    return responses.replaceAll("(\"header\\.[\\w-]+=)[^\"]*", "$1(hidden)");
   }
 
   Collection<JsonNode> objects(String route) {
