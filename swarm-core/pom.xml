@@ -87,7 +87,7 @@
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
-      <optional>true</optional> <!-- only for dev.swarm.compose -->
+      <optional>true</optional> <!-- only for dev.swarm.compose, and the daemon's pages of the access log -->
     </dependency>
     <dependency>
       <groupId>org.snakeyaml</groupId>

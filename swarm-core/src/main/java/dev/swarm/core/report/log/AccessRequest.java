@@ -1,8 +1,8 @@
 package dev.swarm.core.report.log;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -26,7 +26,7 @@ final class AccessRequest {
   static Optional<AccessRequest> parse(String text) {
     try {
       return Optional.of(new AccessRequest(JSON.readTree(text)));
-    } catch (JsonProcessingException e) {
+    } catch (IOException e) {
       return Optional.empty();
     }
   }
