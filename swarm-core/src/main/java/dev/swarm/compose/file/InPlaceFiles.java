@@ -64,7 +64,7 @@ public final class InPlaceFiles {
             onNode && isSame(folder, Path.of(directory.getPath()))));
   }
 
-  /** Makes the client's directory the project's. */
+  /** Chooses the client's directory, which is on {@code node}, as the project's directory. */
   public static InPlaceFiles at(Path folder, Node node) {
     return new InPlaceFiles(
         ProjectDirectory.newBuilder().setNodeId(node.idText()).setPath(folder.toString()).build(),
@@ -110,7 +110,10 @@ public final class InPlaceFiles {
     }
   }
 
-  /** Whether a source, such as {@code ./data/x}, is in one that has been mounted in place. */
+  /**
+   * Whether a source, such as {@code ./data/x}, is or lies in a source that a deploy has mounted in
+   * place.
+   */
   public boolean covers(String name) {
     return sources.keySet().stream().anyMatch(outer -> isIn(name, outer));
   }
@@ -178,7 +181,10 @@ public final class InPlaceFiles {
         .formatted(name, Objects.requireNonNull(mounted.get(name)).getPath(), nodeName);
   }
 
-  /** Stores the directory and its sources, if the client sees them and they have changed. */
+  /**
+   * Stores the directory and its sources if they have changed, and creates the missing source
+   * directories. Does nothing unless the client runs in that directory on the node.
+   */
   public void store(ProjectState stored, Updater updater) throws IOException {
     if (!here) {
       return;
@@ -190,7 +196,8 @@ public final class InPlaceFiles {
       updater.update(
           UpdateProjectRequest.newBuilder().setStack(stored.getStack()).setDirectory(next).build());
     }
-    // Engine 20.10 does not create the source of a bind mount, and newer engines can if this fails.
+    // Engine 20.10 does not create the missing source of a bind mount. A failure here is ignored,
+    // because newer engines create the source themselves.
     for (Source source : mounted.values()) {
       if (!source.getFile()) {
         var _ = new File(source.getPath()).mkdirs();

@@ -26,11 +26,12 @@ public final class Checkout {
     Path real = Files.exists(source) ? source.toRealPath() : root;
     boolean outside = !real.startsWith(root) && !root.startsWith(real);
     if (outside) {
-      // A build may recreate the source itself.
+      // Identifies the source's parent, because a build may delete and recreate the source.
       root = Objects.requireNonNullElse(real.getParent(), real);
     }
     BasicFileAttributes attributes = Files.readAttributes(root, BasicFileAttributes.class);
-    // File systems reuse the inode of a deleted directory immediately.
+    // The inode number alone is not enough, because file systems immediately reuse that of a
+    // deleted directory.
     String identity =
         String.join(
             "\n",
@@ -58,7 +59,10 @@ public final class Checkout {
     return LocalTree.isUnix(path) ? (long) Files.getAttribute(path, "unix:dev") : 0;
   }
 
-  /** Git writes these files only when it creates a repository or a linked working tree. */
+  /**
+   * Returns when the enclosing git checkout was created, or an empty string if there is none. Git
+   * writes the two files only when it creates a repository or a linked working tree.
+   */
   private static String cloneTime(Path directory) throws IOException {
     for (Path at = directory; at != null; at = at.getParent()) {
       for (Path file : List.of(at.resolve(".git"), at.resolve(".git/description"))) {

@@ -26,7 +26,10 @@ import java.util.stream.Stream;
  * directory that no task has changed.
  */
 public final class DirectoryPermissions {
-  /** Limits the record and the walk. The directories nearest to the root count. */
+  /**
+   * Limits the walk, and the size of the volume's record. The walk is breadth-first, so the
+   * directories nearest to the root are kept.
+   */
   private static final int DIRECTORIES_MAX = 1000;
 
   private static final int ENTRIES_MAX = 10_000;
@@ -72,7 +75,10 @@ public final class DirectoryPermissions {
     }
   }
 
-  /** Sends only what has changed, because another checkout may have given the owner or the mode. */
+  /**
+   * Plans to send only the attribute that has changed locally, the owner or the mode. The other one
+   * may come from another checkout, and stays.
+   */
   private void change(DirectoryAccess before, DirectoryAccess now) {
     DirectoryAccess expected = given.getOrDefault(now.getPath(), before);
     DirectoryAccess.Builder after = expected.toBuilder();
@@ -87,8 +93,9 @@ public final class DirectoryPermissions {
   }
 
   /**
-   * Handles a directory that other users can write. No usual umask gives that mode, so it was
-   * probably set by hand to get around a permission error.
+   * Handles a directory for which the history has no earlier local state. Only write access for all
+   * users counts as a change: no usual umask gives that mode, so the user probably set it to get
+   * around a permission error.
    */
   private void checkUnknown(DirectoryAccess now) {
     DirectoryAccess expected = given.get(now.getPath());
@@ -125,7 +132,7 @@ public final class DirectoryPermissions {
               .forEach(open::add);
         }
       } catch (IOException | UncheckedIOException unreadable) {
-        // The comparison of the files reports it.
+        // LocalFiles reports an unreadable directory when it reads the source.
       }
     }
   }
@@ -136,7 +143,10 @@ public final class DirectoryPermissions {
     return byPath;
   }
 
-  /** Docker Desktop lets every user of a container write a Mac's directories. */
+  /**
+   * Whether the client runs on macOS. Docker Desktop lets every user of a container write to a
+   * Mac's directories, so the directories in the volume become writable by all.
+   */
   static boolean isMac() {
     return System.getProperty("os.name", "").startsWith("Mac");
   }
@@ -147,7 +157,7 @@ public final class DirectoryPermissions {
         : directory;
   }
 
-  /** Returns a local entry as a volume gets it. */
+  /** Returns a local entry with the mode that it gets in a volume. See {@link #isMac}. */
   static Entry forVolume(Entry entry) {
     return isMac() && entry.kind() == Entry.Kind.DIRECTORY
         ? entry.withMode(entry.mode() | WRITABLE_BY_ALL)
@@ -159,7 +169,8 @@ public final class DirectoryPermissions {
   }
 
   /**
-   * Returns the directories that all users can write here, and of which the volume has no record.
+   * Returns the local directories that all users can write to, and whose mode is not sent because
+   * the volume has no record of them.
    */
   public List<String> unknown() {
     return unknown;

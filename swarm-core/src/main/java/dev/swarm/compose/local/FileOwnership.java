@@ -25,10 +25,16 @@ final class FileOwnership {
   private final LocalFiles local;
   private final VolumeFiles volume;
 
-  /** Whether this checkout sent the files that version 0.2 recorded without a checkout. */
+  /**
+   * Whether this checkout sent the files whose entries in the record name no checkout, as those of
+   * version 0.2 do.
+   */
   private final boolean sentUnattributed;
 
-  /** Whether the source has lost all its ignored files, as after {@code git clean}. */
+  /**
+   * Whether the source has no file that git may ignore, as after {@code git clean}. The absence of
+   * such a file is then no request to delete it from the volume.
+   */
   private final boolean cleaned;
 
   FileOwnership(LocalFiles local, VolumeFiles volume) {
@@ -61,7 +67,8 @@ final class FileOwnership {
     if (sent.getGit() == GitStatus.TRACKED) {
       return local.git(path) != GitStatus.IGNORED || (isOwn(sent) && !deletes);
     }
-    // Without git on both sides, nothing marks a file as data, and each release may be a new copy.
+    // Git was absent both when the file was sent and now, so nothing marks the file as data. Any
+    // checkout may change it, because each release may be unpacked in a new directory.
     if (!deletes && sent.getGit() == GitStatus.UNKNOWN && local.git(path) == GitStatus.UNKNOWN) {
       return true;
     }
@@ -84,14 +91,16 @@ final class FileOwnership {
             .map(FileOwnership::databaseOf)
             .collect(Collectors.toSet());
     for (String path : edits) {
-      // A change of the written file itself is a conflict, which the node reports.
+      // A database that a task has written must not get a local companion file, such as its WAL. An
+      // edit of the written file itself is not withheld: the node reports a conflict.
       boolean joinsLiveDatabase =
           !volume.isWritten(path) && liveDatabases.contains(databaseOf(path));
       boolean isNew = !volume.sent(path).hasState();
       String parent = recordedParent(path);
       boolean removesProtected = !isNew && around.contains(path);
       boolean lacksDirectory = isNew && protectedPaths.contains(parent);
-      // The new files of one database must not join the old files of another.
+      // A new file that may be data must not enter a directory with another checkout's data. That
+      // could mix the files of two databases.
       boolean joinsForeignData = isNew && mayBeIgnored(path) && foreign.contains(parent);
       if (removesProtected || lacksDirectory || joinsForeignData || joinsLiveDatabase) {
         held.add(path);

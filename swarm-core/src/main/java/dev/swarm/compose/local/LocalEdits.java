@@ -16,7 +16,12 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Decides which differences between a bind mount's source and its volume a deploy sends. */
+/**
+ * Decides which differences between a bind mount's source and its volume a deploy sends.
+ *
+ * <p>An edit is a local file that differs both from the volume and from the volume's record of sent
+ * files. Edits are sent, unless the user skips them or {@link FileOwnership} withholds them.
+ */
 public final class LocalEdits {
   private final LocalFiles local;
   private final VolumeFiles volume;
@@ -75,7 +80,7 @@ public final class LocalEdits {
     return held.contains(path) || keptOutdated.contains(path);
   }
 
-  /** Returns the paths at which the volume has another checkout's later version. */
+  /** Returns the paths at which the volume has a newer version that another checkout has sent. */
   public Set<String> outdated() {
     return outdated;
   }
@@ -125,7 +130,10 @@ public final class LocalEdits {
     return changed.stream().filter(this::isMissing).toList();
   }
 
-  /** Returns the tasks' writes that {@code --send} of a directory overwrites. */
+  /**
+   * Returns the files that a task has written, and that {@code --send} of an enclosing directory
+   * overwrites.
+   */
   public List<String> overwritten() {
     return written().stream()
         .filter(path -> isForced(path) && volume.isWritten(path) && !send.contains(path))
@@ -136,12 +144,18 @@ public final class LocalEdits {
     return held;
   }
 
-  /** Whether a withheld path has a local version, and is not skipped. */
+  /**
+   * Whether an edit that {@link FileOwnership} withholds is a new or changed file, as opposed to a
+   * deletion, and the user has not skipped it.
+   */
   public boolean withholdsContent() {
     return held.stream().anyMatch(path -> !isMissing(path) && !VolumePaths.isIn(path, skip));
   }
 
-  /** Returns the other paths that still differ after the changes. */
+  /**
+   * Returns the paths that still differ after the changes, other than the withheld edits and the
+   * kept files of another checkout.
+   */
   public List<String> differences() {
     return volume.differences().stream()
         .filter(path -> !isKept(path) && (!changed.contains(path) || keepsContent(path)))
@@ -159,12 +173,18 @@ public final class LocalEdits {
         && !after.getContent().equals(volume.state(path).getContent());
   }
 
-  /** Whether a path is in one of those directories, and is not skipped. */
+  /**
+   * Whether a path is in a directory that {@code --send} changes, and is not skipped. Such a
+   * directory must be sent completely.
+   */
   public boolean mustSend(String path) {
     return VolumePaths.longestMatch(path, sentDirectories) > VolumePaths.longestMatch(path, skip);
   }
 
-  /** Returns the tasks' files that would remain among the files of those directories. */
+  /**
+   * Returns the tasks' files that would remain in a directory that {@code --send} changes. They
+   * would mix with the sent files, as an old database's journal would with a new database.
+   */
   public List<String> mixed() {
     return Stream.concat(
             volume.others().stream(),
@@ -200,7 +220,8 @@ public final class LocalEdits {
   private SentFiles.File entry(String path) {
     SentFiles.File old = volume.sent(path);
     SentFiles.File.Builder entry = local.entry(path).toBuilder();
-    // Only the first copy of a file has the local modification time.
+    // A file in the volume has the local modification time only if it came with the volume's first
+    // copy. For a file that is sent later, the record has no time.
     entry
         .getStateBuilder()
         .setModified(differs(old.getState(), entry.getState()) ? 0 : old.getState().getModified());

@@ -31,7 +31,7 @@ import java.util.TreeMap;
 
 /** The files that a writable bind mount's source has on the client. */
 public final class LocalFiles implements LocalTree.Visitor {
-  /** With more files, the record would exceed the size of a request. */
+  /** With more files, the volume's record of sent files would not fit in a request. */
   public static final int FILES_MAX = 100_000;
 
   /** How many earlier contents the record has for each file. */
@@ -68,7 +68,7 @@ public final class LocalFiles implements LocalTree.Visitor {
     unvisited.addAll(unreadable);
     Set<String> paths = new HashSet<>(sent.keySet());
     paths.addAll(VolumeFiles.byPath(record.getPendingList()).keySet());
-    // Git rejects a path that leads through a link.
+    // Git cannot report on a path that leads through a symbolic link, so such paths are left out.
     paths.removeIf(path ->
         VolumePaths.parents(path).stream()
             .anyMatch(parent -> state(parent).getKind() == Kind.SYMLINK));
@@ -120,7 +120,8 @@ public final class LocalFiles implements LocalTree.Visitor {
     bytes += entry.size();
     newest = Math.max(newest, entry.seconds() * 1_000_000_000 + entry.nanos());
     if (++count > FILES_MAX) {
-      return digests; // a first copy needs the size, and every failure
+      // Only read() continues, because a first copy needs the total size and every failure.
+      return digests;
     }
     FileState.Builder state =
         FileState.newBuilder()
@@ -165,7 +166,10 @@ public final class LocalFiles implements LocalTree.Visitor {
     }
   }
 
-  /** False for a path that cannot be read, or that is in another volume. */
+  /**
+   * Whether the path was scanned. False if it cannot be read, or is in a nested source that has a
+   * volume of its own.
+   */
   boolean covers(String path) {
     return !VolumePaths.isIn(path, unvisited);
   }
@@ -194,7 +198,7 @@ public final class LocalFiles implements LocalTree.Visitor {
         && stamp == state(VolumePaths.decode(file.getPath())).getStamp();
   }
 
-  /** Returns why a file counts as unchanged although it could not be read. */
+  /** Returns the first failure to read a path. Such a path counts as unchanged. */
   public Optional<IOException> firstFailure() {
     return firstFailure;
   }
@@ -247,7 +251,10 @@ public final class LocalFiles implements LocalTree.Visitor {
         .build();
   }
 
-  /** Whether a file has content that was sent earlier, and that a later send has replaced. */
+  /**
+   * Whether the local file is an old version: its content was once sent to the volume, and a later
+   * deploy has replaced that content.
+   */
   public boolean hasReplacedContent(String path) {
     SentFiles.File recorded = sent.getOrDefault(path, SentFiles.File.getDefaultInstance());
     return shortDigest(state(path)).filter(recorded.getReplacedList()::contains).isPresent();

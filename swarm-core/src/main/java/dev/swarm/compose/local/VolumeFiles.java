@@ -27,9 +27,9 @@ public final class VolumeFiles {
   private final List<String> others;
 
   /**
-   * Asks the volume's node about the local and the recorded paths.
+   * Asks the volume's node for the state of each path that exists locally or in the record.
    *
-   * @param forced the paths that the node must compare, however long that takes
+   * @param forced the paths whose content the node must compare, however long that takes
    */
   public VolumeFiles(VolumeSync volume, LocalFiles local, SentFiles record, List<String> forced)
       throws IOException {
@@ -83,7 +83,10 @@ public final class VolumeFiles {
     return actual.getOrDefault(path, ABSENT);
   }
 
-  /** Returns the record, including the files that an interrupted deploy has delivered. */
+  /**
+   * Returns the versions that were last sent, by path. They include the files that an interrupted
+   * deploy has delivered.
+   */
   public Map<String, SentFiles.File> sent() {
     return sent;
   }

@@ -65,7 +65,8 @@ public final class MountedFiles {
     readDeclared(
         "secrets", TaskFiles.secrets(task).stream().map(SecretReference::getSecretName).toList());
     for (Mapping mount : service.mappings("volumes")) {
-      // A checkout may lack the files that git ignores.
+      // A missing source keeps its deployed files, because a clone lacks the files that git
+      // ignores.
       local
           .source(mount)
           .filter(source ->
@@ -102,12 +103,19 @@ public final class MountedFiles {
     return embedded;
   }
 
-  /** Returns the sources that are deployed in another form, or not at all. */
+  /**
+   * Returns the sources whose files only a deploy can update, because they are not deployed, or are
+   * deployed in another form. An example is a directory that has outgrown its configs.
+   */
   public List<Path> stale() {
     return stale;
   }
 
-  /** Inline content and variables are part of the Compose file, so only files count. */
+  /**
+   * Reads the declared configs or secrets that the service uses and that come from a file. Those
+   * with inline content or from a variable are part of the Compose file, which a start does not
+   * apply.
+   */
   private void readDeclared(String section, List<String> used) {
     Mapping all = project.whole().child(section);
     Mapping files =
@@ -125,7 +133,8 @@ public final class MountedFiles {
     if (deployed.getMountsList().stream()
         .anyMatch(
             each -> each.getType() == Mount.Type.BIND && clean(each.getTarget()).equals(target))) {
-      return; // the tasks read the node's files
+      // The tasks mount the node's own files, so there is nothing to send.
+      return;
     }
     ContainerSpec rest = without(deployed, source, target);
     ProjectBinds binds =
@@ -146,7 +155,10 @@ public final class MountedFiles {
     }
   }
 
-  /** Returns a project with one mount. A tmpfs stands for each deployed mount inside it. */
+  /**
+   * Returns a project whose only service has only this mount, for {@link ProjectBinds} to
+   * translate. Each path in {@code inner} gets a tmpfs, so that the files it covers are left out.
+   */
   private ComposeProject only(Mapping mount, List<String> inner) {
     Mapping reduced =
         empty()
@@ -162,7 +174,8 @@ public final class MountedFiles {
     objects.addAllConfigs(translated.getConfigsList()).addAllSecrets(translated.getSecretsList());
     List<Mount> directories =
         files.getMountsList().stream().filter(MountedFiles::isDirectory).toList();
-    // In another order, the next deploy would report these lists as changed.
+    // Keeps the order that a deploy produces, or the next deploy would report these lists as
+    // changed.
     List<Mount> order = List.copyOf(task.getContainer().getMountsList());
     task.getContainerBuilder()
         .clearConfigs()
@@ -216,13 +229,18 @@ public final class MountedFiles {
         .build();
   }
 
-  /** Whether all files in the deployed directory came from another source. */
+  /**
+   * Whether the target has deployed files, and none of them came from this source. {@code rest} is
+   * the deployed container without the source's files.
+   */
   private boolean hasOtherSource(ContainerSpec deployed, ContainerSpec rest, String target) {
     return files(deployed).count() == files(rest).count()
         && files(rest).anyMatch(path -> belongsTo(path, target));
   }
 
-  /** Whether the target is the innermost of the service's mounts that has the path. */
+  /**
+   * Whether {@code target} is the innermost of the service's mount targets that contain the path.
+   */
   private boolean belongsTo(String path, String target) {
     Stream<String> declared =
         Stream.concat(
@@ -236,7 +254,10 @@ public final class MountedFiles {
         .equals(Optional.of(target));
   }
 
-  /** Omits volumes without a name, which only uncover a layer's files. */
+  /**
+   * Returns the paths of the container's files and mounts. Omits the volumes without a name, which
+   * only show the files of an image layer inside another volume.
+   */
   private static Stream<String> targets(ContainerSpec container) {
     return Stream.concat(
         files(container),

@@ -28,7 +28,8 @@ import java.util.stream.Stream;
 
 /** Replaces a project's local bind mounts with configs, secrets, volumes and image layers. */
 public final class ProjectBinds {
-  // Each file is a mount, and part of the managers' state.
+  // The limits of a directory that is sent as configs. Each file becomes a mount of its own, and is
+  // stored in the managers' state.
   private static final int FILES_MAX = 100;
   private static final long DIRECTORY_BYTES_MAX = 4 << 20;
 
@@ -75,7 +76,9 @@ public final class ProjectBinds {
     return embedded;
   }
 
-  /** Describes what becomes of the other mounts. */
+  /**
+   * Describes what becomes of each bind mount, except those that become volumes or stay in place.
+   */
   public Set<String> notes() {
     return notes;
   }
@@ -84,7 +87,10 @@ public final class ProjectBinds {
     return LocalTree.isUnix(file) ? (int) Files.getAttribute(file, "unix:" + attribute) : fallback;
   }
 
-  /** Windows has no mode that shows a file to be public. */
+  /**
+   * Whether other users cannot read the file, which then becomes a secret instead of a config. On
+   * Windows, which has no such mode, every file counts as private.
+   */
   private static boolean isPrivate(Path file) throws IOException {
     return (unix(file, "mode", 0400) & 04) == 0;
   }
@@ -174,7 +180,7 @@ public final class ProjectBinds {
               : Files.isRegularFile(source) && fits(source));
     }
 
-    /** Whether the path is a kept file, or is below one. */
+    /** Whether the path, or a parent of it, is a mounted file that keeps its deployed version. */
     private boolean isKept(Path path) {
       return kept.running().stream()
           .anyMatch(file -> !file.isDeclared() && path.startsWith(file.path()));
@@ -373,7 +379,7 @@ public final class ProjectBinds {
     }
 
     private void addFile(Path file, String at) throws IOException {
-      // A config cannot be empty, but the output of its template can.
+      // A config cannot be empty, so an empty file becomes a template that renders as nothing.
       Mapping data =
           Files.size(file) == 0
               ? empty.with("content", "{{\"\"}}").with("template_driver", "golang")
@@ -384,14 +390,18 @@ public final class ProjectBinds {
               .with("source", declare(section, local.fileName(file), data))
               .with("target", at)
               .with("mode", Scalar.integer(mount.position(), unix(file, "mode", 0555) & 0555));
-      // For other files the owner does not matter, and would differ between checkouts.
+      // Only a private file keeps its owner. Every user can read the other files, and their owners
+      // would differ between checkouts.
       for (String owner : isPrivate(file) ? List.of("uid", "gid") : List.<String>of()) {
         reference = reference.with(owner, Integer.toString(unix(file, owner, 0)));
       }
       add(section, reference);
     }
 
-    /** Returns the object's key, which no declared object can have. */
+    /**
+     * Declares a volume, config or secret in the project, and returns its key. The parentheses keep
+     * that key apart from those in the Compose file.
+     */
     private String declare(String section, String fullName, Mapping object) {
       String key = "(" + fullName + ")";
       tree = tree.edit(section, all -> all.with(key, object.with("name", fullName)));

@@ -68,8 +68,8 @@ public final class ProjectDeploy {
   }
 
   /**
-   * Like the other constructor. If the result {@link #adopts}, a {@code ProjectAdoption} deploys
-   * it.
+   * Plans the deploy in the given mode. If {@link #adopts} is then true, the caller must deploy
+   * through a {@code ProjectAdoption}.
    */
   public ProjectDeploy(
       ComposeProject project,
@@ -92,13 +92,16 @@ public final class ProjectDeploy {
     stack = parts.stack();
   }
 
-  /** Returns the planned request, in which a built image is the one that is deployed now. */
+  /**
+   * Returns the planned request. Before the images are built, a service with a build has its
+   * deployed image.
+   */
   public DeployRequest request() {
     return draft.request();
   }
 
   public StackPlan plan() {
-    // The managers do not know the local edits.
+    // Edits to the files in volumes are a change too, which the managers' plan cannot see.
     return volumes.existing().stream().anyMatch(SourceVolume::isChanged)
         ? draft.plan().toBuilder().setChanged(true).build()
         : draft.plan();
@@ -165,7 +168,10 @@ public final class ProjectDeploy {
         .toList();
   }
 
-  /** Also describes the images, whose changes a plan cannot know. */
+  /**
+   * Returns the {@link #mountNotes}, and a note for each pushed image: a plan does not build, so it
+   * cannot tell whether the image changes.
+   */
   public List<String> planNotes() {
     return Stream.concat(
             mountNotes().stream(),
@@ -280,7 +286,8 @@ public final class ProjectDeploy {
     Map<String, String> built = draft.translator().build(cluster, early, this::platformFor);
     built.keySet().retainAll(project.selection().all());
     for (Map.Entry<String, String> image : parts.tags().localImages().entrySet()) {
-      // An ejection needs the image here, even if its tasks run on other nodes.
+      // Keeps the adopted image under a local tag. 'compose eject' needs it in this engine, even if
+      // the tasks run on other nodes.
       cluster.docker(
           List.of(
               "tag",
@@ -365,7 +372,8 @@ public final class ProjectDeploy {
           .forEach(name -> cluster.report("Pulling the image of " + name));
       draft.refreshPlan();
     }
-    // Other nodes may still have the image that a service runs now.
+    // A service whose image does not change is omitted, because other nodes may still have that
+    // image.
     return inState(ImageVolumes.State.UNAVAILABLE).stream()
         .filter(service ->
             service.hasAfter() && !imageOf(service.getAfter()).equals(imageOf(service.getBefore())))

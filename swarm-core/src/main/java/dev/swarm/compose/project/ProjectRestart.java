@@ -57,8 +57,8 @@ public final class ProjectRestart {
   private final ComposeProject project;
 
   /**
-   * The project with its directory on a node. The files of a start ignore that, and follow the
-   * deployed specs.
+   * The project with its stored directory on a node, if it has one. Only the comparison of
+   * checkouts uses it. The deployed specs decide which files a start sends.
    */
   private final ComposeProject placed;
 
@@ -172,7 +172,8 @@ public final class ProjectRestart {
       specs.put(fullName, spec.build());
       List<ProjectFile> sent = comparison.filesOf(spec.build());
       explain(name, service.getKey(), mounted.kept(), sent, store);
-      // A source that is missing, or deployed in another form, is not sent either.
+      // These files are not recorded as sent: the kept ones, those whose source is missing, and
+      // those whose source is deployed in another form.
       update.addFiles(
           name,
           sent,
@@ -195,7 +196,10 @@ public final class ProjectRestart {
     return specs;
   }
 
-  /** Rebuilds the task's layers, and adds the read-only edits that it cannot get to a list. */
+  /**
+   * Returns the service's task spec with the present files, and rebuilds the image layers that hold
+   * files. Adds a message to {@code unsent} for each read-only edit that a start cannot deliver.
+   */
   private TaskSpec.Builder prepareTask(String name, MountedFiles mounted, List<String> unsent)
       throws IOException {
     for (Path source : mounted.stale()) {
@@ -203,7 +207,8 @@ public final class ProjectRestart {
       if (comparison.isSourceEdited(name, source) && !comparison.isNewSource(name, source)) {
         unsent.add(message);
       } else if (comparison.isDefinitionEdited(name)) {
-        cluster.warn(message); // Docker Compose does not apply a changed mount either
+        // Only a warning, because a restart in Docker Compose ignores a changed mount too.
+        cluster.warn(message);
       }
     }
     TaskSpec.Builder task = mounted.task().toBuilder();
@@ -230,7 +235,10 @@ public final class ProjectRestart {
     readOnly.forEach(cluster::warn);
   }
 
-  /** Names the kept files that differ here, and the edits that replace another checkout's. */
+  /**
+   * Tells the user which files keep their deployed version although the local one differs, and
+   * which local edits replace a version that another checkout has deployed.
+   */
   private void explain(
       String name, ServiceSpec deployed, KeptFiles kept, List<ProjectFile> sent, DataStore store)
       throws IOException {
@@ -270,8 +278,8 @@ public final class ProjectRestart {
   }
 
   /**
-   * Asks the managers, because a rollback or a failed deploy leaves no trace in the checkouts'
-   * records.
+   * Whether the service runs with the local content of a file. Asks the managers in a dry run,
+   * because a rollback or a failed deploy leaves no trace in the checkouts' records.
    */
   private static boolean isRunning(ProjectFile file, StackSpec local, DataStore store)
       throws IOException {
@@ -286,11 +294,14 @@ public final class ProjectRestart {
         && store.apply(request.build()).getId().equals(file.id());
   }
 
-  /** Returns a message for each edited source that the image does not get. */
+  /**
+   * Rebuilds the image layers that hold mounted files, and puts the new image in {@code container}.
+   * If that is not possible, returns a message for each edited source.
+   */
   private List<String> replaceLayers(
       String name, List<ProjectBinds.Embedded> parts, ContainerSpec.Builder container)
       throws IOException {
-    // Another checkout's layers may have changes that this one lacks.
+    // If another checkout has deployed the image since, a rebuild could undo its changes.
     boolean behind =
         comparison.isBehind(name, CheckoutComparison.IMAGE)
             && parts.stream().noneMatch(part -> comparison.isForced(part.source()));

@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
  */
 public final class ProjectStart<W> {
   /**
-   * The requests of a start.
+   * The requests that a start sends to the swarm. The CLI and the Java client implement them.
    *
    * @param <W> identifies a change to wait for
    */
@@ -33,8 +33,8 @@ public final class ProjectStart<W> {
     List<Task> tasks(List<Service> services) throws IOException;
 
     /**
-     * Changes a service's spec. The edit returns false if another client has changed the service,
-     * which must then fail.
+     * Changes a service's spec. If {@code edit} returns false, another client has changed the
+     * service meanwhile, and the update must fail.
      */
     W update(Service service, Predicate<ServiceSpec.Builder> edit) throws IOException;
 
@@ -99,7 +99,7 @@ public final class ProjectStart<W> {
         Map.of());
   }
 
-  /** A job starts only if {@code create} has left it stopped. */
+  /** Omits the jobs, except those that {@code compose create} has left stopped. */
   private static List<Service> startable(List<Service> services) {
     return services.stream()
         .filter(service ->
@@ -131,7 +131,10 @@ public final class ProjectStart<W> {
     return client.await(List.copyOf(open.values())) && succeeded;
   }
 
-  /** Adds the changes to the {@code open} ones, which have not been awaited yet. */
+  /**
+   * Starts the {@code ready} services once their dependencies have started. Adds their changes to
+   * {@code open}, which has the changes that are still to be awaited.
+   */
   private void startAll(
       List<StartQueue.Entry> ready, Map<String, ServiceSpec> edited, Map<Service, W> open)
       throws IOException {
@@ -152,7 +155,10 @@ public final class ProjectStart<W> {
     }
   }
 
-  /** The managers replace a sidecar's tasks with its owner's, so an update would do that twice. */
+  /**
+   * Whether the service is a sidecar whose owner this command has restarted. The managers replace a
+   * sidecar's tasks together with its owner's, so an update would restart it twice.
+   */
   private boolean restartsWithOwner(StartQueue.Entry entry) throws IOException {
     Service service = entry.service();
     boolean followsOwner =

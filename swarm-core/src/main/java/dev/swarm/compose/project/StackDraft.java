@@ -51,6 +51,8 @@ final class StackDraft {
   private StackPlan plan = StackPlan.getDefaultInstance();
 
   /**
+   * Creates a draft without a request or a plan.
+   *
    * @param recreated the services whose tasks are replaced even if nothing changes
    */
   StackDraft(
@@ -126,7 +128,8 @@ final class StackDraft {
         .images()
         .services()
         .forEach(name -> pushed.put(name, translator.images().pushedName(name)));
-    // Without an image, a service is not looked up in a registry.
+    // The services whose images are pushed get an empty image here, so that they are not looked up
+    // in a registry.
     StackSpec resolved =
         parts
             .tags()
@@ -155,13 +158,15 @@ final class StackDraft {
   }
 
   /**
-   * Completes the request with what the last plan says about the images, and plans it if it is new.
+   * Rebuilds the request from the last plan, which names the images' volumes and ports. Asks for a
+   * new plan if the request has changed.
    */
   void replan(ImageInspection inspection) throws IOException {
     StackSpec own =
         BorrowedVolumes.addTo(base, project, stack, deployed, this::withAnonymousVolumes);
     setRequest(adapted(own), inspection);
-    // Only the new plan shows which dependencies change.
+    // A second round, because only the new plan shows which services change, and so which of their
+    // dependents must wait or restart.
     setRequest(adapted(own), inspection);
   }
 
@@ -219,7 +224,8 @@ final class StackDraft {
     if (parts.files().marked().contains(name)) {
       service.getAnnotationsBuilder().putLabels(ProjectLabels.READ_ONLY_FILES, "true");
     }
-    // Earlier versions let the engine fill a directory's volume. That alone restarts no task.
+    // Keeps a deployed mount of a source's volume that differs only in lacking "nocopy", as those
+    // of earlier versions do. Adding the option would restart the tasks for no gain.
     for (int i = 0; i < service.getTask().getContainer().getMountsCount(); i++) {
       Mount.Builder filled = service.getTask().getContainer().getMounts(i).toBuilder();
       filled.getVolumeOptionsBuilder().clearNocopy();
@@ -241,7 +247,8 @@ final class StackDraft {
               "the managers reject %s %s: %s"
                   .formatted(error.getKind(), error.getName(), error.getMessage()));
     }
-    // A stack only warns when it drops an option, as Docker's swarm mode ignores them all.
+    // The managers drop a container option that the nodes do not allow, and only warn. A project
+    // must get all its options, so a dropped one is an error here.
     for (StackPlan.Service service : plan.getServicesList()) {
       String name = stack.descope(service.getName());
       project
@@ -280,7 +287,8 @@ final class StackDraft {
   }
 
   /**
-   * Returns the node that the managers chose for a new volume, if they and the node can fill it.
+   * Returns the node that the managers chose for a new volume. Empty if they chose none, or if the
+   * managers or that node cannot receive files.
    */
   Optional<String> nodeFor(String volume) {
     return Optional.of(planned(volume).getImportNode()).filter(this::receivesFiles);
@@ -293,7 +301,12 @@ final class StackDraft {
             .anyMatch(ImageVolumeQuery::keepsVolumes);
   }
 
-  /** Returns no node if the tasks may create the volume, because its source is missing. */
+  /**
+   * Returns the node on which to create and fill a new volume. Returns empty if there is no such
+   * node and the source is missing, because a task can create an empty volume itself.
+   *
+   * @throws ComposeError if the source exists, and no node can receive it
+   */
   Optional<String> requireNode(SourceVolume volume) {
     List<ServiceSpec> users = users(volume);
     boolean global = users.stream().anyMatch(spec -> ServiceMode.parse(spec).isGlobal());

@@ -52,7 +52,8 @@ public final class CheckoutUpdate {
   }
 
   /**
-   * Records the sources in the project's own directory, with which other checkouts compare theirs.
+   * Records the sources that tasks mount in place from the project's directory on its node. Other
+   * checkouts compare their own sources with this record.
    */
   public void addInPlace(InPlaceFiles files) {
     files
@@ -62,7 +63,8 @@ public final class CheckoutUpdate {
   }
 
   /**
-   * Records a service's files, except the kept ones, and that its other deployed files are gone.
+   * Records a service's files, except those that keep their deployed version. A deployed file that
+   * is neither kept nor among {@code files} is recorded as deleted.
    */
   public void addFiles(String service, List<ProjectFile> files, Predicate<ProjectFile> kept) {
     List<ProjectFile> sent = files.stream().filter(kept.negate()).toList();
@@ -83,7 +85,10 @@ public final class CheckoutUpdate {
     }
   }
 
-  /** Records a volume's source. If the volume keeps another checkout's files, both are behind. */
+  /**
+   * Records a volume's source. If the volume keeps newer files of another checkout, it has a
+   * mixture of both checkouts' files, so this checkout's part is recorded as superseded too.
+   */
   public void addVolume(SourceVolume volume) {
     if (volume.newestFile() != 0 && (!volume.keepsOthersFiles() || volume.isChanged())) {
       add(
@@ -95,7 +100,10 @@ public final class CheckoutUpdate {
     }
   }
 
-  /** Forgets the earlier parts of these services that were not added again. */
+  /**
+   * Marks as superseded each part that this checkout once recorded for these services, and that
+   * this update has not added again.
+   */
   public void removeOthers(Predicate<String> services) {
     comparison.ownParts().stream()
         .filter(
@@ -106,8 +114,8 @@ public final class CheckoutUpdate {
   }
 
   /**
-   * Writes nothing if the record would stay the same. A failure only costs the next command its
-   * knowledge.
+   * Stores the collected parts, unless they are all recorded already. A failure is only a warning:
+   * another checkout may then replace this deploy's changes without being asked.
    */
   public void store(ListVolumesResponse listing, ProjectCluster cluster) {
     if (parts.values().stream().noneMatch(this::isNew)) {

@@ -10,11 +10,14 @@ import java.util.TreeMap;
 import java.util.function.Function;
 
 /**
- * Finds the services that must restart to read sent files. A label has the volume's revision that a
- * service was deployed with, so a restart stays due if the command that sent the files omitted it.
+ * Finds the services that must restart to read the files that are sent to their volumes.
+ *
+ * <p>A volume's revision rises with each change that needs a restart, and a label of the service
+ * stores the revision that it was deployed with. If {@code up web} sends a file that {@code worker}
+ * mounts too, the next deploy of {@code worker} sees the difference and restarts it.
  */
 public final class FileRestarts {
-  /** The volume's name follows. A missing label means revision 0. */
+  /** The label's key is this prefix and the volume's name. A missing label means revision 0. */
   public static final String LABEL_PREFIX = "swarm.compose.revision.";
 
   private final Map<String, Map<String, String>> labels = new HashMap<>();

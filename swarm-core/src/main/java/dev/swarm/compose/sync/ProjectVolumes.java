@@ -152,8 +152,9 @@ public final class ProjectVolumes {
   }
 
   /**
-   * Warns of the new cluster volumes that take the name of a volume with unknown data, such as
-   * Docker Compose's. The managers' data gate covers the data that tasks wrote.
+   * Returns a warning for each new cluster volume that has the name of a local volume that no
+   * service uses, such as one of Docker Compose. The cluster volume starts without that data. For
+   * data that tasks wrote, the managers' {@code DataGate} makes this check.
    */
   public List<String> hiddenCopies(StackPlan plan) {
     return plan.getObjectsList().stream()
@@ -182,7 +183,7 @@ public final class ProjectVolumes {
     return created;
   }
 
-  /** Returns the other sources, of which each has local edits or not. */
+  /** Returns the sources whose volumes exist, whether or not they have local edits. */
   public List<SourceVolume> existing() {
     return existing;
   }
@@ -198,7 +199,10 @@ public final class ProjectVolumes {
     return nodesWith(local.volumeName(directory)).isEmpty();
   }
 
-  /** After {@code stack deploy}, the data of a relative bind is on the task's node. */
+  /**
+   * Rejects a deploy that would replace a writable bind mount with a new volume. After {@code stack
+   * deploy}, a relative bind has its data on the task's node, and the volume would lack it.
+   */
   private void checkDeployed(ServiceSpec deployed) {
     String name = deployed.getAnnotations().getName();
     for (Mapping mount : project.services().child(stack.descope(name)).mappings("volumes")) {
@@ -250,7 +254,10 @@ public final class ProjectVolumes {
     }
   }
 
-  /** A copy of a running database would be corrupt. */
+  /**
+   * Rejects a source that a container on the client's machine mounts, because a copy of a running
+   * database would be corrupt.
+   */
   public void requireUnused(SourceVolume volume) {
     if (Files.notExists(volume.source())) {
       return;

@@ -40,7 +40,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the volume of one writable bind mount up to date with the mount's source on the client.
- * Local edits reach the tasks, and the tasks' writes are never overwritten.
+ * Local edits reach the tasks, and the tasks' writes are overwritten only if the user asks for
+ * that.
+ *
+ * <p>Each volume has a record, {@link SentFiles}, of the versions that clients last sent. A local
+ * file that differs from the record was edited by the user. A file in the volume that differs from
+ * the record was written by a task.
  */
 public final class SourceVolume {
   private final Path source;
@@ -76,7 +81,10 @@ public final class SourceVolume {
     skip = own(options.skip());
   }
 
-  /** Recognizes the files that another checkout has sent since. Only a deploy replaces them. */
+  /**
+   * Lets {@link #planEdits} recognize the files that another checkout has sent since this one
+   * deployed. A deploy replaces those files, whereas a start or restart keeps them.
+   */
   public void compareWith(CheckoutComparison comparison, boolean isDeploy) {
     outdated = comparison.outdatedIn(source);
     replacedIsOutdated = comparison.isBehindWithoutCommits(CheckoutComparison.SHARED, shown());
@@ -104,7 +112,7 @@ public final class SourceVolume {
     return !sendsOutdated && !outdatedPaths.isEmpty();
   }
 
-  /** Describes the later edits of another checkout that a deploy replaces. */
+  /** Describes the newer files of another checkout that this deploy would replace, if any. */
   public Optional<String> undone() {
     return sendsOutdated && !outdatedPaths.isEmpty()
         ? Optional.of(messages.undone(outdatedPaths))
@@ -125,7 +133,7 @@ public final class SourceVolume {
         .toList();
   }
 
-  /** Returns the path of the whole source in the volume. */
+  /** Returns the path at which the volume has the source: its root, or its only file. */
   private String whole() {
     return local.isFile(source) ? BindSources.FILE_IN_VOLUME : VolumePaths.ROOT;
   }
@@ -185,8 +193,9 @@ public final class SourceVolume {
   }
 
   /**
-   * A program reads a single file when it starts, as it does a config. It may also have open the
-   * files that it wrote, and would continue to write to their old versions.
+   * Whether the tasks must restart to use the sent files. A program reads a single mounted file
+   * when it starts, as it does a config. It may also have a file open that {@code --send}
+   * overwrites, and would continue to write to the old version.
    */
   boolean needsRestart() {
     return isReplaced()
@@ -195,12 +204,18 @@ public final class SourceVolume {
             .isPresent();
   }
 
-  /** Counts the changes that needed a restart, including this deploy's. Empty if unknown. */
+  /**
+   * Returns the number of deploys, including this one, whose changes to the volume needed a
+   * restart. Empty if the volume's record was not read. See {@link FileRestarts}.
+   */
   Optional<Long> revision() {
     return stored.map(last -> last.getRevision() + (needsRestart() ? 1 : 0));
   }
 
-  /** A record without files marks a volume that holds only data. */
+  /**
+   * Returns a record of these sent files. A record without files marks a volume that holds only the
+   * tasks' data, and to which no local edits are sent.
+   */
   private SentFiles recordOf(Collection<SentFiles.File> files) {
     return SentFiles.newBuilder()
         .setOrigin("a checkout on " + Checkout.hostName())
@@ -253,7 +268,8 @@ public final class SourceVolume {
   }
 
   /**
-   * Reads the files that replace the volume's. {@code number} names the volume for the old data.
+   * Reads the local files that replace the volume's, as {@code --replace} asks. The former data
+   * moves to another volume, whose name contains {@code number}.
    */
   void planReplacement(int number) throws IOException {
     if (!send.isEmpty() || !skip.isEmpty()) {
@@ -298,7 +314,7 @@ public final class SourceVolume {
   }
 
   private void planFiles(boolean supported) throws IOException {
-    // A checkout without the ignored files must not empty the volume.
+    // A fresh clone lacks a source that git ignores. That must not delete the volume's files.
     if (Files.notExists(source) || isEmptyDirectory()) {
       if (supported) {
         compareOnly();
@@ -485,7 +501,8 @@ public final class SourceVolume {
       return;
     }
     SentFiles next = record.get();
-    // A build may have taken minutes since the plan.
+    // Reads the record again, because a build may have taken minutes since the plan, and another
+    // deploy may have changed the volume meanwhile.
     SentFiles current = volume.readRecord();
     if (!current.equals(stored.orElseThrow()) && !current.equals(next)) {
       throw error(
@@ -504,7 +521,8 @@ public final class SourceVolume {
           .setNumber(replacement.getAsInt());
       var _ = volume.send(header, content);
     } else if (edits.isPresent()) {
-      // After an interruption, the next deploy must not take the delivered files for tasks' writes.
+      // Records the changes as pending before they are sent. If this deploy is interrupted, the
+      // next one can then tell the delivered files from the tasks' writes.
       volume.writeRecord(
           next.toBuilder()
               .setOrigin(current.getOrigin())
@@ -540,7 +558,8 @@ public final class SourceVolume {
 
   /**
    * Writes the record of sent files. A failure is only a warning, because the next deploy can
-   * derive the record again, unless it stores a choice from {@code --send} or {@code --skip}.
+   * derive the record again. It cannot derive a choice of {@code --send} or {@code --skip}, so with
+   * those flags a failure is an error.
    */
   private void updateRecord(SentFiles next) throws IOException {
     try {

@@ -19,7 +19,10 @@ import java.util.Set;
 final class RevisionRecorder {
   static final int REVISIONS_MAX = 10;
 
-  /** A rollback writes two revisions, and two specs per service, in one Raft entry. */
+  /**
+   * The size limit of a revision. A rollback must fit two revisions, and two specs for each
+   * service, in one Raft entry.
+   */
   static final int BYTES_MAX = 256 << 10;
 
   private RevisionRecorder() {}
@@ -82,7 +85,10 @@ final class RevisionRecorder {
         .toList();
   }
 
-  /** Keeps rollbacks from choosing the newest revision, if the stack leaves it unfinished. */
+  /**
+   * Marks the newest revision as failed if its rollouts are unfinished. Called when a deploy or
+   * rollback replaces that revision, so that a later rollback does not choose it.
+   */
   static void interrupt(StagedChanges staged, String stack, ServiceRollout.Outcome how) {
     List<StackRevision> stored = revisions(staged.snapshot(), stack);
     List<Rollouts> open =

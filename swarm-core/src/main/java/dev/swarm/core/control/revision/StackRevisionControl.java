@@ -75,7 +75,12 @@ public final class StackRevisionControl {
     return pruneAndAccept(staged, stack, number.getAsLong());
   }
 
-  /** A return to the baseline must neither promote canaries nor spread a version that failed. */
+  /**
+   * Returns the spec to record for a service in the baseline, the revision that a failed deploy
+   * returns to. For a service with canaries, that is its stable version. With {@code
+   * completedOnly}, it is also the last completed version in place of an unfinished or failed
+   * update.
+   */
   private static ServiceSpec baseline(
       StagedChanges staged, Service service, boolean completedOnly) {
     if (service.stable().isEmpty() && (!completedOnly || service.mode().isJob())) {
@@ -114,7 +119,10 @@ public final class StackRevisionControl {
         });
   }
 
-  /** A deploy does not wait for the stack's services that its file omits. */
+  /**
+   * Records the stable version of each service that still has canaries. A deploy can succeed in
+   * that state, because it does not wait for the stack's services that its file omits.
+   */
   private static void dropCanaries(StagedChanges staged, StackRevision.Builder revision) {
     for (int i = 0; i < revision.getServicesCount(); i++) {
       ServiceSpec spec = revision.getServices(i);

@@ -72,7 +72,8 @@ final class StackRollback {
             .setRestored(revision.getNumber());
     StackRevision newest = RevisionRecorder.revisions(staged.snapshot(), stack).getLast();
     long recorded = RevisionRecorder.record(staged, result).orElse(0);
-    // If only a skipped job differs, the failed revision still runs and must not count as repaired.
+    // If the revisions differ only in a job, which a rollback skips, nothing was restored. The
+    // failed revision is then still current, and must not be reported as the rollback's result.
     boolean stillFailed = recorded == newest.getNumber() && newest.getStatus() == Status.FAILED;
     reply.setRecorded(stillFailed ? 0 : recorded);
     // The restored revision stays, so that a client can repeat the request after a lost response.
@@ -86,8 +87,9 @@ final class StackRollback {
   }
 
   /**
-   * Records unrecorded changes, so that the rollback can be undone. The remains of a failed deploy
-   * count as failed, so that a later rollback does not return to them by default.
+   * Records the stack's present state as a revision, unless it is the newest one, so that the
+   * rollback can be undone. If a failed deploy has left that state, the revision counts as failed,
+   * so that a later rollback does not return to it by default.
    */
   private void recordBaseline() {
     RevisionRecorder.interrupt(staged, stack, ServiceRollout.Outcome.ABORTED);
@@ -170,7 +172,10 @@ final class StackRollback {
     return Optional.empty();
   }
 
-  /** Gives each of the stack's own restored versions its original name back. */
+  /**
+   * Makes each restored version of the stack's secrets or configs the current one again, so that it
+   * has the original name, such as {@code token} instead of {@code token@1}.
+   */
   private void restoreNames(PayloadType type) {
     Map<String, Payload<?>> restored = new TreeMap<>();
     target.steps().stream()

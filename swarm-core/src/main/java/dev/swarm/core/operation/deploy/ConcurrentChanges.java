@@ -22,7 +22,10 @@ import java.util.stream.Stream;
 
 /** Finds what other clients have changed since a deploy started, which it must not undo. */
 record ConcurrentChanges(StackCluster cluster, DeploymentOrBuilder deploy) {
-  /** A step that had to wait must not undo a change that is newer than the deploy. */
+  /**
+   * Rejects a step for a service that another client has changed since the deploy started, as can
+   * happen while the deploy waits. The step would undo that change.
+   */
   void requireUntouched(DeployStep step) throws RejectedException {
     if (DeploySteps.noun(step).equals("service")
         && foreign(step.getName()).anyMatch(service -> !wasAbandoned(service))) {
@@ -58,7 +61,10 @@ record ConcurrentChanges(StackCluster cluster, DeploymentOrBuilder deploy) {
         .toList();
   }
 
-  /** The managers cannot end a deploy that a client runs, but they list newer revisions. */
+  /**
+   * Whether another deploy has replaced one that a client runs. The managers cannot end such a
+   * deploy, so the client looks for a revision that is newer than its own.
+   */
   boolean hasNewerRevision() {
     long own = Math.max(deploy.getBaseline(), deploy.getRevision());
     return !isStored()
@@ -66,7 +72,7 @@ record ConcurrentChanges(StackCluster cluster, DeploymentOrBuilder deploy) {
         && cluster.history().stream().anyMatch(revision -> revision.getNumber() > own);
   }
 
-  /** Finds a service that was added, removed or given new tasks by something but this deploy. */
+  /** Returns a service that was added, removed or given new tasks other than by this deploy. */
   Optional<String> changedService() {
     Set<String> expected = new TreeSet<>();
     cluster.history().stream()
@@ -107,7 +113,10 @@ record ConcurrentChanges(StackCluster cluster, DeploymentOrBuilder deploy) {
         .build();
   }
 
-  /** Whether the managers run the deploy. A client cannot see the versions of task specs. */
+  /**
+   * Whether the managers store and run the deploy, as opposed to a client. Only the managers see
+   * the versions of task specs, which {@link #hasForeignTasks} compares.
+   */
   private boolean isStored() {
     return deploy.getStartVersion() != 0;
   }

@@ -25,8 +25,10 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Decides which container options of a stack's service take effect. Docker ignores their Compose
- * keys, so a key must not leave a service pending, or restart a service whose file did not change.
+ * Decides which container options of a stack's service take effect, such as {@code shm_size} or
+ * {@code devices}. {@code docker stack deploy} ignores those Compose keys, so a file that works
+ * there may have them. Applying them must neither leave the service's tasks pending, nor restart a
+ * service whose file has not changed.
  */
 final class ContainerOptionGate {
   private final StackCluster cluster;
@@ -35,7 +37,10 @@ final class ContainerOptionGate {
   private final boolean exists;
   private final Map<String, String> before;
 
-  /** A privilege that the service has is kept, even while the nodes that allow it are away. */
+  /**
+   * The privileges that the service gets. It keeps those that it has, even while the nodes that
+   * allow them are unavailable.
+   */
   private final Set<Privilege> granted = EnumSet.noneOf(Privilege.class);
 
   ContainerOptionGate(StackCluster cluster, ServiceSpec spec, Optional<ServiceSpec> stored) {
@@ -51,7 +56,8 @@ final class ContainerOptionGate {
   /**
    * Returns the labels to deploy, and warns about each option that does not take effect now.
    *
-   * @throws RejectedException if such an option may restrict the tasks
+   * @throws RejectedException if a dropped option may be a restriction, without which the tasks
+   *     would be less isolated
    */
   Map<String, String> labels() throws RejectedException {
     for (ContainerOption option : ContainerOption.values()) {
@@ -127,7 +133,10 @@ final class ContainerOptionGate {
         || runtimes.contains(Node.ENGINE_AWAY);
   }
 
-  /** Whether fewer nodes could leave tasks pending, or a move could leave data behind. */
+  /**
+   * Whether all eligible nodes must allow a privilege. That is so if limiting the service to some
+   * of them could leave tasks pending, or move a task away from its data.
+   */
   private boolean needsEveryNode() {
     boolean several = spec.getReplicated().getReplicas() > 1;
     return ServiceMode.parse(spec).isGlobal()
@@ -148,7 +157,10 @@ final class ContainerOptionGate {
         .anyMatch(mount -> mount.getType() != Mount.Type.TMPFS && !mount.getReadonly());
   }
 
-  /** Keeps the tasks that were created while the key was ignored. */
+  /**
+   * Marks an option as deferred if the service was deployed while its Compose key was ignored. A
+   * deferred option applies only to new tasks, so the running ones are not replaced.
+   */
   private void defer(ContainerOption option) {
     String value = labels.getOrDefault(option.label(), "");
     if (value.isEmpty() || !ContainerOption.privilegesIn(Map.of(option.label(), value)).isEmpty()) {

@@ -57,7 +57,10 @@ public final class DeployControl {
     return new StagedCluster(stack, snapshot, StoredDeploys.trial(snapshot, now), caller);
   }
 
-  /** Returns the state in which a valid, new deploy ends, whatever its effect on data. */
+  /**
+   * Returns the state in which a deploy would end, without checking its effect on data. Returns
+   * empty if a step is rejected, or if the request repeats a deploy that has started.
+   */
   static Optional<Snapshot> outcome(
       Snapshot snapshot, DeployRequest request, Instant now, Permissions caller)
       throws RejectedException {
@@ -149,12 +152,14 @@ public final class DeployControl {
     StagedCluster cluster = new StagedCluster(stack, draft, context, caller);
     cluster.reserveAddresses(request);
     for (Change detach : ExternalData.detach(request, draft, caller)) {
-      // A change holds the object's data. The next deploy detaches the objects that do not fit.
+      // Each change contains the whole secret or config, so they may not all fit in this Raft
+      // entry. The next deploy detaches the rest.
       if (!cluster.isFull()) {
         var _ = cluster.submit((snapshot, _) -> Verdict.accept(List.of(detach), next -> true));
       }
     }
-    // The controller applies a stack whose changes need several Raft entries.
+    // If all the changes fit in this Raft entry, the first steps run now. Otherwise
+    // DeployController runs them, over several entries.
     if (!isLarge(request) && !trial.isFull()) {
       deploy =
           DeployRun.advance(deploy, cluster, run::part, context.now()).status().getDeployment();

@@ -128,7 +128,10 @@ public final class DryRun {
     }
   }
 
-  /** Returns a step for each service that has a port or a fixed address that another asks for. */
+  /**
+   * Returns a step that releases a service's port or fixed address, for each other service of the
+   * deploy that asks for it.
+   */
   private List<DeployStep> handovers() {
     Map<Integer, List<Service>> owners = new HashMap<>();
     for (Service owner : before.values()) {
@@ -162,8 +165,9 @@ public final class DryRun {
   }
 
   /**
-   * A rollback would create a pruned service again, on any node. A service with data therefore
-   * stays until the deploy has succeeded, unless another takes over one of its ports or mounts.
+   * Returns the pruned services that must stay until the deploy has succeeded. Those are the ones
+   * with data, if a failure rolls the stack back: the rollback would create them again on any node.
+   * A service is removed first all the same if another takes over one of its ports or mounts.
    */
   private List<String> removedLast(List<Service> pruned, List<DeployStep> handovers) {
     if (pruned.isEmpty() || !request.getRollbackOnFailure()) {
@@ -198,10 +202,14 @@ public final class DryRun {
         .collect(Collectors.toSet());
   }
 
-  /** A rejected service is tried again, because its placement rules may need another's update. */
+  /**
+   * Runs a stage's waits, port releases and services. A rejected service is tried again after the
+   * others, because its placement rules may pass only once another service is updated.
+   */
   private void runStage(DeployOrder.Stage stage, List<DeployStep> handovers) {
     for (Dependency dependency : stage.after()) {
-      // Waiting again in each later stage could make the list of steps exceed a Raft entry.
+      // Each dependency gets only one wait. Repeating the wait in every later stage could make the
+      // list of steps exceed a Raft entry.
       if (awaited.add(dependency)) {
         run(
             DeploySteps.of(Kind.WAIT, dependency.getService()).toBuilder()
@@ -211,7 +219,8 @@ public final class DryRun {
     }
     Set<String> open =
         new LinkedHashSet<>(stage.services().stream().map(StackParts::name).toList());
-    // A release after the owner's own update would remove a dynamic port from its final spec.
+    // A release runs before the first stage that has either of its services. After the update of
+    // the port's present owner, it would remove a dynamic port from that service's final spec.
     Predicate<DeployStep> due =
         step -> open.contains(step.getName()) || open.contains(step.getSuccessor());
     handovers.stream().filter(due).forEach(this::run);
@@ -264,7 +273,8 @@ public final class DryRun {
     if (!rejected.isEmpty()) {
       Map.Entry<DeployStep, Rejection> first = rejected.entrySet().iterator().next();
       Rejection why = first.getValue();
-      // To a client, UNIMPLEMENTED means that the managers cannot run a deploy.
+      // Any other kind becomes INVALID. UNIMPLEMENTED in particular must not pass, because it tells
+      // a client that the managers cannot run deploys at all.
       throw new RejectedException(
           new Rejection(
               why.kind() == Rejection.Kind.ALREADY_EXISTS
@@ -292,7 +302,9 @@ public final class DryRun {
         .toList();
   }
 
-  /** Describes the changes to objects. The prediction has only the errors. */
+  /**
+   * Describes the changes to objects. The plan's prediction has only the rejected steps' errors.
+   */
   public StackPlan plan() {
     StackPlan.Builder plan = StackPlan.newBuilder().setStack(request.getStack());
     rejected.forEach((step, why) ->

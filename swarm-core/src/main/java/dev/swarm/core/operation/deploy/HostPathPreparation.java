@@ -58,8 +58,8 @@ public final class HostPathPreparation {
   }
 
   /**
-   * Returns empty unless the deploy is valid, so a caller learns only about paths that it may
-   * mount.
+   * Returns empty if the deploy is invalid or not permitted. The nodes are thus asked only about
+   * paths that the caller may mount.
    */
   public static Optional<HostPathPreparation> of(
       Snapshot snapshot, DeployRequest request, Instant now, Permissions caller)
@@ -72,7 +72,10 @@ public final class HostPathPreparation {
     return survey;
   }
 
-  /** The changes that store what the nodes have answered, for any later state. */
+  /**
+   * The nodes' answers, as changes that store them. The changes are computed for a given state,
+   * because the state may have advanced since the nodes were asked.
+   */
   public interface Findings {
     Findings NONE = snapshot -> List.of();
 
@@ -85,7 +88,7 @@ public final class HostPathPreparation {
               .toList();
     }
 
-    /** Returns a private state with the findings. */
+    /** Returns a copy of the state with the findings, which is not committed. */
     default Snapshot applyTo(Snapshot snapshot) {
       List<Change> changes = changes(snapshot);
       return changes.isEmpty()
@@ -93,7 +96,10 @@ public final class HostPathPreparation {
           : snapshot.apply(snapshot.index() + 1, snapshot.at(), changes).snapshot();
     }
 
-    /** Commits the findings with a request that sees them, unless the request is rejected. */
+    /**
+     * Returns a decision that applies the findings, and then decides the request. Both are
+     * committed together, or neither if the request is rejected.
+     */
     default <R> Decision<R> before(Decision<R> request) {
       if (this == NONE) {
         return request;
@@ -119,7 +125,8 @@ public final class HostPathPreparation {
   }
 
   /**
-   * Evaluates the answers. The request then creates its {@link MissingPaths}, if the caller may.
+   * Evaluates the nodes' answers. The returned request asks the nodes to create its {@link
+   * MissingPaths}, if the caller is allowed to ask for that.
    */
   public Prepared complete(
       Map<NodeId, HostPathsResponse> answers, Instant now, Permissions caller) {
@@ -151,7 +158,8 @@ public final class HostPathPreparation {
     try {
       return DeployControl.outcome(before, creating, now, caller);
     } catch (RejectedException _) {
-      return Optional.empty(); // the given request then fails, because its path is missing
+      // The original request stays, and then fails because its path is missing.
+      return Optional.empty();
     }
   }
 

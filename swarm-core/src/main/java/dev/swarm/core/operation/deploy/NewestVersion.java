@@ -50,10 +50,11 @@ public final class NewestVersion {
   }
 
   /**
-   * Selects a task like {@link ExecTargets#select}, but none that a deploy or update replaces.
+   * Selects a task like {@link ExecTargets#select}, but never one that a deploy or update is about
+   * to replace.
    *
-   * @throws RejectedException with an {@link ExecWait} message if such a task may start later, or
-   *     if the update failed before the exec began
+   * @throws RejectedException with an {@link ExecWait} message if a task of the newest version may
+   *     start later, or if the update failed before the exec began
    */
   public static Task select(Snapshot snapshot, ExecStart start) throws RejectedException {
     return new NewestVersion(snapshot, start, start.getTarget().split("\\.", 2)[0]).selectTask();
@@ -75,7 +76,9 @@ public final class NewestVersion {
     if (missesFailedDeploy(service)) {
       throw failure("the last deploy failed");
     }
-    // An automatic rollback leaves no previous spec. A user's rollback chooses the newest version.
+    // After an automatic rollback, which leaves no previous spec, the newest version does not run.
+    // After a user's rollback, the restored version counts as the newest, unless the exec has been
+    // waiting for a deploy.
     if (service.updateStatus().filter(ServiceConvergence::isRollback).isPresent()
         && (service.previous().isEmpty() || !start.getAwaitedDeploy().isEmpty())) {
       throw failure("its update was rolled back");
@@ -132,7 +135,8 @@ public final class NewestVersion {
   }
 
   /**
-   * Tries the service's pending step, so that an unchanged service stays reachable during a deploy.
+   * Whether the running deploy may replace the service's tasks. Finds out by a trial of the
+   * service's pending step, so that an exec need not wait for a service that stays unchanged.
    */
   private boolean willChange(Service service, Deployment running) {
     StagedCluster trial =
@@ -169,7 +173,8 @@ public final class NewestVersion {
     if (!isDeployIn(State.RUNNING)) {
       return service.isUpdating() && !isDeployIn(State.FAILED);
     }
-    // The time affects only the monitor period, which the deploy's end limits.
+    // Any time will do as the current one: it affects only the monitor period, and the wait ends
+    // with the deploy in any case.
     return Optional.ofNullable(DeployReport.submitted(deploy.orElseThrow()).get(name))
         .flatMap(request -> ServiceConvergence.of(snapshot, request, service.meta().updatedAt()))
         .filter(seen ->
@@ -183,7 +188,10 @@ public final class NewestVersion {
         new Rejection(Rejection.Kind.UNAVAILABLE, ExecWait.message(name, id)));
   }
 
-  /** Quotes no task error, because the caller's permissions have not been checked yet. */
+  /**
+   * Returns the rejection for a newest version that does not run. It quotes no task's error,
+   * because the caller's permissions have not been checked yet.
+   */
   private RejectedException failure(String cause) {
     if (start.getAwaitedDeploy().isEmpty()) {
       return new RejectedException(Refuse.precondition(ExecWait.outdated(name, cause)));

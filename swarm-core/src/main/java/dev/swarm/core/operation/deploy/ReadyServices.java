@@ -22,8 +22,10 @@ import java.util.function.Function;
 /**
  * Finds a project's service that can start although its stage still waits for the dependencies of
  * other services. Docker Compose starts each service as soon as its own dependencies allow it, and
- * an awaited service's health check may rely on that. Running services keep their stages, because
- * they hold nothing up, and a failed stage should leave them unchanged.
+ * an awaited service's health check may rely on that.
+ *
+ * <p>Only a new or stopped service starts early. A running one waits for its stage: it already
+ * serves the others, and should stay unchanged if an earlier stage fails.
  */
 final class ReadyServices {
   private final DeploymentOrBuilder deploy;
@@ -40,14 +42,18 @@ final class ReadyServices {
     this.parts = parts;
   }
 
-  /** Returns the index of such a service among the pending steps, the first of which is a wait. */
+  /**
+   * Returns the index of the pending step of a service that can start now. Call it while the first
+   * pending step is a wait.
+   */
   OptionalInt find() {
     if (!awaitsProject()) {
       return OptionalInt.empty();
     }
     Map<String, ServiceProgressRequest> submitted = DeployReport.submitted(deploy);
     List<DeployStep> pending = deploy.getPendingList();
-    // A service behind a release may need the released port or address.
+    // The search ends at a step that releases ports, because a later service may need the released
+    // port or address.
     for (int i = 0; i < pending.size() && pending.get(i).getKind() != Kind.RELEASE_PORTS; i++) {
       Optional<StackService> service = idleService(pending.get(i));
       if (service.isPresent() && isReady(service.get(), submitted)) {

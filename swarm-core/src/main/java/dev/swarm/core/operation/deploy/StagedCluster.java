@@ -69,10 +69,16 @@ import org.jspecify.annotations.Nullable;
 
 /** Applies a deploy's steps to a private copy of the leader's state, with the usual requests. */
 final class StagedCluster implements StackCluster {
-  /** Leaves room in a Raft entry for the largest step and for the deploy's own record. */
+  /**
+   * The size of the changes from which {@link #isFull} is true. It leaves room in the Raft entry
+   * for one more step of the largest size, and for the deploy's own record.
+   */
   private static final int BATCH_BYTES = 256 << 10;
 
-  /** A rollback is one step, and shares its Raft entry with a revision and the deploy's record. */
+  /**
+   * The size limit of a rollback's changes. A rollback is one step, and shares its Raft entry with
+   * a revision and the deploy's record.
+   */
   private static final int ROLLBACK_BYTES = ReplicatedLog.ENTRY_BYTES_MAX / 8 * 5;
 
   private final String stack;
@@ -103,8 +109,10 @@ final class StagedCluster implements StackCluster {
   }
 
   /**
-   * Keeps the steps from allocating a later step's fixed address dynamically, until the deploy's
-   * objects are stored and do that. Call it first: it is not among the {@link #changes}.
+   * Reserves the fixed addresses of the request's services, so that an earlier step cannot allocate
+   * one of them dynamically. Once the deploy is stored, its stored objects reserve them.
+   *
+   * <p>Call this before any other change. The reservations are left out of {@link #changes}.
    */
   void reserveAddresses(DeployRequest request) {
     for (StackService service : request.getSpec().getServicesList()) {
@@ -187,7 +195,8 @@ final class StagedCluster implements StackCluster {
 
   @Override
   public List<RevisionSummary> history() {
-    // Each service may ask, and the deploy adds a revision only after the last.
+    // Cached, because each service's step may ask. The cache stays valid, because the deploy
+    // records its own revision only after the last service.
     if (history == null) {
       history = listRevisions();
     }

@@ -108,7 +108,7 @@ record StepRunner(
     }
   }
 
-  /** Stores the outcome of the revision that awaits one. */
+  /** Stores the outcome of the deploy's revision, if it has recorded one. */
   void finish(boolean succeeded) {
     // A failed deploy that changed nothing must not mark the running revision as failed.
     if (deploy.getRevision() != 0 && (succeeded || deploy.getRevision() != deploy.getBaseline())) {
@@ -150,7 +150,8 @@ record StepRunner(
 
   private void restored(RollBackStackResponse rollback) {
     deploy.addAllDone(DeploySteps.ofRollback(rollback)).addAllWarnings(rollback.getWarningsList());
-    // If only jobs changed, the rollback restores nothing and the failed revision stays current.
+    // If the deploy changed only jobs, the rollback restores nothing and records no new revision.
+    // The failed revision then stays current, and must not get the rollback's outcome.
     deploy.setRevision(rollback.getRecorded() == deploy.getRevision() ? 0 : rollback.getRecorded());
   }
 
@@ -185,8 +186,8 @@ record StepRunner(
   }
 
   /**
-   * An unchanged service is submitted too, which runs a job again, resumes a paused update and
-   * stores new registry credentials.
+   * Creates or updates a service. An unchanged service is updated too, which runs a job again,
+   * resumes a paused update and stores new registry credentials.
    */
   private void submit(DeployStep step) throws RejectedException {
     Optional<Service> old = cluster.service(step.getName());
@@ -210,7 +211,8 @@ record StepRunner(
                 ServiceProgressRequest.newBuilder()
                     .setServiceId(service.id().value())
                     .setHasTimeout(true) // a task that is only slow has not failed
-                    .setExpectsRollback(true) // nor have the tasks that a rollback has restored
+                    // A rollback does not count as a failure of the tasks that it has restored.
+                    .setExpectsRollback(true)
                     .build())
             .filter(seen -> !seen.getStartingWriter())
             .filter(seen ->

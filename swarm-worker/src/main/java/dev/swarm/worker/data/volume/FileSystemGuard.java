@@ -10,8 +10,8 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /**
- * Keeps tasks, backups and restores from a host path whose file system is not mounted. The path
- * then leads to a directory on another disk, or to nothing. Thread-safe; all methods block.
+ * Stops tasks, backups and restores from using a host path whose file system is not mounted. Such a
+ * path leads to a directory on another disk, or to nothing. Thread-safe; all methods block.
  */
 final class FileSystemGuard {
   private final PathFileSystemStore records;
@@ -22,7 +22,10 @@ final class FileSystemGuard {
     this.mounts = mounts;
   }
 
-  /** Records the path's file system, or makes the task wait for the recorded one. */
+  /**
+   * Makes a task wait if the path's recorded file system is missing. Otherwise records the path's
+   * present file system.
+   */
   void beforeStart(String path) throws IOException {
     Inspection now = new Inspection(path);
     Optional<AwaitsFileSystem> wait = now.missing();
@@ -34,7 +37,10 @@ final class FileSystemGuard {
     }
   }
 
-  /** Records the file system of a task that another daemon has started. */
+  /**
+   * Records the file system of a running task's path if it has no record, as for a task that
+   * another daemon has started.
+   */
   void whileRunning(String path) throws IOException {
     if (records.find(path).isEmpty()) {
       Inspection now = new Inspection(path);
@@ -52,7 +58,10 @@ final class FileSystemGuard {
     refuse(new Inspection(path).missing());
   }
 
-  /** A restore may fill the empty disk that has replaced a lost one. */
+  /**
+   * Throws if the path's file system is missing. Another disk at the same mount point is accepted,
+   * because a restore may fill the empty disk that has replaced a lost one.
+   */
   void beforeRestore(String path) throws IOException {
     Inspection now = new Inspection(path);
     refuse(now.missing().filter(wait -> !wait.mountPoint().equals(now.current.getMountPoint())));
@@ -108,8 +117,9 @@ final class FileSystemGuard {
     }
 
     /**
-     * Returns the innermost recorded file system that contains the path. A new path is expected on
-     * the file system that other paths have had there.
+     * For a path without a record, returns the innermost recorded mount point that contains it. If
+     * {@code /mnt/data/db} was on a disk at {@code /mnt/data}, a new path {@code /mnt/data/files}
+     * must wait for that mount too.
      */
     private Optional<PathFileSystem> ofNeighbor() {
       return records.all().stream()
@@ -126,14 +136,17 @@ final class FileSystemGuard {
         return false;
       }
       if (!resolved.startsWith(point)) {
-        // A link has a new target, or the link itself was on an absent disk.
+        // The path now leads out of the recorded mount point. If it exists, a link has a new
+        // target. Otherwise the link itself was probably on the absent disk.
         return !Files.exists(resolved);
       }
       if (point.equals(current.getMountPoint())) {
-        // Another disk in the same place will do if the operator has copied the data to it.
+        // Something is mounted at the recorded point. A disk with another UUID is accepted only if
+        // the path has data, because the operator has then copied the data to it.
         return hasUuids && !HostPathInspector.hasData(resolved);
       }
-      // Files below the mount point are no proof: an outdated copy often stays there.
+      // The path must be on a mount at or below the recorded point. Files in the directory prove
+      // nothing, because an outdated copy often lies hidden under a mount point.
       return !Path.of(current.getMountPoint()).startsWith(point);
     }
   }

@@ -17,8 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Holds a host path's download on the path's own file system, and swaps it in. For a mount point,
- * both the download and the replaced files are inside it. All methods block.
+ * Holds a restore's download for a host path on the path's own file system, so that renames can
+ * install it. The download and the replaced files lie beside the path, or inside it if the path is
+ * a mount point. All methods block.
  */
 final class HostPathStaging implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HostPathStaging.class);
@@ -32,7 +33,7 @@ final class HostPathStaging implements AutoCloseable {
   private final boolean inside;
   private final Path root;
 
-  /** Replaces what an interrupted download has left. */
+  /** Creates the staging directory, after deleting what an interrupted download has left there. */
   HostPathStaging(Path target, boolean isMountPoint, long bytes) throws IOException {
     this.target = target;
     inside = isMountPoint;
@@ -48,7 +49,7 @@ final class HostPathStaging implements AutoCloseable {
         root, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
   }
 
-  /** The daemon's umask may be strict. */
+  /** Creates the missing parents with mode 0755, because the daemon's umask may be strict. */
   private static void createParents(Path path) throws IOException {
     Path parent = NodeVolumes.parent(path);
     if (Files.notExists(parent)) {
@@ -63,16 +64,19 @@ final class HostPathStaging implements AutoCloseable {
   }
 
   /**
-   * Moves the path's present files aside, and returns whether there were any.
+   * Moves the path's present files aside, and installs the download. Returns whether the path had
+   * files.
    *
-   * @param keptName gets a number if an interrupted attempt has used it
+   * @param keptName the name for those files. It gets a number if an interrupted attempt has used
+   *     it.
    */
   boolean install(boolean singleFile, String keptName) throws IOException {
     Path data = singleFile ? root.resolve("data").resolve(HostFiles.FILE) : root.resolve("data");
     if (singleFile && (inside || !Files.isRegularFile(data, LinkOption.NOFOLLOW_LINKS))) {
       throw new IOException("the backup cannot replace " + target + " as a single file");
     }
-    // Until its tasks stopped, they could write a download inside a mount point.
+    // A download inside a mount point was writable by the path's tasks until they stopped. A link
+    // that they put there must not be followed.
     if (Files.isSymbolicLink(root) || Files.isSymbolicLink(root.resolve("data"))) {
       throw new IOException("another program has changed the download in " + root);
     }
@@ -82,7 +86,8 @@ final class HostPathStaging implements AutoCloseable {
     for (int attempt = 2; Files.exists(kept, LinkOption.NOFOLLOW_LINKS); attempt++) {
       kept = root.resolveSibling(keptName + "-" + attempt);
     }
-    // A renamed directory would take along the shells and programs that work in it.
+    // Moves the entries and keeps the directory itself. Shells and programs that work in the
+    // directory would follow its rename, and stay with the old files.
     if (!singleFile && Files.isDirectory(target)) {
       if (hasFiles) {
         moveEntries(entries(target), target, Files.createDirectory(kept));
@@ -109,7 +114,7 @@ final class HostPathStaging implements AutoCloseable {
     }
   }
 
-  /** Also gives the destination the owner, the mode and the ACLs of the entries' directory. */
+  /** Moves the entries, and gives {@code to} the owner, the mode and the ACLs of {@code from}. */
   private static void moveEntries(List<Path> entries, Path from, Path to) throws IOException {
     TreeCopy.copyMetadata(from, to);
     for (Path entry : entries) {

@@ -20,8 +20,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks and advances the marks of this node's volumes. All methods block. Its monitor guards the
- * marks, and is not held while the engine is asked.
+ * Checks and advances the marks of this node's volumes. A {@link VolumeMark} identifies a copy's
+ * data and its generation, so that a task never starts on an empty or outdated copy.
+ *
+ * <p>All methods block. This object's monitor guards the marks, and is not held during a call to
+ * the engine.
  */
 public final class NodeMarks {
   private static final Logger LOG = LoggerFactory.getLogger(NodeMarks.class);
@@ -29,7 +32,10 @@ public final class NodeMarks {
   private final MarkStore store;
   private final RandomGenerator random;
 
-  /** The volumes without data that the engine may be filling from an image, once for each task. */
+  /**
+   * The volumes without data whose task's container is being created. The engine may be copying an
+   * image's files into them, which must not count as data. A name occurs once for each task.
+   */
   private final List<String> filling = new ArrayList<>();
 
   public NodeMarks(MarkStore store, RandomGenerator random) {
@@ -110,7 +116,10 @@ public final class NodeMarks {
     return empty;
   }
 
-  /** Keeps the files that the engine copied from an image from counting as data. */
+  /**
+   * Gives an empty mark to each volume that the engine has just filled from an image, so that those
+   * files do not count as data. {@code empty} is the result of {@link #beforeCreation}.
+   */
   void afterCreation(List<String> empty) {
     for (String name : empty) {
       try {
@@ -130,7 +139,10 @@ public final class NodeMarks {
     }
   }
 
-  /** Checks a task's volumes again, and makes those that it writes the newest copies. */
+  /**
+   * Checks a task's volumes again, and advances the marks of those that the task writes, which
+   * makes them the newest copies.
+   */
   void beforeStart(List<VolumeClaim> claims) {
     claims.forEach(claim -> check(claim, store.find(claim.getName()), claim.getGeneration() != 0));
   }
@@ -162,7 +174,9 @@ public final class NodeMarks {
         copy.orElseThrow().storeUnfinished(0);
       }
     } catch (IOException e) {
-      // A full disk must not stop the task, unless a later move could take its copy for outdated.
+      // A failure to write the mark, as on a full disk, does not stop the task. The exception is a
+      // copy that is marked as the source of a move: a later move could take it for outdated, and
+      // overwrite the task's writes.
       String problem = "cannot mark volume %s: %s".formatted(claim.getName(), Reason.of(e));
       if (mark.getSent() != 0) {
         throw new EngineException(problem, e);

@@ -84,7 +84,7 @@ final class NodeVolumes {
     if (name.isEmpty()) {
       return store.list();
     }
-    // Only the list omits the anonymous volumes that no task has kept.
+    // find() would also return an anonymous volume that no task has kept, which list() omits.
     return AnonymousVolumePolicy.isGeneratedName(name)
         ? store.list().stream().filter(volume -> volume.name().equals(name)).toList()
         : store.find(name).stream().toList();
@@ -98,7 +98,10 @@ final class NodeVolumes {
     }
   }
 
-  /** Gives a volume's directory to an empty volume, unless an earlier call has done that. */
+  /**
+   * Moves a volume's data directory to the empty volume {@code receiver}, and leaves the first
+   * volume empty. Does nothing if an earlier call has moved the files.
+   */
   void handOver(String name, String receiver) throws IOException {
     MarkFile from = new MarkFile(get(name));
     MarkFile to = new MarkFile(get(receiver));
@@ -113,7 +116,7 @@ final class NodeVolumes {
     Path source = directory(from.volume());
     Map<String, Object> attributes = Files.readAttributes(source, "unix:uid,gid,mode");
     synchronized (marks) {
-      // The kernel replaces a directory only if it is empty.
+      // A rename replaces a directory only if it is empty, so this cannot destroy data.
       Files.move(source, directory(to.volume()), StandardCopyOption.ATOMIC_MOVE);
       Files.createDirectories(source);
       for (Map.Entry<String, Object> attribute : attributes.entrySet()) {
@@ -129,7 +132,12 @@ final class NodeVolumes {
     return store.find(name).orElseThrow(() -> new IOException("the volume does not exist"));
   }
 
-  /** Keeps edits from a volume while another transfer reads or edits it. Returns the release. */
+  /**
+   * Locks a volume, so that a deploy's edits cannot overlap with another transfer that reads or
+   * edits it. Returns the action that unlocks it.
+   *
+   * @throws IOException if the volume is locked already
+   */
   Runnable lock(String name) throws IOException {
     if (!locked.add(name)) {
       throw new IOException("a move or another deploy is using the volume; try again");
@@ -151,7 +159,9 @@ final class NodeVolumes {
                     + " options, or the daemon cannot access its directory"));
   }
 
-  /** Returns the directory around a volume's data. */
+  /**
+   * Returns the parent of a volume's data directory, which holds files such as the volume's mark.
+   */
   static Path parent(Path directory) {
     return Objects.requireNonNull(directory.getParent());
   }
@@ -174,8 +184,9 @@ final class NodeVolumes {
   }
 
   /**
-   * Returns the volume if it has files that may be overwritten: an image's, or those with the given
-   * mark.
+   * Throws unless incoming data may replace the volume: it must be unused, and be missing, be
+   * empty, have only files from an image, or have the mark {@code overwrites}. Returns the volume
+   * if it has files.
    */
   private Optional<Volume> requireVacant(String name, VolumeMark overwrites) throws IOException {
     Optional<Volume> existing = store.find(name);
@@ -194,9 +205,11 @@ final class NodeVolumes {
   }
 
   /**
-   * Prepares to receive about {@code bytes} for a volume that has no data.
+   * Creates a staging volume for about {@code bytes} of incoming data, if {@link #requireVacant}
+   * accepts the destination.
    *
-   * @param overwrites the mark of an old copy whose files the transfer starts with, if any
+   * @param overwrites the mark of an old copy on this node, if there is one. Its files move to the
+   *     staging volume, so that the sender needs to send only the differences.
    */
   Staging stage(String name, long bytes, VolumeMark overwrites) throws IOException {
     Optional<Volume> old =
@@ -216,7 +229,10 @@ final class NodeVolumes {
     }
   }
 
-  /** Returns an empty directory with room for {@code bytes}, whatever data the volume has. */
+  /**
+   * Creates an empty staging volume with room for {@code bytes}. Unlike {@link #stage}, it does not
+   * check or touch the volume {@code name}.
+   */
   Staging reserve(String name, long bytes) throws IOException {
     removeLeftovers();
     Staging staging = new Staging(name);
@@ -237,7 +253,10 @@ final class NodeVolumes {
     }
   }
 
-  /** Marks a volume before a restore replaces it, and creates it if necessary. */
+  /**
+   * Marks a volume as unfinished before a restore replaces it, so that no task starts on a partly
+   * restored group. Creates the volume if necessary.
+   */
   void markUnfinished(String name, Map<String, String> labels, long attempt) throws IOException {
     MarkFile copy = new MarkFile(store.find(name).orElseGet(() -> store.create(name, labels)));
     synchronized (marks) {
@@ -302,14 +321,18 @@ final class NodeVolumes {
       createEmpty(data());
     }
 
-    /** Replaces the empty directories by some on a {@link StagingImage}. Rules out an install. */
+    /**
+     * Moves the still empty staging directory to a {@link StagingImage}, for a disk with too few
+     * inodes. The data can then no longer be installed, because no rename crosses file systems.
+     */
     void moveToImage(long bytes, long inodes) throws IOException {
       root = StagingImage.mount(root, bytes, inodes);
       createEmpty(data());
     }
 
     private void createEmpty(Path directory) throws IOException {
-      // An archive need not have an entry for its root, and the daemon's umask may be strict.
+      // Sets the mode explicitly: the daemon's umask may be strict, and an archive need not have an
+      // entry that gives its root a mode.
       Files.setPosixFilePermissions(
           Files.createDirectory(directory), PosixFilePermissions.fromString("rwxr-xr-x"));
       // With user namespaces, the engine gives a new volume to the containers' root user.
@@ -318,7 +341,10 @@ final class NodeVolumes {
       }
     }
 
-    /** Leaves a volume empty, unless a writer has started on it since it was checked. */
+    /**
+     * Moves a volume's files to {@code to}, and leaves the volume empty. Throws if its mark is no
+     * longer {@code expected}, which means that a task has begun to write it.
+     */
     private void takeFiles(Volume volume, VolumeMark expected, Path to) throws IOException {
       synchronized (marks) {
         MarkFile copy = new MarkFile(volume);
@@ -339,7 +365,10 @@ final class NodeVolumes {
       return root;
     }
 
-    /** Throws if the staging volume is gone. A walk does not notice each file that a prune took. */
+    /**
+     * Throws if the staging volume is gone. {@code docker volume prune} can delete it during a
+     * copy, and the copy would not notice every missing file.
+     */
     void requireExists() throws IOException {
       if (store.find(name).isEmpty()) {
         throw new IOException("the staged copy was deleted, as by a prune; try again");
@@ -356,7 +385,7 @@ final class NodeVolumes {
       Path from = directory(existing.get().volume());
       Path to = directory(store.create(keptName, labels));
       synchronized (marks) {
-        // The kernel replaces a directory only if it is empty.
+        // A rename replaces a directory only if it is empty, so this cannot destroy data.
         Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
         createEmpty(from);
         existing.get().delete();
@@ -365,8 +394,9 @@ final class NodeVolumes {
     }
 
     /**
-     * Moves the volume's files to a new volume, and installs the data, which must be on disk. The
-     * volume keeps its mark, so it stays the current copy.
+     * Moves the volume's files to the new volume {@code keptName}, and installs the staged data,
+     * which must already be flushed to disk. The volume keeps its mark, so it stays the current
+     * copy.
      */
     void replace(String keptName, ByteString record) throws IOException {
       if (store.find(keptName).isPresent()) {
@@ -380,7 +410,8 @@ final class NodeVolumes {
       SentRecord sent = new SentRecord(directory);
       synchronized (marks) {
         Optional<VolumeMark> mark = copy.mark().filter(found -> found.getDataId() != 0);
-        // After a crash between the moves, no task may start on the empty volume.
+        // The mark is removed first and stored again last. After a crash between the two moves, the
+        // volume then counts as gone, and no task starts on the empty directory.
         sent.write(ByteString.EMPTY);
         copy.delete();
         Files.move(directory, kept, StandardCopyOption.ATOMIC_MOVE);
@@ -394,7 +425,10 @@ final class NodeVolumes {
       sent.write(record);
     }
 
-    /** Gives the data, which must be on disk, the volume's name. */
+    /**
+     * Creates the target volume, and moves the staged data into it. The data must already be
+     * flushed to disk.
+     */
     void install(Map<String, String> labels, Optional<VolumeMark> mark, ByteString record)
         throws IOException {
       Optional<Volume> fromImage = requireVacant(target, VolumeMarks.NONE);
@@ -405,7 +439,7 @@ final class NodeVolumes {
       Path directory = directory(copy.volume());
       new SentRecord(directory).write(record);
       synchronized (marks) {
-        // The kernel replaces a directory only if it is empty.
+        // A rename replaces a directory only if it is empty, so this cannot destroy data.
         Files.move(data(), directory, StandardCopyOption.ATOMIC_MOVE);
         if (mark.isPresent()) {
           copy.store(mark.get());

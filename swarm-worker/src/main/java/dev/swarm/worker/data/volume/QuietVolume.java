@@ -16,7 +16,7 @@ import java.util.Optional;
  * changed the directory meanwhile. Calls block.
  */
 final class QuietVolume implements AutoCloseable {
-  /** The backup must start again, and stage the volume. */
+  /** The snapshot is not valid. The backup must start again, and stage the volume. */
   static final class RejectedException extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -36,12 +36,20 @@ final class QuietVolume implements AutoCloseable {
     tree = new QuietTree(source.data(), source.scratchDirectory());
   }
 
-  /** Must precede the group's instant. Returns false if the volume must be staged. */
+  /**
+   * Records the state of each file, for {@link #upload} to compare. Call it before the pause of the
+   * group's other volumes. Returns false if the volume must be staged instead.
+   */
   boolean stamp(Instant lastChange, Clock clock) throws IOException {
     return tree.stamp(parent, lastChange, clock);
   }
 
-  /** Must follow the group's instant. The leader's clean-up removes a rejected snapshot. */
+  /**
+   * Uploads the volume, and checks that nothing has changed it since {@link #stamp}. Call it after
+   * the pause of the group's other volumes, so that the snapshot is valid for that instant.
+   *
+   * @throws RejectedException if the snapshot is not valid; the leader's clean-up removes it
+   */
   ResticSnapshot upload() throws IOException {
     ResticSnapshot saved = save();
     addedBytes = saved.getAddedBytes();

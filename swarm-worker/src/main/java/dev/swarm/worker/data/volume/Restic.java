@@ -47,20 +47,24 @@ public record Restic(BackupTools tools, BackupRepository repository, Consumer<St
   private static final int WRONG_PASSWORD = 12;
   private static final int IDS_PER_CALL = 1000;
 
-  /** restic would retry an unreachable store for 15 minutes. */
+  /**
+   * The time limit for a first contact. Without it, restic would retry an unreachable store for 15
+   * minutes.
+   */
   private static final Duration REACH_LIMIT = Duration.ofSeconds(30);
 
   private static final Duration STALL_LIMIT = Duration.ofMinutes(20);
 
-  /** For the commands that report no progress. */
+  /** The time limit for the commands that report no progress, such as check and prune. */
   private static final Duration MAINTENANCE_TIMEOUT = Duration.ofHours(20);
 
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
   /**
-   * Keys reach the container's memory only as variables. ssh writes its errors past restic, which
-   * often exits before it has forwarded them.
+   * Starts restic in its container. The SSH key, the known hosts and the CA arrive as variables,
+   * and are written to files in memory. ssh logs to {@code /run/errors}, a link to the container's
+   * standard error, because restic often exits before it has forwarded ssh's messages.
    */
   private static final String SCRIPT =
       """
@@ -176,7 +180,10 @@ public record Restic(BackupTools tools, BackupRepository repository, Consumer<St
     return listing.output.hasPrinted();
   }
 
-  /** Tries to remove stale locks. Most locks prevent only the upkeep, which then reports them. */
+  /**
+   * Removes the stale locks, and ignores a failure of that. Most locks do not prevent a backup,
+   * only a check or a clean-up, which then reports them.
+   */
   void open() throws IOException {
     if (hasLocks()) {
       var _ = run("unlock");
@@ -193,7 +200,10 @@ public record Restic(BackupTools tools, BackupRepository repository, Consumer<St
     tryWriting();
   }
 
-  /** Takes and removes a lock. restic exits with 0 if the lock stays. */
+  /**
+   * Checks that the credentials can write and delete, by a command that takes and removes a lock.
+   * The output must be checked, because restic exits with 0 even if it cannot remove the lock.
+   */
   void tryWriting() throws IOException {
     Run locking = run("cat", "config");
     if (locking.output.has(Symptom.DELETE_REFUSED)) {
@@ -210,10 +220,12 @@ public record Restic(BackupTools tools, BackupRepository repository, Consumer<St
   }
 
   /**
-   * Saves a directory that nothing else writes. A file that has the same size and modification time
-   * in the parent snapshot gets its content from there.
+   * Saves a directory that nothing else writes. restic does not read a file that has the same size
+   * and modification time in the parent snapshot, but takes its content from the parent.
    *
-   * @param unread the number of files for which that must happen
+   * @param unread the number of files that restic must take from the parent
+   * @throws ParentSnapshot.UnusableException if restic cannot read the parent, or takes another
+   *     number of files from it
    */
   ResticSnapshot saveChanges(Path directory, String parent, long unread, List<String> options)
       throws IOException {
@@ -233,8 +245,9 @@ public record Restic(BackupTools tools, BackupRepository repository, Consumer<St
   }
 
   /**
-   * Like {@link #saveChanges}, with a volume in the place of the directory's {@code data}. Returns
-   * empty if restic has skipped files, or has taken another number of them from the parent.
+   * Like {@link #saveChanges}, but mounts {@code data} as the directory's subdirectory {@code
+   * data}. Returns empty if restic has skipped files, or has not taken exactly {@code unread} files
+   * from the parent.
    */
   Optional<ResticSnapshot> saveChangesInPlace(
       Path directory, Path data, String parent, long unread, List<String> options)
@@ -256,8 +269,9 @@ public record Restic(BackupTools tools, BackupRepository repository, Consumer<St
   }
 
   /**
-   * A rejected snapshot may have zeros in the place of a file, which plain restic would restore. If
-   * the repository stays locked, the leader's next clean-up removes the snapshot.
+   * Removes a snapshot that has failed its checks. It may contain a placeholder's zeros instead of
+   * a file's content, which a user of plain restic could restore. If the repository stays locked,
+   * the leader's next clean-up removes the snapshot.
    */
   private void discardSnapshot(Run backup) throws IOException {
     String id = shortId(backup.output.result().path("snapshot_id"));
@@ -276,7 +290,10 @@ public record Restic(BackupTools tools, BackupRepository repository, Consumer<St
     return saved.toBuilder().setDiskBytes(found.size().bytes()).build();
   }
 
-  /** Saves a directory, with a volume that nothing writes in the place of its {@code data}. */
+  /**
+   * Like {@link #saveInPlace}, for a volume that nothing writes. The snapshot must have exactly the
+   * files that are on disk.
+   */
   ResticSnapshot saveStopped(Path directory, Path data, List<String> options) throws IOException {
     ResticSnapshot saved = saveInPlace(directory, data, options);
     TreeTally inside = TreeTally.of(data);
@@ -286,7 +303,7 @@ public record Restic(BackupTools tools, BackupRepository repository, Consumer<St
 
   /**
    * Like {@link #saveStopped}, for a host path that programs on the host may write. The snapshot
-   * must have at least what they have left alone since {@code start}.
+   * must have at least as many files and bytes as have stayed unchanged since {@code start}.
    */
   ResticSnapshot saveStoppedPath(Path directory, Path data, Instant start, List<String> options)
       throws IOException {
@@ -301,7 +318,10 @@ public record Restic(BackupTools tools, BackupRepository repository, Consumer<St
     return withDiskBytes(saved, unchanged);
   }
 
-  /** Saves a directory, with a volume that is in use in the place of its {@code data}. */
+  /**
+   * Like {@link #saveInPlace}, for a volume that is in use. Its files come and go, so the snapshot
+   * needs only half as many files as the volume has.
+   */
   ResticSnapshot saveLive(Path directory, Path data, List<String> options) throws IOException {
     TreeCount before = TreeCount.of(data);
     ResticSnapshot saved = saveInPlace(directory, data, options);
@@ -314,7 +334,10 @@ public record Restic(BackupTools tools, BackupRepository repository, Consumer<St
     return withDiskBytes(saved, after);
   }
 
-  /** The caller must check the snapshot's counts, and add its size on disk. */
+  /**
+   * Saves a directory, with the volume {@code data} mounted as its subdirectory {@code data}. The
+   * caller must check the snapshot's counts, and add its size on disk.
+   */
   ResticSnapshot saveInPlace(Path directory, Path data, List<String> options) throws IOException {
     return save(inPlace(directory, data), options);
   }
@@ -323,7 +346,10 @@ public record Restic(BackupTools tools, BackupRepository repository, Consumer<St
     return List.of(new Bind(directory, "/swarm", false), new Bind(data, "/swarm/data", false));
   }
 
-  /** Reads every file, because a write through a memory mapping need not change its times. */
+  /**
+   * Makes restic read every file, because a write through a memory mapping need not change the
+   * file's times.
+   */
   private ResticSnapshot save(List<Bind> binds, List<String> options) throws IOException {
     return snapshotOf(backUp(binds, List.of("--force"), options).result());
   }
@@ -390,7 +416,8 @@ public record Restic(BackupTools tools, BackupRepository repository, Consumer<St
   private void restore(String id, Path directory, List<String> options) throws IOException {
     List<String> command =
         new ArrayList<>(List.of("restore", id, "--target", ".", "--sparse", "--no-lock"));
-    // restic would remove the label from a file that was saved without one, which SELinux denies.
+    // restic would try to remove the SELinux label from a file that was saved without one, and
+    // SELinux denies that.
     Collections.addAll(command, "--exclude-xattr", "security.selinux");
     command.addAll(options);
     var _ = new Run(STALL_LIMIT, List.of(new Bind(directory, "/swarm", true)), command).result();
@@ -454,12 +481,14 @@ public record Restic(BackupTools tools, BackupRepository repository, Consumer<St
     return listing;
   }
 
-  /** Returns the IDs of the swarm's snapshots, and whether each has {@code tag}. */
+  /** Returns the IDs of the swarm's snapshots, each mapped to whether it has {@code tag}. */
   public Map<String, Boolean> list(String tag) throws IOException {
     return list(tag, List.of());
   }
 
-  /** Like {@link #list(String)}, with other tags that count too. */
+  /**
+   * Like {@link #list(String)}, but a snapshot with one of the {@code others} counts as tagged too.
+   */
   Map<String, Boolean> list(String tag, List<String> others) throws IOException {
     Run listing = snapshots();
     Map<String, Boolean> listed = new TreeMap<>();
@@ -476,7 +505,8 @@ public record Restic(BackupTools tools, BackupRepository repository, Consumer<St
     List<String> command =
         part.isEmpty() ? List.of("check") : List.of("check", "--read-data-subset", part);
     Run check = new Run(MAINTENANCE_TIMEOUT, List.of(), command);
-    // restic also counts a lock and a failed download as errors.
+    // Only a message about wrong data proves damage. restic's count of errors also includes a lock
+    // and a failed download.
     Optional<String> damage = check.output.first(Symptom.WRONG_DATA);
     if (damage.isPresent()) {
       return Optional.of(
@@ -484,7 +514,8 @@ public record Restic(BackupTools tools, BackupRepository repository, Consumer<St
               .formatted(check.output.result().path("num_errors").asInt(1), damage.get()));
     }
     if (check.exitCode == LOCKED) {
-      tryWriting(); // the locks may be those of this swarm's own backups
+      // Reports a store that refuses to delete locks: this swarm's own backups may have left them.
+      tryWriting();
     }
     if (!check.result().has("num_errors")) {
       throw new IOException("restic reported no result of its check: use version 0.18 or later");

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 /** Stages and uploads the files of one directory that its last snapshot may lack. Calls block. */
 final class StagedVolume implements AutoCloseable {
   /**
-   * From this size, a volume's first backup uploads a seed before staging. Copying a smaller volume
-   * takes less time than the two extra runs of restic.
+   * From this size, a volume's first backup uploads a {@linkplain #seed seed} before staging.
+   * Copying a smaller volume takes less time than the two extra runs of restic.
    */
   private static final long SEEDED_BYTES_MIN = 1L << 30;
 
@@ -59,7 +59,10 @@ final class StagedVolume implements AutoCloseable {
     lastChange = size.lastChange();
   }
 
-  /** Returns a replacement that stages nothing, if the volume is large and seems to be idle. */
+  /**
+   * Returns a {@link QuietVolume} to use instead of this object, if the volume has at least {@code
+   * inodesMin} inodes and seems to be idle. It uploads the volume without a staged copy.
+   */
   Optional<QuietVolume> inPlace(long inodesMin) throws IOException {
     if (estimatedInodes < inodesMin || !parent.wasQuiet()) {
       return Optional.empty();
@@ -84,7 +87,8 @@ final class StagedVolume implements AutoCloseable {
   void claimInodes() throws IOException {
     imageBytes = space.claimInodes(source.name(), estimatedInodes, source.staging());
     if (imageBytes > 0) {
-      estimate(); // no reflink can cross file systems
+      // The image is another file system, so the files that a reflink could clone now need space.
+      estimate();
     }
   }
 
@@ -93,7 +97,10 @@ final class StagedVolume implements AutoCloseable {
         || (parent.id().isEmpty() && estimatedBytes >= SEEDED_BYTES_MIN);
   }
 
-  /** Uploads the files in place, so that only those that change meanwhile need staging. */
+  /**
+   * Uploads a temporary snapshot, the seed, while the writers run. The seed becomes the parent
+   * snapshot, so only the files that have changed since its start need staging.
+   */
   void seed() throws IOException {
     try (Seed seed = new Seed(source.scratchDirectory())) {
       if (!seed.stamp(source.data(), clock)) {
@@ -178,7 +185,9 @@ final class StagedVolume implements AutoCloseable {
     if (copy().lookalikes() == 0) {
       return saveChanges(parentId, copy().placeholders(), source.backupTags());
     }
-    // restic cannot be told to read certain files, so it gets a parent in which their times differ.
+    // A lookalike is a changed file with the same size and modification time as in the parent, so
+    // restic would skip it. restic cannot be told to read certain files. A temporary snapshot, in
+    // which the lookalikes have other times, therefore becomes the parent of the real one.
     copy().alterLookalikeTimes();
     ResticSnapshot altered = saveChanges(parentId, copy().placeholders(), source.temporaryTags());
     temporaryBytes += altered.getAddedBytes();

@@ -67,7 +67,10 @@ final class VolumeSaver implements AutoCloseable {
   private final Map<String, StagedVolume> copies = new LinkedHashMap<>();
   private final Map<String, QuietVolume> quiet = new HashMap<>();
 
-  /** What a discarded attempt has uploaded in place, by volume. */
+  /**
+   * The bytes that discarded attempts have uploaded in place, by volume. They count toward the size
+   * that this backup adds to the repository.
+   */
   private final Map<String, Long> discardedBytes = new HashMap<>();
 
   private final Instant start;
@@ -91,8 +94,8 @@ final class VolumeSaver implements AutoCloseable {
   }
 
   /**
-   * If a copy or an upload in place is disturbed, or a parent snapshot is unusable, the whole group
-   * starts again, to stay at one instant.
+   * Saves the group. If a writer disturbs a copy or an upload in place, or a parent snapshot is
+   * unusable, the whole group starts again, so that all its snapshots are from one instant.
    */
   List<VolumeBackup> save() throws IOException {
     int unusableParents = 0;
@@ -126,7 +129,10 @@ final class VolumeSaver implements AutoCloseable {
     close();
   }
 
-  /** For a node that has restic's image, and has just reached the store. */
+  /**
+   * Skips the first check that the store is reachable. Call it only if the node has restic's image,
+   * and has just reached the store.
+   */
   void skipProbe() {
     probesStore = false;
   }
@@ -154,14 +160,16 @@ final class VolumeSaver implements AutoCloseable {
     if (probesStore) {
       restic.reach();
     }
-    probesStore = true; // a second attempt may follow a failure of the store
+    // A further attempt checks again, because the store may have caused the failure.
+    probesStore = true;
     List<BackupSource> staged = sources.stream().filter(one -> one.mode() == Mode.PAUSE).toList();
     createCopies(staged, new StagingSpace(sources.getFirst().staging().scratch()));
     estimate(withParents);
     chooseQuietVolumes();
     makeRoom(withParents);
     Instant instant = copy(staged);
-    // A write can spoil a quiet volume's snapshot until its upload has ended.
+    // The volumes that are read in place go first, because any write until the end of their upload
+    // invalidates their snapshots.
     sources.sort(Comparator.comparing(source -> !quiet.containsKey(source.name())));
     for (BackupSource source : sources) {
       results.add(upload(source, instant));
@@ -169,7 +177,10 @@ final class VolumeSaver implements AutoCloseable {
     return results;
   }
 
-  /** Returns empty if there is nothing to save. */
+  /**
+   * Prepares a volume or host path for its backup. Returns empty if it has nothing to save, or its
+   * backup mode is off.
+   */
   private Optional<BackupSource> open(VolumeBackup wanted) throws IOException {
     String name = wanted.getName();
     Optional<Volume> found =
@@ -183,7 +194,8 @@ final class VolumeSaver implements AutoCloseable {
     }
     Path data = NodeVolumes.directory(volume);
     boolean singleFile = Files.isRegularFile(data);
-    // restic reads only a directory in place.
+    // A single file is always copied during a pause, because restic reads only directories in
+    // place.
     Mode mode = singleFile ? Mode.PAUSE : modeOf(wanted, volume);
     NodeVolumes.Staging staging = volumes.reserve(name, 0);
     releases.push(staging::close);
@@ -202,7 +214,10 @@ final class VolumeSaver implements AutoCloseable {
         : wanted.getMode();
   }
 
-  /** Returns empty for a volume that has no data on the node's disk, and should have none. */
+  /**
+   * Returns the volume, or empty if it has no directory on this node. Throws if the leader expects
+   * data in the volume, and the volume or its mark is gone.
+   */
   private Optional<Volume> find(VolumeBackup wanted) throws IOException {
     Optional<Volume> volume =
         volumes.find(wanted.getName()).filter(found -> found.directory().isPresent());
@@ -258,8 +273,9 @@ final class VolumeSaver implements AutoCloseable {
   }
 
   /**
-   * Reserves staging space for each copy, the smallest first. If the space runs out, it is then a
-   * large volume that needs a seed, and a large one gains more from it.
+   * Reserves staging space for each copy, the smallest first. A copy that does not fit needs a
+   * {@linkplain StagedVolume#seed seed}. This order leaves that to the large volumes, where a seed
+   * saves the most space.
    */
   private void makeRoom(boolean withParents) throws IOException {
     List<StagedVolume> bySize = new ArrayList<>(copies.values());
@@ -273,7 +289,7 @@ final class VolumeSaver implements AutoCloseable {
     }
   }
 
-  /** Returns the instant that the copies are from. */
+  /** Copies the group to staging, and returns the instant whose state the copies have. */
   private Instant copy(List<BackupSource> group) throws IOException {
     String names = group.stream().map(BackupSource::name).collect(Collectors.joining(", "));
     restic.progress().accept("copying " + names);
@@ -311,7 +327,8 @@ final class VolumeSaver implements AutoCloseable {
       try {
         lastPass(group);
       } catch (IOException e) {
-        pause.verify(); // explains a file that has changed
+        // If a writer ran during the pause, that is the cause to report.
+        pause.verify();
         throw e;
       }
       pause.verify();
@@ -371,7 +388,10 @@ final class VolumeSaver implements AutoCloseable {
     return source.restic().saveLive(source.staging().scratch(), source.data(), source.backupTags());
   }
 
-  /** The pause covers the writers that are not tasks, which the leader cannot stop. */
+  /**
+   * Uploads a volume in place while the leader keeps its tasks stopped. The leader cannot stop
+   * other containers that write the volume, so those are paused.
+   */
   private ResticSnapshot saveStopped(BackupSource source) throws IOException {
     releases.push(volumes.lock(source.name()));
     source.writeProperties();
@@ -389,7 +409,8 @@ final class VolumeSaver implements AutoCloseable {
       try {
         pause.verify();
       } catch (BackupTools.DisturbedException e) {
-        // A second upload would keep the tasks stopped for twice as long.
+        // Not a DisturbedException, which would start another attempt. A second upload would keep
+        // the tasks stopped for twice as long.
         throw new IOException("a container that is not a task wrote during the upload", e);
       }
       return saved;
