@@ -24,6 +24,10 @@ import org.junit.jupiter.api.Test;
 @NeedsBrowser
 final class DashboardIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
+
+  /** The script limits each of its many steps, and ends at the first that takes too long. */
+  private static final Duration STORY_LIMIT = Duration.ofMinutes(8);
+
   private static final String CUE = "cue: worker1 loses power";
 
   /** An XSS payload that would run if the dashboard rendered it as HTML. */
@@ -129,7 +133,10 @@ final class DashboardIT {
                 HOSTILE),
             Map.of("HOME", manager.disk().toString()),
             log);
-    Poller.await("it is ready", LIMIT, () -> output(log).contains(CUE) || !scenario.isAlive());
+    Poller.await(
+        "the story reaches its cue",
+        STORY_LIMIT,
+        () -> output(log).contains(CUE) || !scenario.isAlive());
     testEnvironment.journal().step("a node loses power");
     lost.powerOff();
     Poller.await("the story ends", LIMIT, () -> !scenario.isAlive());
