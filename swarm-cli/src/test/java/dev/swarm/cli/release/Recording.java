@@ -44,6 +44,12 @@ record Recording(String release, String variant) {
         .flatMap(release -> Stream.of(variants).map(variant -> new Recording(release, variant)));
   }
 
+  /** Like {@link #since}, but the default suite gets only {@code first} and the newest release. */
+  static Stream<Recording> sampleSince(String first, String variant) throws IOException {
+    return since(first, variant)
+        .filter(one -> TestSuite.FULL || one.release.equals(first) || one.isNewest());
+  }
+
   boolean isNewest() {
     return release.equals(RELEASES.getLast());
   }

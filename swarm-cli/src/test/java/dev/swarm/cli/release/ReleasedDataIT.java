@@ -31,8 +31,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Tests that the packaged daemon opens the data directories and backups of each release, which
  * {@code src/test/releases/record-data} recorded. Their certificates expire, so the daemons run
- * with the clock set to the time of the recording. The default suite compares the data of every
- * release, but continues to use the swarm only for the newest.
+ * with the clock set to the time of the recording. The default suite compares the Raft log and
+ * snapshot of every release, but continues to use the swarm only for the newest.
  */
 @NeedsFaketime
 class ReleasedDataIT {
@@ -56,15 +56,17 @@ class ReleasedDataIT {
   ReleasedDataIT() throws IOException {}
 
   static Stream<Recording> swarms() throws IOException {
-    return Recording.since("414014ca", "log", "snapshot", "autolocked");
+    return Stream.concat(
+        Recording.since("414014ca", "log", "snapshot"),
+        Recording.sampleSince("414014ca", "autolocked"));
   }
 
   static Stream<Recording> backups() throws IOException {
-    return Recording.since("e4b9a3fb", "log");
+    return Recording.sampleSince("e4b9a3fb", "log");
   }
 
   static Stream<Recording> adoptions() throws IOException {
-    return Recording.since("9eaaee2e", "adopted");
+    return Recording.sampleSince("9eaaee2e", "adopted");
   }
 
   static Stream<Recording> volumeMoves() throws IOException {

@@ -44,7 +44,7 @@ class ReleasedSingleNodeIT {
   }
 
   static Stream<Recording> repositories() throws IOException {
-    return Recording.since("0def8e524", "repository");
+    return Recording.sampleSince("0def8e524", "repository");
   }
 
   @AfterEach

@@ -2,10 +2,10 @@ package dev.swarm.cli.e2e.differential;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.NeedsDockerCompose;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.NeedsRegistry;
-import dev.swarm.testing.TestSuite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Timeout;
 @NeedsHosts
 @NeedsDockerCompose
 @NeedsRegistry
+@FullSuiteOnly
 final class ComposeDifferentialIT {
   private static final int CONCURRENT_SEEDS = Integer.getInteger("compose.concurrency", 3);
 
@@ -41,8 +42,7 @@ final class ComposeDifferentialIT {
   void containersSeeTheSameUnderBothPrograms() throws Exception {
     lab.start();
     List<Callable<String>> runs = new ArrayList<>();
-    for (String range :
-        System.getProperty("compose.seeds", TestSuite.FULL ? "1-12" : "1-2").split(",", -1)) {
+    for (String range : System.getProperty("compose.seeds", "1-12").split(",", -1)) {
       String[] ends = range.split("-", -1);
       LongStream.rangeClosed(Long.parseLong(ends[0]), Long.parseLong(ends[ends.length - 1]))
           .forEach(seed -> runs.add(() -> run(seed)));

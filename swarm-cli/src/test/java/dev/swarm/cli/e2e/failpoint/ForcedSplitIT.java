@@ -3,6 +3,7 @@ package dev.swarm.cli.e2e.failpoint;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.core.health.HealthReport;
 import java.nio.file.Path;
 import java.util.List;
@@ -10,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The other managers can keep a quorum beside a forced new cluster. */
+@FullSuiteOnly
 final class ForcedSplitIT {
   @Test
   void forcingAFollowerOfAQuorumDemotesTheOthersAndLosesNoWrite(@TempDir Path directory)

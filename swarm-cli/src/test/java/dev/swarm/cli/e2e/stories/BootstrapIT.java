@@ -4,11 +4,11 @@ import static dev.swarm.cli.e2e.lab.SwarmDriver.LIMIT;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.swarm.cli.e2e.lab.ExternalCommands;
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.Poller;
 import dev.swarm.cli.e2e.lab.TestEnvironment;
-import dev.swarm.testing.TestSuite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 @NeedsHosts
+@FullSuiteOnly
 final class BootstrapIT {
   private static final Duration A_WHILE = Duration.ofSeconds(4);
 
@@ -89,9 +90,6 @@ final class BootstrapIT {
       Host later = testEnvironment.host("later");
       later.daemon().start("--config-file", file);
       awaitRole(later, false);
-      if (!TestSuite.FULL) {
-        return;
-      }
 
       testEnvironment.journal().step("one has lost its disk, and sees nobody at first");
       first.powerOff();

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
  * compares the output. Only the commands listed in {@code differences.txt} may differ.
  */
 @NeedsHosts
+@FullSuiteOnly
 final class DifferentialIT {
   private static final Duration AWAIT_LIMIT = Duration.ofSeconds(60);
   private static final Duration COMMAND_LIMIT = Duration.ofSeconds(60);
@@ -100,7 +101,6 @@ final class DifferentialIT {
   }
 
   @Test
-  @FullSuiteOnly
   void singleNodeOutputMatchesDockerExceptForListedDifferences() throws IOException {
     try (TestEnvironment testEnvironment = TestEnvironment.open("differential")) {
       Host dockerEngine = testEnvironment.host("stock");
@@ -139,7 +139,6 @@ final class DifferentialIT {
   }
 
   @Test
-  @FullSuiteOnly
   void servicesWithDataMatchDockerExceptForListedDifferences() throws IOException {
     String page = Files.readString(Path.of("../docs/reference/compatibility.md"));
     for (String entry : explained("data-differences.txt").values()) {
@@ -161,7 +160,6 @@ final class DifferentialIT {
   }
 
   @Test
-  @FullSuiteOnly
   @NeedsPlugins
   void secretDriversMatchDockerExceptForListedDifferences() throws IOException {
     try (TestEnvironment testEnvironment = TestEnvironment.open("differential-secret-driver")) {

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Timeout;
 /** A worker's engine fails while its daemon keeps sending heartbeats. */
 @NeedsHosts
 @Timeout(value = 8, unit = TimeUnit.MINUTES)
+@FullSuiteOnly
 final class EngineOutageIT {
   private static final Duration LIMIT = Duration.ofMinutes(3);
   private static final String UNKNOWN = "the container engine of node worker does not respond";
@@ -38,7 +39,6 @@ final class EngineOutageIT {
   }
 
   @Test
-  @FullSuiteOnly
   void stoppedInstalledEngineGivesUpEveryTaskWithoutLocalData() {
     worker.engine().of(EngineKind.STOCK);
     stopEngine();
@@ -59,7 +59,6 @@ final class EngineOutageIT {
   }
 
   @Test
-  @FullSuiteOnly
   void containersThatOutliveTheirEngineGiveUpOnlyStatelessReplicas() {
     worker.engine().with("--live-restore");
     startServicesOnWorker();
@@ -67,7 +66,6 @@ final class EngineOutageIT {
   }
 
   @Test
-  @FullSuiteOnly
   void hungEngineGivesUpOnlyStatelessReplicas() {
     startServicesOnWorker();
     ProcessHandle engine = ProcessHandle.of(worker.engine().pid()).orElseThrow();

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.TestInfo;
 
 /** Tests which failures make the leader mark a native or a Docker Engine worker Down. */
 @NeedsHosts
+@FullSuiteOnly
 final class FailureDetectionIT {
   private static final Duration BRIEF_PARTITION = Duration.ofSeconds(2);
 
@@ -62,7 +63,6 @@ final class FailureDetectionIT {
 
   @Test
   @Tag("alone") // the partitions end shortly before the heartbeat timeouts
-  @FullSuiteOnly
   void briefPartitionMovesNothing() {
     for (Host worker : List.of(nativeWorker, dockerWorker)) {
       testEnvironment.journal().step("brief partition of " + worker);
@@ -133,7 +133,6 @@ final class FailureDetectionIT {
   }
 
   @Test
-  @FullSuiteOnly
   void frozenManagerMovesNothing() {
     for (int seconds : new int[] {1, 3, 20}) {
       testEnvironment.journal().step("the only manager is frozen for " + seconds + " s");
@@ -147,7 +146,6 @@ final class FailureDetectionIT {
   }
 
   @Test
-  @FullSuiteOnly
   void powerLossAndLongPartitionMoveTasks() {
 
     testEnvironment.journal().step("the native worker loses power");

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.SwarmDriver;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
  * traffic alone does not show that netlink works. This test also records what those programs get.
  */
 @NeedsHosts
+@FullSuiteOnly
 final class NetlinkIT {
   private static final String RECORDER =
       """

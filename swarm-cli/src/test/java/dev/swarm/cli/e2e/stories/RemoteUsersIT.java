@@ -11,6 +11,7 @@ import dev.swarm.cli.e2e.lab.CommandResult;
 import dev.swarm.cli.e2e.lab.Concurrently;
 import dev.swarm.cli.e2e.lab.ContainerEngineProcess;
 import dev.swarm.cli.e2e.lab.DaemonProcess;
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.Poller;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests a deployer and a viewer who work from a machine outside the swarm. */
 @NeedsHosts
+@FullSuiteOnly
 final class RemoteUsersIT {
   /** Starts every value that a viewer and the audit log must not show. */
   private static final String PRIVATE = "hush-hush";

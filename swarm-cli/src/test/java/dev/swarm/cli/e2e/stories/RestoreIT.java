@@ -25,6 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@FullSuiteOnly
 final class RestoreIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final String ONLY_WORKERS = "node.role == worker";
@@ -145,7 +146,6 @@ final class RestoreIT {
   }
 
   @Test
-  @FullSuiteOnly
   void repeatedBackupsAreRotatedVerifiableAndRestorable() throws IOException {
     Path all = directory.resolve("backups/swarm");
     Path key = directory.resolve("backup.key");

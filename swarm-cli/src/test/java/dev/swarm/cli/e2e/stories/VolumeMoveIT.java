@@ -9,6 +9,7 @@ import dev.swarm.cli.e2e.lab.Concurrently;
 import dev.swarm.cli.e2e.lab.DaemonProcess;
 import dev.swarm.cli.e2e.lab.EngineKind;
 import dev.swarm.cli.e2e.lab.ExternalCommands;
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.NeedsRealPrograms;
@@ -16,7 +17,6 @@ import dev.swarm.cli.e2e.lab.Poller;
 import dev.swarm.cli.e2e.lab.RealImages;
 import dev.swarm.cli.e2e.lab.SwarmDriver;
 import dev.swarm.cli.e2e.lab.TestEnvironment;
-import dev.swarm.testing.TestSuite;
 import dev.swarm.worker.driver.docker.DockerEngine;
 import java.io.File;
 import java.nio.file.Files;
@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @NeedsHosts
 @NeedsRealPrograms
+@FullSuiteOnly
 final class VolumeMoveIT {
   private static final int MEGABYTES = Integer.getInteger("swarm.volume.megabytes", 16);
   private static final Duration LIMIT = Duration.ofSeconds(180 + MEGABYTES / 2);
@@ -77,12 +78,10 @@ final class VolumeMoveIT {
 
     step("the source loses power during the copy");
     drainAndPowerOff(source, database);
-    if (TestSuite.FULL) {
-      step("the destination loses power during the copy");
-      drainAndPowerOff(destination, database);
-      step("the leader loses power during the copy");
-      drainAndPowerOff(leader(), database);
-    }
+    step("the destination loses power during the copy");
+    drainAndPowerOff(destination, database);
+    step("the leader loses power during the copy");
+    drainAndPowerOff(leader(), database);
 
     step("volume move");
     assertContains(shell("swarm volume move pgdata " + destination).ok(), "Moved volume pgdata");

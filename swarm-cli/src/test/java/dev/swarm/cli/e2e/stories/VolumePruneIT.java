@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** No prune of the engine deletes the data of a service that has no container. */
 @NeedsHosts
+@FullSuiteOnly
 final class VolumePruneIT {
   private static final String SHOP =
       """
@@ -56,7 +57,6 @@ final class VolumePruneIT {
   }
 
   @Test
-  @FullSuiteOnly
   void newerEngineKeepsTheData() throws IOException {
     node.engine().of(EngineKind.NEWER).with(ImageStore.CONTAINERD);
     pruneAndRelease();
