@@ -89,7 +89,11 @@ final class Attachments {
     return plan.build();
   }
 
-  /** A task whose end is unknown counts until its node has released the volume, or is detached. */
+  /**
+   * Whether the use's task may still run. If the managers have removed or orphaned the task while
+   * its node is lost or the volume is leaving that node, it counts as running until the node has
+   * released the volume or is detached.
+   */
   private boolean mayStillRun(Use.Builder use) {
     if (ClusterVolumes.liveTask(state, use).isPresent()) {
       return true;
@@ -109,8 +113,9 @@ final class Attachments {
   }
 
   /**
-   * A mount fails if the disk was detached behind the swarm's back, so the attach is repeated. An
-   * unused mount may be stale too, and is released first.
+   * Ends a grant. If the task's mount has failed, the disk may have been detached outside the
+   * swarm, so the attach is repeated. If no other task on the node holds the volume, the node first
+   * releases its mount, which may be stale too.
    */
   private void end(Use.Builder use) {
     use.setGranted(false);
@@ -122,7 +127,10 @@ final class Attachments {
     }
   }
 
-  /** An ended task's use keeps the attachment until the scheduler has placed the replacement. */
+  /**
+   * Whether a use without a grant must stay recorded. The use of an ended task stays until the
+   * scheduler has placed its replacement, so that the volume is not detached in between.
+   */
   private boolean isNeeded(Use.Builder use) {
     Optional<Task> live = ClusterVolumes.liveTask(state, use);
     if (live.isPresent()) {
@@ -164,8 +172,9 @@ final class Attachments {
   }
 
   /**
-   * Resolves a split of the users between two nodes. After a drain has stopped one user, the others
-   * follow it. If they stay, for example because their node has returned, the waiter goes back.
+   * Brings the tasks of a single-node volume together, if the waiter is on another node than a
+   * holder. If the holder's node is being drained, the holder stops and follows the waiter.
+   * Otherwise, for example after that node has returned, the waiter stops and goes back.
    */
   private void uniteOnOneNode(Use.Builder waiter) {
     Task waiting = task(waiter).orElseThrow();
@@ -271,7 +280,11 @@ final class Attachments {
         .flatMap(found -> ClusterVolumes.driverOn(found, volume.spec()));
   }
 
-  /** A machine that joined again has a new node, which the driver cannot tell from the former. */
+  /**
+   * Whether the volume must be detached from one node before it is attached to the next. Besides a
+   * single-node volume, that applies if the driver has one ID for both nodes, as after a machine
+   * has joined again.
+   */
   private boolean mustLeaveFirst(String attached, String next) {
     Attachment.Builder attachment = attachments.get(attached);
     return volume.isSingleNode()

@@ -17,7 +17,10 @@ public record ClusterVolumeClaim(Task task, Node node)
     return changes(snapshot, task.id());
   }
 
-  /** A stand-in gets its ID only after the scheduler's dry run. */
+  /**
+   * Takes the ID as a parameter, because a task that is created and assigned in one step gets its
+   * ID only after the scheduler has placed it.
+   */
   @Override
   public List<Change> changes(Snapshot snapshot, TaskId id) {
     return new ClusterVolumePlacement(snapshot).claim(task, id, node);

@@ -56,7 +56,9 @@ public record ClusterVolumePlacement(Snapshot state) {
     return choose(task, node) instanceof Refused(String why) ? Optional.of(why) : Optional.empty();
   }
 
-  /** Returns the obstacles, if no active node is free of them. */
+  /**
+   * Returns up to three reasons, if the task cannot have its volumes on any Ready and active node.
+   */
   public Optional<String> obstacleEverywhere(Task task) {
     Set<String> reasons = new TreeSet<>();
     for (Node node : state.nodes().values()) {
@@ -71,7 +73,10 @@ public record ClusterVolumePlacement(Snapshot state) {
     return reasons.stream().limit(REASONS_MAX).reduce((first, next) -> first + "; " + next);
   }
 
-  /** Whether the assignment would take a volume from a node on which the replica works. */
+  /**
+   * Whether assigning the task to this node would detach a single-node volume from another node. A
+   * node on which the replica's last task failed to start does not count.
+   */
   public boolean movesVolume(Task task, Node node) {
     return choose(task, node) instanceof Chosen chosen
         && chosen.volumes().values().stream()
@@ -94,7 +99,10 @@ public record ClusterVolumePlacement(Snapshot state) {
         .flatMap(other -> state.nodes().find(other.node()));
   }
 
-  /** Returns the other services that mount a single-node volume which the task is first to take. */
+  /**
+   * Returns the other services that mount one of the task's single-node volumes, if that volume is
+   * not attached yet. The task's node then becomes the node for those services too.
+   */
   public Stream<Service> sharers(Task task) {
     Set<String> free =
         ClusterVolumes.candidates(state, task)
@@ -241,7 +249,10 @@ public record ClusterVolumePlacement(Snapshot state) {
         .anyMatch(mount -> mount.getTarget().equals(owner.getTarget()));
   }
 
-  /** A replica keeps its volume between two of its tasks too. */
+  /**
+   * Whether a replica owns this volume of a group, and cannot share it with the mount. An owner
+   * keeps its volume even while its task is being replaced.
+   */
   private boolean isReserved(ClusterVolume volume, boolean writes) {
     return volume.excludes(true, writes)
         && volume.state().getOwnersList().stream().anyMatch(this::isActive);
@@ -293,7 +304,10 @@ public record ClusterVolumePlacement(Snapshot state) {
         .filter(_ -> readOnly && !mount.getReadonly());
   }
 
-  /** The tasks on a lost or drained node are leaving it, so they do not bind the volume to it. */
+  /**
+   * Returns why the volume's other tasks keep this task from using it on the node. Tasks on a lost
+   * or drained node do not tie the volume to that node, because they are leaving it.
+   */
   private Optional<String> inUse(ClusterVolume volume, Task task, Mount mount, Node node) {
     int others = 0;
     for (Use use : volume.state().getUsesList()) {

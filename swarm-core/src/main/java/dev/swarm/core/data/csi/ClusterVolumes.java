@@ -42,7 +42,10 @@ public final class ClusterVolumes {
     return state.table(StoredKinds.CLUSTER_VOLUMES).find(name);
   }
 
-  /** Returns what a user means by a name. A recorded local volume hides a cluster volume. */
+  /**
+   * Returns the kind of data that a name in a command refers to. If a local volume and a cluster
+   * volume have the same name, the local volume is meant.
+   */
   public static TaskData dataNamed(Snapshot state, String name) {
     return named(state, name).isPresent() && Volumes.named(state, name).isEmpty()
         ? new TaskData.ClusterVolume(name)
@@ -139,7 +142,10 @@ public final class ClusterVolumes {
         .toList();
   }
 
-  /** A Docker Engine node also reports its plugins, but would get no volumes. */
+  /**
+   * Returns the node's report of the driver's plugin. Empty for a Docker Engine node, which reports
+   * its plugins too, but is never sent cluster volumes.
+   */
   private static Optional<NodeCSIInfo> plugin(Node node, VolumeSpec spec) {
     if (node.description().getCsiInfoCount() == 0 || !node.runsSupportedDaemon()) {
       return Optional.empty();

@@ -117,8 +117,9 @@ public final class DriverCalls {
   public record Addressed(NodeId node, DriverCall call) {}
 
   /**
-   * Addresses a call. The first attempt goes to the leader's own plugin, and the retries to the
-   * managers in turn.
+   * Chooses the node for a call, and adds the secrets. A release goes to the node with the mount,
+   * without secrets. Any other call first goes to the leader's own plugin, and its retries go to
+   * the managers in turn.
    *
    * @throws RejectedException if no node may get the call
    */
@@ -156,6 +157,7 @@ public final class DriverCalls {
   }
 
   /**
+   * Returns the driver's ID of a node to which the volume is attached on trial before its deletion.
    * Some drivers delete a disk that another machine is using, and only a refused attach reveals
    * that use. Retries get the same node, so they detach what an interrupted trial has attached.
    */
@@ -255,7 +257,11 @@ public final class DriverCalls {
         : Optional.of(ClusterVolumes.put(next));
   }
 
-  /** A repeated deletion would succeed as soon as the disk's user moves it to another machine. */
+  /**
+   * Records whether the driver reports the disk as in use elsewhere, which ends the retries of a
+   * deletion. A retry would otherwise delete the disk while its other user moves it between
+   * machines.
+   */
   private static void recordUseElsewhere(
       ClusterVolumeState.Builder volume, DriverCall call, DriverResult result, String error) {
     boolean isAttach = call.getKind() == Kind.ATTACH;

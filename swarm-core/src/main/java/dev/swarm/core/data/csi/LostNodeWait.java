@@ -57,7 +57,11 @@ record LostNodeWait(Snapshot state, ClusterVolume volume, Node node) {
             .anyMatch(use -> use.getWrites() && !stopsByItself(use) && !mayBeCutOff(use));
   }
 
-  /** Some drivers only change a record when they detach, so the service must accept that risk. */
+  /**
+   * Whether the volume may be detached while the task may still write. Some drivers only change a
+   * record when they detach, so the service must accept that risk with a finite {@code
+   * --reschedule-after}. Below feature level 12, any driver with an attach step is trusted.
+   */
   private boolean mayBeCutOff(UseOrBuilder use) {
     if (!state.has(ClusterFeature.DATA_SAFETY)) {
       return volume.state().getAttaches();
@@ -79,7 +83,10 @@ record LostNodeWait(Snapshot state, ClusterVolume volume, Node node) {
         .isPresent();
   }
 
-  /** A task that is marked for shutdown has no reason to wait for its node's return. */
+  /**
+   * Returns the end of the service's reschedule delay. For a task that is marked for shutdown, the
+   * wait covers at most a brief outage, because the node's return would not save that task.
+   */
   private Instant afterDelay(UseOrBuilder use, Task task) {
     Service service = state.services().get(task.serviceId());
     if (service == null) {

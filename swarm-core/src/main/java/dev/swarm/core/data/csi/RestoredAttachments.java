@@ -26,13 +26,19 @@ public final class RestoredAttachments {
     return ClusterVolumes.all(backup).map(RestoredAttachments::marked).toList();
   }
 
-  /** Cancels a deletion, because a driver may give a later disk with that name the same ID. */
+  /**
+   * Marks one volume, and cancels its pending deletion. The disk may have been deleted since the
+   * backup, and a driver may have given its ID to a later disk with the same name.
+   */
   private static Change marked(ClusterVolume volume) {
     ClusterVolumeState.Builder next = volume.state().toBuilder().setRestored(true);
     return ClusterVolumes.put(next.hasInfo() ? next.clearPendingDelete().clearError() : next);
   }
 
-  /** Makes each node without a known user release the volume, and count as a writer until then. */
+  /**
+   * Makes each node that has the plugin, but no known task with the volume, release the volume.
+   * Until then, the node counts as running an unknown task that uses it.
+   */
   static Change correct(Snapshot state, ClusterVolume volume) {
     ClusterVolumeState.Builder next = volume.state().toBuilder().clearRestored().clearAttachments();
     for (Attachment recorded : volume.state().getAttachmentsList()) {

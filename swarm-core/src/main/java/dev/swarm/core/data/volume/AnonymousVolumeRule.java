@@ -35,19 +35,27 @@ public final class AnonymousVolumeRule {
     return snapshot.table(StoredKinds.KEPT_VOLUMES).find(service.value());
   }
 
-  /** Returns a proposed version of a service with the template that the store would give it. */
+  /**
+   * Returns a proposed version of a service with the mounts of its kept anonymous volumes, as the
+   * store would add them.
+   */
   public static Service withKeptVolumes(Snapshot snapshot, Service service) {
     return find(snapshot, service.id()).map(kept -> kept.mountedIn(service)).orElse(service);
   }
 
-  /** Returns the service's template, without the kept volumes of another replica. */
+  /**
+   * Returns the template for the slot's next task. Only the replica that has written the kept
+   * volumes gets their mounts.
+   */
   public static TaskTemplate template(Snapshot snapshot, Service service, Slot slot) {
     return find(snapshot, service.id())
         .map(kept -> kept.template(service, slot))
         .orElse(service.template());
   }
 
-  /** Returns the replica that a service starts first and removes last, because it has the data. */
+  /**
+   * Returns the replica that has the kept volumes. The service starts it first and removes it last.
+   */
   public static Optional<Slot> owner(Snapshot snapshot, Service service) {
     return find(snapshot, service.id())
         .filter(kept -> kept.state().getVolumesCount() > 0)

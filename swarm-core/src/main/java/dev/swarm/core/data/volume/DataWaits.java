@@ -18,7 +18,8 @@ public final class DataWaits {
   private DataWaits() {}
 
   /**
-   * Returns the error of a task whose shared data or address the task {@code old} may still use.
+   * Returns the error of a task that must wait, because the earlier task {@code old} may still use
+   * its shared data or its fixed address.
    */
   public static String forEarlierWriter(Snapshot snapshot, Task old) {
     Node node = snapshot.nodes().find(old.node()).orElseThrow();
@@ -60,8 +61,8 @@ public final class DataWaits {
   }
 
   /**
-   * Returns the step that lets a replica start elsewhere although its node is Down. A project's
-   * host path has none.
+   * Returns the remedy that lets a replica start on another node although its own node is Down. Do
+   * not use it for a Compose project's host path, from which no such remedy releases a service.
    */
   public static String release(Snapshot snapshot, Service service, Task task, Node down) {
     boolean local =

@@ -21,8 +21,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Keeps a service's tasks from the nodes on which the engine would create an external volume. A
- * {@linkplain PreparedVolumes prepared volume} counts as external.
+ * Keeps a service's tasks off the nodes that lack one of its external volumes, because the engine
+ * would create an empty volume there. A {@linkplain PreparedVolumes prepared volume} counts as
+ * external.
  */
 public final class ExternalVolumes {
   private final Snapshot snapshot;
@@ -34,7 +35,7 @@ public final class ExternalVolumes {
     this.service = service;
   }
 
-  /** Returns the error of a task that would have to run on the node, and cannot. */
+  /** Returns the error of a task that needs this node, if the node lacks an external volume. */
   public Optional<String> obstacle(TaskTemplate template, Slot slot, Node node) {
     return missing(template, slot, node)
         .findFirst()
@@ -80,7 +81,8 @@ public final class ExternalVolumes {
     Optional<NodeVolume> copy =
         Volumes.find(snapshot, name, node.id())
             .filter(found -> found.state() != NodeVolume.State.MISSING);
-    // Without a data ID, a copy's record outlives the volume.
+    // A recorded copy proves that the volume exists only if it has a data ID. Without one, the
+    // record stays after the volume is deleted.
     return unmarked(node)
         .map(reported ->
             reported.names().contains(name)
@@ -88,7 +90,10 @@ public final class ExternalVolumes {
         .orElseGet(() -> copy.isPresent() || Storage.isShared(node.description(), name));
   }
 
-  /** A node that cannot report the volume gets a replica only if no suitable node reports it. */
+  /**
+   * Whether a node that meets the service's constraints has reported the volume. A replica then
+   * avoids the nodes that do not report their volumes, such as Docker Engine nodes.
+   */
   private boolean hasAlternative(Slot slot, String name) {
     return slot instanceof Slot.Replica
         && reportedAnywhere.computeIfAbsent(

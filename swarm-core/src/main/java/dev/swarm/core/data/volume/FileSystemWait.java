@@ -25,7 +25,10 @@ public record FileSystemWait(String path, String mountPoint, NodeId node, String
         .toList();
   }
 
-  /** Whether {@code volume resolve} means this wait. {@code keep} may be {@link NodeId#NONE}. */
+  /**
+   * Whether {@code volume resolve --keep KEEP NAME} applies to this wait. If {@code keep} is {@link
+   * NodeId#NONE}, the command applies to all nodes.
+   */
   public boolean isEndedBy(String name, NodeId keep) {
     return name.startsWith("/")
         && path.equals(HostPathMount.normalize(name))

@@ -72,7 +72,7 @@ public final class HeldPaths {
         .map("host path %s is being backed up or restored"::formatted);
   }
 
-  /** Returns why the node's files in a path are not its data, and the remedy. */
+  /** Returns why tasks must not use the node's files in a path, followed by the remedy. */
   public static Optional<String> obstacle(Snapshot state, String path, NodeId node) {
     return obstacle(state, new HostPathMount(path, true, false), node);
   }
@@ -104,8 +104,9 @@ public final class HeldPaths {
   }
 
   /**
-   * Begins a hold of the path on {@code node}. {@code former} is the node whose services follow the
-   * path, or {@code node} itself if no services move.
+   * Returns the change that keeps tasks from using the path on {@code node}. Storing it also ties
+   * to {@code node} the services that used the path on {@code former}. If no services move, pass
+   * the same node twice.
    */
   public static Change begin(String path, NodeId former, NodeId node, HeldPath.Reason reason) {
     return put(
@@ -116,7 +117,10 @@ public final class HeldPaths {
             .setReason(reason));
   }
 
-  /** Holds the path on a node that its services have left. */
+  /**
+   * Returns the change that keeps tasks from using the path on {@code node}, after its services
+   * have moved to {@code successor}.
+   */
   public static Change leave(String path, NodeId node, NodeId successor, HeldPath.Reason reason) {
     return put(
         HeldPath.newBuilder()
@@ -134,8 +138,9 @@ public final class HeldPaths {
   }
 
   /**
-   * Records a conflict for each path of a service that a restore finds running on a node to which
-   * the path has moved since the backup.
+   * Handles a service that a restore of the swarm finds running on another node than the backup
+   * records. Returns a conflict for each data path that the service writes on {@code node}, because
+   * the files there may be newer than the backup.
    */
   public static List<Change> foundOn(Snapshot state, Service service, NodeId node) {
     List<HostPathMount> tied = HostPathMount.of(service.spec());

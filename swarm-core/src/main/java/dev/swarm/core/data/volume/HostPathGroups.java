@@ -26,14 +26,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the services of a project that host paths, single volumes and sidecars tie to one node. A
- * deploy stores the groups, because it may place a group's first task before the other services
- * exist.
+ * Finds the groups of a Compose project's services that must run on one node, because they share a
+ * written host path or a single volume, or because one is another's sidecar. A deploy stores the
+ * groups, because a group's first task may be placed before the other services exist.
  */
 public final class HostPathGroups {
   private HostPathGroups() {}
 
-  /** Returns the group of a service, in the state in which a deploy ends. */
+  /**
+   * Returns the group of {@code first}, with the nodes that suit all its services. {@code planned}
+   * is the state that the deploy will end in.
+   */
   public static HostPathGroup plan(Snapshot planned, Service first) {
     List<Service> others =
         HostPaths.of(planned, first)
@@ -108,8 +111,9 @@ public final class HostPathGroups {
   }
 
   /**
-   * Returns the best nodes for a task that no data binds yet: those that suit its group, run the
-   * group's other tasks, and have its paths.
+   * Returns a test for the preferred nodes of a task that no data ties to a node yet. The criteria
+   * are, in this order: the node suits the service's group, runs a task of the group, and has the
+   * service's host paths. A criterion that no remaining node meets is skipped.
    */
   public static Predicate<Node> preference(Snapshot snapshot, Service service) {
     if (!ProjectLabels.isProject(service.spec().getAnnotations())) {

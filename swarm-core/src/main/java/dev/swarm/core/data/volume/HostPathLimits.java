@@ -110,7 +110,10 @@ public record HostPathLimits(List<Limit> limits) {
     return limits.stream().filter(limit -> limit.kind() == Kind.ON).findFirst();
   }
 
-  /** Whether the task's assignment decides the node of a path. */
+  /**
+   * Whether the task writes a path that has no node yet. The node that the task is assigned to then
+   * becomes that path's node.
+   */
   public boolean choosesNode() {
     return limits.stream().anyMatch(limit -> limit.mount().writes() && limit.kind() != Kind.ON);
   }

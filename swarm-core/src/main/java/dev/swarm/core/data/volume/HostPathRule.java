@@ -68,7 +68,9 @@ public final class HostPathRule {
         : !special.isEmpty() && HostPaths.nodesWith(state, HostPathContent.PATH_DATA).isEmpty();
   }
 
-  /** Returns the limits that all replicas have. */
+  /**
+   * Returns the nodes that the service's host paths allow, before {@link #forReplica} narrows them.
+   */
   public HostPathLimits limits() {
     return limits(service.spec().getTask());
   }
@@ -91,8 +93,8 @@ public final class HostPathRule {
   }
 
   /**
-   * Keeps a service that uses its machine's network or devices on the node of the project's
-   * directory, as if it read that path.
+   * Keeps a service that uses its machine's network or devices on the node that has the project's
+   * directory. The limit is expressed as a read-only mount of that directory.
    */
   private Optional<Limit> machineLimit() {
     Annotations annotations = service.spec().getAnnotations();
@@ -107,7 +109,10 @@ public final class HostPathRule {
         .map(node -> new Limit(directory, Kind.ON, List.of(node)));
   }
 
-  /** Keeps a replica where it ran, if an earlier version has spread its path over several nodes. */
+  /**
+   * Narrows the service's limits for one replica. If the replicas have written a path on several
+   * nodes, as an earlier version allowed, each replica stays on the node on which it last ran.
+   */
   public HostPathLimits forReplica(HostPathLimits shared, Slot slot) {
     return new HostPathLimits(
         shared.limits().stream().map(limit -> forReplica(limit, slot)).toList());
@@ -199,9 +204,10 @@ public final class HostPathRule {
   }
 
   /**
-   * Returns the nodes on which the path is recorded as used. This service's own uses come first,
-   * then those of an existing service with equal constraints, then those on existing nodes. Equal
-   * constraints let a job of {@code compose run} find its service's node.
+   * Returns the nodes on which the project is recorded to have used the path. A use counts if it
+   * had this service's constraints, or if this service may run on its node. This service's own uses
+   * take precedence, then those of an existing service with equal constraints, then those on
+   * existing nodes. The second rule gives a job of {@code compose run} the node of its service.
    */
   private List<NodeId> recorded(HostPathMount mount) {
     List<String> constraints = HostPaths.constraints(service.spec());
@@ -225,8 +231,8 @@ public final class HostPathRule {
   }
 
   /**
-   * Returns the node of an assigned task that writes the path. The task may write before its node
-   * reports that.
+   * Returns the node of an assigned task that writes the path. Such a task counts because it may
+   * write before its node reports the use.
    */
   private List<NodeId> starting(HostPathMount mount) {
     return paths
@@ -254,7 +260,10 @@ public final class HostPathRule {
         .anyMatch(other -> other.writes() && other.overlaps(mount.path()));
   }
 
-  /** Returns the node in the label of this service, or else of another writer of the path. */
+  /**
+   * Returns the node that {@link ProjectLabels#NODE} names, in this service or else in another
+   * service that writes the path.
+   */
   private List<NodeId> declared(HostPathMount mount) {
     Stream<Service> writers =
         paths
@@ -269,8 +278,8 @@ public final class HostPathRule {
   }
 
   /**
-   * Returns the node that {@link ProjectLabels#NODE} names. If that is lost, a restore may have
-   * given the project's directory another node.
+   * Returns the node that the service's label {@link ProjectLabels#NODE} names. If a restore has
+   * moved the project's directory away from that node, returns the directory's new node.
    */
   static Optional<Node> declaredNode(Snapshot snapshot, Service service) {
     Annotations annotations = service.spec().getAnnotations();
@@ -294,7 +303,10 @@ public final class HostPathRule {
         .toList();
   }
 
-  /** A new directory belongs on the node with the data of the writable path that contains it. */
+  /**
+   * Returns the nodes with data in a writable path of the project that contains this path, or lies
+   * inside it. For example, a new /srv/app/cache belongs on the node with data in /srv/app.
+   */
   private List<NodeId> withDataAround(HostPathMount mount) {
     return paths
         .services(snapshot.services())
@@ -358,7 +370,10 @@ public final class HostPathRule {
         : new Limit(mount, Kind.NOT_ON, lacking);
   }
 
-  /** Whether a task reads a path on one node, which the project has begun to write on another. */
+  /**
+   * Whether the task reads a path on its own node, although the project has since begun to write
+   * that path on another node. The task must then move to the writer's node.
+   */
   boolean missesWriter(Task task) {
     return !service.mode().isJob()
         && mounts(task.template().spec()).stream()

@@ -10,7 +10,10 @@ import dev.swarm.v1.VolumeMark;
 import java.util.Collection;
 import java.util.Optional;
 
-/** Says why a volume cannot move, whatever its tasks need. */
+/**
+ * Finds the reasons why a volume cannot move that lie in the nodes or the copies. The placement
+ * rules of the volume's tasks are checked by {@code VolumeGroup}.
+ */
 public final class MoveObstacles {
   private MoveObstacles() {}
 
@@ -23,7 +26,10 @@ public final class MoveObstacles {
     return Optional.of(olderDaemon(snapshot.nodeName(id)));
   }
 
-  /** Whether a move failed only for want of a daemon that the node has by now. */
+  /**
+   * Whether a move failed because the node's daemon was missing or too old, and the node now has a
+   * suitable one.
+   */
   public static boolean isLifted(Snapshot snapshot, NodeId id, String failure) {
     String name = snapshot.nodeName(id);
     return ofNode(snapshot, id).isEmpty()
@@ -62,7 +68,8 @@ public final class MoveObstacles {
     if (Volumes.isShared(snapshot, name, source)) {
       return Optional.of("volume %s is shared, so its data is not on the node".formatted(name));
     }
-    // Only a volume without options has a mark, and the options in a mount may have come too late.
+    // Options in a mount do not prove that the volume has them, because the engine ignores them for
+    // an existing volume. A data ID disproves it: nodes mark only volumes without options.
     if (copy.mark().getDataId() == 0
         && Volumes.users(snapshot, name).stream()
             .anyMatch(
@@ -107,7 +114,8 @@ public final class MoveObstacles {
               .formatted(node.name()));
     }
     for (String name : volumes) {
-      // An unfinished move may have left nothing. The node checks that.
+      // An incomplete copy is no obstacle here, because the failed move may have left no files. The
+      // destination checks that itself.
       Optional<NodeVolume> other =
           Volumes.find(snapshot, name, destination)
               .filter(copy -> copy.state() != NodeVolume.State.INCOMPLETE)

@@ -11,7 +11,10 @@ import java.util.stream.Stream;
 
 /** Finds the records of all projects for a path, and for the paths above and below it. */
 final class OverlappingPaths {
-  /** Deeper paths share their ancestor's group, which bounds the size of the indexes. */
+  /**
+   * A path with more components is indexed under its ancestor at this depth, which limits the size
+   * of the indexes.
+   */
   private static final int DEPTH_MAX = 8;
 
   private static final TableIndex<HostPath, String> BY_PATH =

@@ -44,7 +44,10 @@ public record PathHomes(Snapshot snapshot, Service service) {
         && SoleWriters.isSingleReplica(service);
   }
 
-  /** Whether the service stays with its paths. Its own {@code --reschedule-after} lets it leave. */
+  /**
+   * Whether the service must stay on the node with its paths. A service that sets a finite {@code
+   * --reschedule-after} need not.
+   */
   public static boolean appliesTo(Snapshot snapshot, Service service) {
     return isRecorded(snapshot, service)
         && RescheduleDelay.configured(service.spec().getAnnotations())
@@ -92,8 +95,9 @@ public record PathHomes(Snapshot snapshot, Service service) {
   }
 
   /**
-   * Returns the change that ties a stack's new service to the node on which a removed service of
-   * that stack wrote its paths, if there is exactly one such node.
+   * Lets a service that was renamed in its stack keep its data. Returns the change that ties it to
+   * the node on which a removed service of the stack wrote its paths, if there is exactly one such
+   * node.
    */
   public Optional<Change> takeOverFromRenamed() {
     String stack = StackLabel.of(service.spec().getAnnotations());
@@ -126,8 +130,9 @@ public record PathHomes(Snapshot snapshot, Service service) {
   }
 
   /**
-   * Whether a restore has moved the paths from the lost node to one that the constraints allow. The
-   * record follows only once such constraints are stored.
+   * Whether the recorded node is Down or removed, and a restore has moved the paths to another node
+   * that the service's constraints allow. The record keeps naming the lost node until the service
+   * is stored with such constraints.
    */
   public boolean isRestoredWithinReach(PathHome home) {
     return snapshot.nodes().find(home.node()).map(Node::isDown).orElse(true)
@@ -137,7 +142,7 @@ public record PathHomes(Snapshot snapshot, Service service) {
             .isPresent();
   }
 
-  /** Returns the paths of the task that have its data on the recorded node's own disks. */
+  /** Returns the task's written paths whose data is on the recorded node's own disks. */
   public List<String> localPaths(PathHome home, TaskSpec task) {
     return written(task, home.state().getLocalPathsList()).map(HostPathMount::path).toList();
   }
@@ -154,7 +159,10 @@ public record PathHomes(Snapshot snapshot, Service service) {
     return limits(service.spec().getTask()).home().filter(home -> home.allows(node)).isPresent();
   }
 
-  /** Whether the node has the service's local paths, and only its own delay lets it leave them. */
+  /**
+   * Whether the node has data in the service's local paths, and no drain has given up that data. A
+   * service with a finite {@code --reschedule-after} waits that long for such a node.
+   */
   public boolean waitsBrieflyFor(Node node) {
     return !node.isDrainedWithoutData()
         && find()
@@ -164,7 +172,9 @@ public record PathHomes(Snapshot snapshot, Service service) {
             .isPresent();
   }
 
-  /** Returns the nodes that the paths of a task allow, which may have an earlier spec. */
+  /**
+   * Returns the nodes that a task's paths allow. The task may have an earlier spec of the service.
+   */
   public HostPathLimits limits(TaskSpec task) {
     PathHome home = task.getContainer().getMountsCount() == 0 ? null : find().orElse(null);
     if (home == null || !appliesTo(snapshot, service)) {

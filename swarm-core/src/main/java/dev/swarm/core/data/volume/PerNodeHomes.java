@@ -32,8 +32,10 @@ final class PerNodeHomes {
   }
 
   /**
-   * If no other service uses the volume, each replica inherits the data of the replica that last
-   * had its number. The first replica also inherits an only copy, such as an imported one.
+   * Maps replica numbers to the nodes whose copies they take over, for example after their service
+   * was renamed. Each replica gets the copy that a replica with its number last wrote. If there is
+   * only one copy, such as an imported one, replica 1 gets it too. Empty while another service
+   * still writes the volume.
    */
   private Map<Integer, NodeId> inheritance(String service, String name) {
     List<NodeVolume> current = Volumes.withData(snapshot, name);
@@ -55,7 +57,10 @@ final class PerNodeHomes {
     return nodes;
   }
 
-  /** A reader that a move or an export has stopped returns to the data that it read. */
+  /**
+   * Returns the node for a read-only task that replaces one which a move or an export has stopped:
+   * the node that now has the copy which the stopped task read.
+   */
   Optional<NodeId> ofReader(Task task, String name) {
     if (!task.attempt().cause().equals(Cause.Plain.VOLUME_CHANGED)) {
       return Optional.empty();

@@ -17,8 +17,9 @@ import docker.swarmkit.v1.VolumeDescription;
 import java.util.List;
 
 /**
- * Finds the volumes that a node has with a driver or a device, although a service mounts them only
- * by name. On a node without such a volume, the engine would create an empty local one.
+ * Finds the volumes that were created on a node with a driver or a device, as by {@code docker
+ * volume create --opt}, and that a service mounts by name alone. On a node without such a volume,
+ * the engine would create an empty local one.
  */
 record PreparedVolumes(Snapshot snapshot, Service service) {
   private static final TableIndex<Node, String> NODES_BY_VOLUME =
@@ -63,7 +64,10 @@ record PreparedVolumes(Snapshot snapshot, Service service) {
         || node.description().getEngine().getSharedBoundVolumesList().contains(name);
   }
 
-  /** Whether the replica waits for the node on which it last ran, and may give up after a time. */
+  /**
+   * Whether the replica has written the volume on a node that it may still use, and has a finite
+   * {@code --reschedule-after}. That setting lets it start elsewhere without the data.
+   */
   private boolean mayLeaveData(Slot slot, String source) {
     if (!(slot instanceof Slot.Replica(int replica))
         || VolumeRule.delay(snapshot, service, Storage.LOCAL).equals(RescheduleDelay.NEVER)) {

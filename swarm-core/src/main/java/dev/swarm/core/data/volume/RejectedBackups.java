@@ -25,8 +25,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Records the snapshots of the copies that a resolve rejects. A data ID cannot show this, because
- * all branches of a volume's data share it.
+ * Records the snapshots of the copies that the operator rejects with {@code volume resolve}, so
+ * that a restore does not choose them by default. They are listed by ID, because the chosen copy
+ * and the rejected ones have the same data ID.
  */
 public final class RejectedBackups {
   /** Lets the tasks restart on the chosen copy before a backup saves it. */
@@ -77,7 +78,10 @@ public final class RejectedBackups {
     }
   }
 
-  /** Until a resolve, a copy that the tasks have left behind still has the wanted data. */
+  /**
+   * Whether the snapshot is of a left-behind copy with writes of its own, and the operator has
+   * chosen another copy. While the volume is unresolved, that copy may still be the wanted one.
+   */
   private static boolean isOfRejectedCopy(Snapshot state, VolumeBackup saved) {
     NodeVolume copy =
         Volumes.find(state, saved.getName(), new NodeId(saved.getNodeId())).orElse(null);
@@ -120,7 +124,10 @@ public final class RejectedBackups {
         && savedAt >= kept.mark().getBranch();
   }
 
-  /** A snapshot from before the kept copy's last writer started is a part of its own history. */
+  /**
+   * Whether the snapshot is of a competing copy on another node. A snapshot from before the kept
+   * copy's last writer started does not count, because it belongs to the kept copy's own history.
+   */
   private static boolean isOfRival(
       Snapshot state, VolumeBackup saved, long savedAt, NodeVolume kept) {
     NodeId node = new NodeId(saved.getNodeId());

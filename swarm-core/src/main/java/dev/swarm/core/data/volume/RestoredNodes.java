@@ -11,9 +11,14 @@ import dev.swarm.v1.BackupData;
 import dev.swarm.v1.BackupPlan;
 import java.util.Optional;
 
-/** Tells the nodes from before a restore from the machines that have joined since. */
+/**
+ * Distinguishes the nodes that a restored backup lists from the machines that have joined since.
+ */
 public final class RestoredNodes {
-  /** The status of a backup's node until it reconnects, or is Down soon after the restore's end. */
+  /**
+   * The status message of a node that the backup lists and that has not reconnected. Such a node
+   * becomes Down soon after the restore ends.
+   */
   public static final String AWAITED = "has not reconnected since the swarm was restored";
 
   private RestoredNodes() {}
@@ -33,7 +38,10 @@ public final class RestoredNodes {
     return node.status().message().startsWith(AWAITED);
   }
 
-  /** Records that a node that joined after the backup has survived. */
+  /**
+   * Records that a node which joined after the backup was taken has survived and contacted the
+   * managers, so that {@link #isNew} does not apply to it.
+   */
   public static Optional<Change> reconnected(Snapshot state, NodeId node) {
     return restoring(state)
         .map(plan -> plan.toBuilder().addRestoredNodes(node.value()))
@@ -50,8 +58,9 @@ public final class RestoredNodes {
   }
 
   /**
-   * Whether the operator has just finished a restore without {@code old}, and {@code next} has
-   * restored the swarm or joined since.
+   * Whether {@code next} may be the machine of {@code old} under a new node ID: the operator has
+   * finished a restore in which {@code old} did not reconnect, and {@code next} has restored the
+   * swarm or joined since.
    */
   public static boolean mayReplace(Snapshot state, Node old, Node next) {
     return !state.holdsStill()

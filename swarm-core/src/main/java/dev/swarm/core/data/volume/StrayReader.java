@@ -7,8 +7,9 @@ import dev.swarm.core.store.Snapshot;
 import java.util.List;
 
 /**
- * A service that reads a single volume away from its data. An upgrade leaves such tasks running,
- * and they join the data when they restart.
+ * A service that mounts a single volume read-only, and runs on another node than the volume's data.
+ * This occurs only with copies from before feature level 8, because an upgrade moves no task. The
+ * tasks move to the data when they restart.
  */
 public record StrayReader(Service service, NodeVolume data) {
   public static List<StrayReader> of(Snapshot snapshot) {

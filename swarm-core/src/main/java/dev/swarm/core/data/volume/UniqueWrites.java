@@ -11,8 +11,9 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /**
- * Decides whether a copy is in a conflict, or looks like a leftover but may have writes that no
- * other copy has. Such a copy is not overwritten or pruned, and its removal needs force.
+ * Decides whether a volume's copy may have writes that no other copy has. That applies to both
+ * copies of a conflict, and to an unused copy unless a move has sent its data to another node. Such
+ * a copy is not overwritten or pruned, and its removal needs {@code --force}.
  */
 public final class UniqueWrites {
   private UniqueWrites() {}
@@ -29,25 +30,35 @@ public final class UniqueWrites {
     };
   }
 
-  /** Of two current copies of the same data, the tasks use only one. */
+  /**
+   * Whether another node also has a current copy of the same data, and no replica is recorded as a
+   * writer of this copy. The tasks use only one of the two.
+   */
   private static boolean isUnusedTwin(Snapshot snapshot, NodeVolume current) {
     return Volumes.writers(snapshot, current).isEmpty()
         && Volumes.isGuarded(snapshot, current)
         && VolumeConflict.latestLike(snapshot, current).isPresent();
   }
 
-  /** Whether only the operator can make a found copy the current one. */
+  /**
+   * Whether a copy in state {@code FOUND} competes with another copy, so that only the operator can
+   * make it the current one.
+   */
   static boolean isContested(Snapshot snapshot, NodeVolume found) {
     return VolumeConflict.involves(snapshot, found)
         || (Volumes.isSingle(snapshot, found.name())
             && Volumes.named(snapshot, found.name()).stream().anyMatch(NodeVolume::isLatest));
   }
 
-  /** Only a move proves that another copy has got all writes. A later generation does not. */
+  /**
+   * Whether a move has sent all writes of a left-behind copy to another copy. A higher generation
+   * elsewhere does not prove that, because a task may have started there without the data. A moved
+   * copy also counts if no service mounts its volume and no current copy remains.
+   */
   private static boolean wasMoved(Snapshot snapshot, NodeVolume copy) {
     VolumeMark mark = copy.mark();
     if (mark.getSent() == 0) {
-      // The source reports its new mark after the move.
+      // The node may not have reported the "sent" mark yet, so check the record of the move.
       return destinationOfLastMove(snapshot, copy)
           .filter(next -> next.mark().getDataId() == 0 || isOnBranch(next, mark))
           .isPresent();

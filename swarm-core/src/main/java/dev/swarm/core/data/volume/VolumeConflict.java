@@ -14,11 +14,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Two copies of the same data, of which either may have writes that the other lacks. A conflict is
- * not stored. It exists while a copy in state {@code FOUND} stands beside another copy, until the
- * operator chooses one.
+ * Two copies of the same data, each of which may have writes that the other lacks. A conflict is
+ * derived and not stored. It exists while one copy is in state {@code FOUND} and another node has
+ * the same data, until the operator chooses one.
  *
- * @param first the copy that tasks use; if it is also just found, tasks wait
+ * @param first the copy that tasks use; if it is in state {@code FOUND} too, the tasks wait
  */
 public record VolumeConflict(NodeVolume first, NodeVolume found) {
   public static List<VolumeConflict> of(Snapshot snapshot, String name) {
@@ -59,7 +59,10 @@ public record VolumeConflict(NodeVolume first, NodeVolume found) {
     return Optional.empty();
   }
 
-  /** Returns the conflicts of the volumes that services mount, except of a failover in progress. */
+  /**
+   * Returns the conflicts of the volumes that services mount. Omits a conflict while a task that
+   * should run still writes the found copy, as during a failover.
+   */
   public static List<VolumeConflict> open(Snapshot snapshot) {
     return snapshot.table(StoredKinds.VOLUMES).stream()
         .filter(copy -> copy.state() == State.FOUND)
@@ -80,8 +83,9 @@ public record VolumeConflict(NodeVolume first, NodeVolume found) {
   }
 
   /**
-   * Whether {@code copy} is another copy of the data in {@code known}. A copy that its node could
-   * not mark is recognized by the host name.
+   * Whether {@code copy} is another node's copy of the data in {@code known}. The data IDs decide.
+   * If {@code known} has none, an equal host name decides, as for a machine that has joined again
+   * under a new node ID.
    */
   public static boolean isSame(Snapshot snapshot, NodeVolume known, NodeVolume copy) {
     if (known.node().equals(copy.node()) || copy.mark().getDataId() == 0) {

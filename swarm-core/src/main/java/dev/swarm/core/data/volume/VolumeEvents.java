@@ -36,7 +36,10 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Finds the tasks for which a state change may alter what {@link VolumeRule} says. */
+/**
+ * Finds the tasks that the scheduler and the controllers must check again after a state change,
+ * because {@link VolumeRule} or {@link HostPathRule} may now decide differently about them.
+ */
 public final class VolumeEvents {
   private static final TableIndex<HostPath, String> PATHS_BY_NODE =
       TableIndex.byEach(
@@ -46,7 +49,7 @@ public final class VolumeEvents {
 
   private VolumeEvents() {}
 
-  /** Reports the slots whose tasks may now have to leave their node. */
+  /** Calls {@code wake} for each slot whose task may now have to leave its node. */
   public static void forEachSlot(Snapshot now, Delta delta, BiConsumer<ServiceId, Slot> wake) {
     hostPathUsers(now, delta).forEach(id -> wakeSlots(now, id, wake));
     if (now.table(StoredKinds.VOLUMES).isEmpty()) {
@@ -86,7 +89,7 @@ public final class VolumeEvents {
         .forEach(slot -> wake.accept(service, slot));
   }
 
-  /** Returns the services for whose host paths the change may have chosen another node. */
+  /** Returns the services whose host paths may belong on another node after the change. */
   private static Stream<ServiceId> hostPathUsers(Snapshot now, Delta delta) {
     Table<String, HostPath> records = now.table(StoredKinds.HOST_PATHS);
     if (records.isEmpty()) {
@@ -123,7 +126,10 @@ public final class VolumeEvents {
     return !HostPathMount.of(service.spec()).isEmpty();
   }
 
-  /** Whether a task that waits for a volume, or for another user of it, may now be placed. */
+  /**
+   * Whether the change may let the scheduler place a pending task that waits for a volume, for a
+   * host path, or for another task that uses the same data.
+   */
   public static boolean mayPlace(Snapshot now, Delta delta) {
     return VolumeRule.changesDefaultDelay(delta)
         || changesHostPaths(delta)
@@ -136,8 +142,9 @@ public final class VolumeEvents {
   }
 
   /**
-   * Whether data or an address can tie the service's pending tasks to a node. If not, a node's
-   * change concerns them only if that node can take them.
+   * Whether data or a fixed address may keep the service's pending tasks waiting for a particular
+   * node. If so, a change of any node may let them start. If not, only a changed node that can take
+   * them matters.
    */
   public static boolean mayBeTiedToNode(Snapshot now, Service service) {
     TaskTemplate template = service.template();
@@ -155,7 +162,10 @@ public final class VolumeEvents {
         || !lacksOnlyASuitableNode(now, service);
   }
 
-  /** Whether the scheduler found neither a wait for data nor a lack of addresses. */
+  /**
+   * Whether all pending tasks of the service have the error "no suitable node". Such tasks wait
+   * neither for data nor for a free IP address.
+   */
   public static boolean lacksOnlyASuitableNode(Snapshot now, Service service) {
     for (TaskId id : now.tasksOf(service.id()).unscheduled().keys()) {
       Task task = now.tasks().get(id);
@@ -194,7 +204,10 @@ public final class VolumeEvents {
         .map(NodeVolume::node);
   }
 
-  /** Whether a volume's only user has made its only copy, and has no other task to place. */
+  /**
+   * Whether this is the only copy of a single volume, written by the only service that mounts it,
+   * and that service has no task to place. The creation of such a copy affects no other task.
+   */
   private static boolean isPrivateFirstCopy(Snapshot now, NodeVolume copy) {
     List<VolumeUsers.User> users = Volumes.users(now, copy.name());
     if (users.size() != 1 || Volumes.named(now, copy.name()).size() != 1) {
@@ -208,7 +221,10 @@ public final class VolumeEvents {
         && !now.onDownNodes().contains(service.id());
   }
 
-  /** Ignores the new mark that each start of a writer brings. */
+  /**
+   * Returns the copies that have changed in more than their mark. Every start of a writer changes
+   * the mark, which must not cause new checks.
+   */
   private static Stream<Changed<NodeVolume>> changedCopies(Delta delta) {
     UnaryOperator<NodeVolume> normalize =
         copy -> copy.withMark(VolumeMarks.NONE).withMeta(Meta.NONE);
@@ -222,7 +238,10 @@ public final class VolumeEvents {
         && !changed.before().map(Service::spec).equals(changed.after().map(Service::spec));
   }
 
-  /** Whether the change may concern a volume of another service. A template may give any name. */
+  /**
+   * Whether a service's change may concern a volume that another service mounts. A volume name with
+   * a template always counts, because it could expand to any name.
+   */
   private static boolean changesSharer(Snapshot now, Changed<Service> changed) {
     VolumeUsers users = VolumeUsers.of(now.services());
     return changesMounter(changed)

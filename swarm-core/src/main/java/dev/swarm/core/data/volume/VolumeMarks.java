@@ -24,9 +24,9 @@ public final class VolumeMarks {
   private VolumeMarks() {}
 
   /**
-   * Whether a copy lacks the expected data: it is gone, it is older, or a move that the restored
-   * managers do not know has superseded it. Files that the operator has put in its place are
-   * accepted.
+   * Whether a copy lacks the data that the managers expect. That is so if it is gone, if it is
+   * older, or if it was moved away between the last restore's backup and that restore. Files that
+   * the operator has put in its place are accepted.
    *
    * @param actual {@link #NONE} if the copy has no data
    */
@@ -43,7 +43,8 @@ public final class VolumeMarks {
   public static VolumeMark written(VolumeMark old, VolumeClaim claim, LongSupplier newId) {
     long generation =
         Math.max(claim.getGeneration(), Math.max(old.getGeneration(), old.getSent() + 1));
-    // A copy that a move has just made continues its branch, whatever the managers knew of it.
+    // The writer starts a new branch if it starts without its data. If the copy has that data's ID
+    // and the managers expect it here, as just after a move, the branch continues.
     boolean forks =
         claim.getReplaces() != 0
             && (claim.getReplaces() != old.getDataId() || !claim.hasExpected());
@@ -120,7 +121,8 @@ public final class VolumeMarks {
                     : mark);
       }
       if (mark.getGeneration() == 0 && Volumes.isSingle(snapshot, data.name())) {
-        // The operator may have chosen an imported copy over the written one.
+        // No task has written this copy: the operator may have chosen an import over the written
+        // copy. It takes over that copy's data ID, with a higher generation.
         Volumes.named(snapshot, data.name()).stream()
             .filter(old -> old.state() == NodeVolume.State.LEFT_BEHIND)
             .map(NodeVolume::mark)

@@ -10,8 +10,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The remedies that end the error of a task that waits for a volume. A task stores only text, so
- * one template both writes a remedy and finds it again, by the words before its first value.
+ * The remedies at the end of the error of a task that waits for its data. A task stores its error
+ * only as text, so {@link #split} finds a remedy again by the words before its template's first
+ * placeholder.
  */
 public enum VolumeRemedy {
   BRING_TOGETHER("bring them together with 'swarm volume move NAME NODE'"),
@@ -89,7 +90,8 @@ public enum VolumeRemedy {
   }
 
   /**
-   * Like {@link #leaveData(Snapshot, NodeId)}, but offers a Down node's service its own step first.
+   * Like {@link #leaveData(Snapshot, NodeId)}, but for a Down node it first offers the command that
+   * releases only this service.
    */
   public static String leaveData(Snapshot snapshot, Service service, Node node) {
     String forAll = leaveData(snapshot, node.id());

@@ -48,7 +48,8 @@ public final class VolumeRule {
   /**
    * The node that has a task's data in one volume. The node may have been removed.
    *
-   * @param inherited whether it is one of several copies, and the replica has not written it
+   * @param inherited whether the replica only takes over or is assumed to have this copy, and no
+   *     record says that it has written it
    */
   public record Home(String volume, NodeId node, boolean inherited) {
     /**
@@ -166,7 +167,10 @@ public final class VolumeRule {
         && !givesUpMove(drain, volume, node.id());
   }
 
-  /** Whether the move has failed, and the drain stops the volume's tasks, which then wait. */
+  /**
+   * Whether the volume's move has failed, and the drain stops the volume's tasks anyway. Their
+   * replacements then wait for the node.
+   */
   private boolean givesUpMove(Drain drain, String volume, NodeId node) {
     return snapshot.has(ClusterFeature.DATA_SAFETY)
         && (!drain.paced() || drain.stopUnplaceable())
@@ -175,8 +179,8 @@ public final class VolumeRule {
   }
 
   /**
-   * Whether a replica must not leave this data. Below feature level 12, that needs a Compose
-   * project, or a service that waits indefinitely.
+   * Whether a replica must not start elsewhere without this copy's data. Below feature level 12,
+   * that applies only to a Compose project, or to a service that waits indefinitely for its node.
    */
   public boolean mustKeep(String volume, NodeId node) {
     return !Volumes.isShared(snapshot, volume, node)
@@ -275,8 +279,8 @@ public final class VolumeRule {
   }
 
   /**
-   * Whether a task waits, if its constraints exclude the data's node and the operator has not
-   * decided.
+   * Whether a task needs the operator's consent to start without this data, after its constraints
+   * have excluded the data's node.
    */
   public boolean needsConsent(Home home) {
     NodeVolume copy = copy(home).orElse(null);
@@ -348,7 +352,10 @@ public final class VolumeRule {
         : delay(snapshot, service, storage);
   }
 
-  /** Whether the task has shared data or a fixed address, and its node would not stop it. */
+  /**
+   * Whether only the operator can end the task's wait for a Down node by default: the task needs
+   * sole use of shared data or a fixed address, and its node would not stop it while disconnected.
+   */
   public static boolean awaitsOperator(Snapshot snapshot, Service service, Task task) {
     return SoleWriters.isExclusive(snapshot, service, task)
         && snapshot
@@ -409,7 +416,8 @@ public final class VolumeRule {
     if (recorded.isPresent()) {
       return recorded;
     }
-    // If its constraints keep a service away from another service's data, it has none to lose.
+    // A service whose constraints exclude the node of another service's data does not wait for that
+    // data, because it has written none of it.
     Optional<Home> joined = joined(volume);
     if (joined.isPresent() && (service == null || !isGivenUp(service, joined.get()))) {
       return joined;
@@ -446,8 +454,8 @@ public final class VolumeRule {
   }
 
   /**
-   * Returns the data that each replica has on the disks of existing nodes, whatever its
-   * constraints.
+   * Returns one list for each replica, with its data on the disks of existing nodes. This includes
+   * the nodes that the service's constraints exclude.
    */
   public List<List<Home>> homes(Service service) {
     if (service.mode().isGlobal()) {
@@ -469,7 +477,10 @@ public final class VolumeRule {
         .toList();
   }
 
-  /** Returns the data that each replica's next task will wait for, also if it has no task now. */
+  /**
+   * Returns one list for each replica, with the data that its next task will wait for. This
+   * includes the replicas that have no task now.
+   */
   public List<List<Home>> needed(Service service) {
     if (!Storage.mountsLocal(service.template().spec())) {
       return List.of();
@@ -541,7 +552,7 @@ public final class VolumeRule {
     return onlyCopy(name).map(copy -> new Home(name, copy.node(), false));
   }
 
-  /** Returns the data of a single volume. */
+  /** Returns the copy with a single volume's data, if exactly one node has it on its own disk. */
   private Optional<NodeVolume> onlyCopy(String name) {
     List<NodeVolume> data =
         copies.computeIfAbsent(

@@ -221,7 +221,10 @@ public final class Volumes {
             .anyMatch(task -> Storage.mountsLocal(task.template().spec()));
   }
 
-  /** Whether no task may use the copy, because of a move's last pass or an export. */
+  /**
+   * Whether no task may use the copy, because of a move's last pass, an export, a backup or a
+   * restore.
+   */
   public static boolean isFrozen(Snapshot snapshot, String name, NodeId node) {
     return operations(snapshot, name, node).anyMatch(one -> one.phase() == Phase.FROZEN);
   }

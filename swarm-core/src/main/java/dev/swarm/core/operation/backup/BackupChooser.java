@@ -54,7 +54,10 @@ final class BackupChooser {
   /** The host paths from before their project's directory moved, by snapshot ID. */
   private final Map<String, String> formerPaths = new HashMap<>();
 
-  /** A backup's snapshot of one copy. If the copy has an error, the snapshot is an older one. */
+  /**
+   * A backup's record of one copy. If the backup failed for that copy, the record has the error,
+   * and repeats the snapshot of an earlier backup.
+   */
   private record Entry(StoredBackup backup, VolumeBackup volume) {
     VolumeBackup saved() {
       return volume.toBuilder().clearError().build();
@@ -254,7 +257,10 @@ final class BackupChooser {
         .filter(one -> one.snapshotId().equals(started.getSnapshotId()));
   }
 
-  /** A repeated restore also takes the copy that it took before, if several nodes had one. */
+  /**
+   * Returns the entries with the snapshot that the volume's unfinished restore has used. The
+   * repeated restore thus takes the same node's copy, even if several nodes had one.
+   */
   private List<Entry> repeatedCopy(String name, List<StartedRestore> repeated) {
     List<StartedRestore> own = repeated.stream().filter(one -> one.getName().equals(name)).toList();
     return own.size() == 1 ? entriesFor(own.getFirst()).toList() : List.of();
@@ -416,7 +422,10 @@ final class BackupChooser {
         && (request.getFromNode().isEmpty() || isFrom(volume, request.getFromNode()));
   }
 
-  /** Returns one entry for each backup, or for a stack, those of all copies of the volume. */
+  /**
+   * Returns the volume's entries that match the request, one for each backup. For a stack's
+   * per-node volume, it returns the entries of all nodes' copies.
+   */
   private List<Entry> candidates(String name, RestoreVolumeRequest request)
       throws RejectedException {
     Set<String> unused = snapshotsOfUnusedCopies(name);
@@ -509,7 +518,10 @@ final class BackupChooser {
     return BackupCoverage.mode(state, NodeVolume.of(name, NodeId.NONE)) == Mode.OFF;
   }
 
-  /** Returns the snapshots of other nodes' volumes that only share a single volume's name. */
+  /**
+   * Returns the IDs of the snapshots that have a single volume's name, but are of an unrelated
+   * volume on another node. A restore uses them only with {@code --from}.
+   */
   private Set<String> snapshotsOfUnusedCopies(String name) {
     List<NodeVolume> copies = Volumes.withData(state, name);
     if (copies.size() != 1
@@ -541,9 +553,10 @@ final class BackupChooser {
   }
 
   /**
-   * Returns the snapshot of {@code other} from the backup of {@code first}, or else its last. An
-   * emptied path without a label gets its own last good snapshot, so that a cleared log directory
-   * does not take its database back.
+   * Returns the snapshot of {@code other} from the backup that has {@code first}, or else its last
+   * snapshot. If {@code other} is a host path without a label that was emptied, returns its own
+   * last good snapshot instead. A cleared log directory thus does not force an older backup on the
+   * database beside it.
    */
   Optional<VolumeBackup> savedWith(VolumeBackup first, NodeVolume other) {
     Optional<VolumeBackup> found = inSameBackup(first, other);
@@ -589,7 +602,9 @@ final class BackupChooser {
         .findFirst();
   }
 
-  /** Says if the volume was recreated or nearly emptied shortly before a backup. */
+  /**
+   * Returns a warning if the volume was recreated or nearly emptied shortly before the snapshot.
+   */
   Optional<String> warning(VolumeBackup chosen) {
     Instant horizon = time(chosen.getTakenAt()).minus(LOSS_WINDOW);
     VolumeBackup later = chosen;
@@ -617,7 +632,8 @@ final class BackupChooser {
   private String describeLoss(String loss, VolumeBackup chosen, Entry before) {
     VolumeBackup earlier = before.volume;
     String from = isPerNode(chosen.getName()) ? "--from " + earlier.getNodeId() + " " : "";
-    // The backup's own time also selects its other volumes.
+    // Name the time of the backup, not of the snapshot, so that --at also selects its other
+    // volumes.
     String command =
         "swarm volume restore --at %s %s%s"
             .formatted(time(before.backup.getTakenAt()), from, chosen.getName());
@@ -630,7 +646,10 @@ final class BackupChooser {
             command);
   }
 
-  /** Returns what the chosen snapshot's tasks had in each earlier backup, newest first. */
+  /**
+   * Returns the entry of the same volume in each earlier backup, newest first. If a backup has
+   * several copies, the one with the chosen snapshot's data is preferred.
+   */
   private List<Entry> predecessors(VolumeBackup chosen) {
     long index = indexOf(chosen);
     boolean perNode = isPerNode(chosen.getName());

@@ -39,7 +39,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Decides which data a backup has, and which volumes it takes at one instant. */
+/** Decides which data a backup includes, and which volumes it must save at the same instant. */
 public final class BackupCoverage {
   /** Keeps a backup's record within a Raft entry. */
   private static final int VOLUMES_MAX = 1000;
@@ -115,7 +115,10 @@ public final class BackupCoverage {
         .orElse(mounts.isEmpty() ? Mode.BY_LABEL : Mode.PAUSE);
   }
 
-  /** Returns the service's mounts of a copy, also if their templates have the node's name. */
+  /**
+   * Returns the service's mounts of a copy, including those whose source is a template with the
+   * node's name.
+   */
   static Stream<Mount> mountsOf(Snapshot state, NodeVolume copy, Service service) {
     Slot slot = slotOf(state, copy);
     Node node = state.nodes().get(copy.node());
@@ -164,15 +167,18 @@ public final class BackupCoverage {
         copy -> copy.isRequired() || obstacle(state, copy.describe(state)).isEmpty());
   }
 
-  /** Returns the groups that a group's members form without its paths that have no label. */
+  /**
+   * Splits a group again without its host paths that have no label. The parts are saved separately
+   * if the whole group fails.
+   */
   public static List<List<VolumeBackup>> requiredParts(Snapshot state, List<VolumeBackup> group) {
     return groups(
         state, group.stream().filter(one -> !one.getByDefault()).toList(), PathCopy::isRequired);
   }
 
   /**
-   * Splits the members into groups that are saved at one instant. Only the host paths that {@code
-   * joins} accepts share a group, and thus its failure, with other data.
+   * Splits the members into groups that are saved at one instant, and that fail together. A host
+   * path shares a group with other data only if {@code joins} accepts it.
    */
   private static List<List<VolumeBackup>> groups(
       Snapshot state, List<VolumeBackup> members, Predicate<PathCopy> joins) {
@@ -267,7 +273,10 @@ public final class BackupCoverage {
         .toList();
   }
 
-  /** Takes the results from a node's answer, which is not trusted. */
+  /**
+   * Checks a node's answer, which is untrusted input, and returns the result for each volume. The
+   * reported times are clamped to the range from {@code from} to {@code to}.
+   */
   public static List<VolumeBackup> results(
       List<VolumeBackup> asked, BackupJobStatus answer, Instant from, Instant to) {
     List<VolumeBackup> results = new ArrayList<>();

@@ -31,8 +31,9 @@ public final class BackupDates {
   }
 
   /**
-   * Returns the backups from which the last one up to a time is chosen. A backup's own date
-   * excludes those recorded after it, so that even a backup with a wrong date can be selected.
+   * Returns the backups among which {@code --at} chooses. If the time is exactly a backup's date,
+   * the backups that were recorded after that one are left out. A backup with a wrong date can thus
+   * still be selected.
    */
   static List<StoredBackup> eligible(List<StoredBackup> newestFirst, long atSeconds) {
     List<StoredBackup> fromNamed =
@@ -66,8 +67,9 @@ public final class BackupDates {
   }
 
   /**
-   * Runs a decision at the time of the leader's clock. The time of Raft entries never goes back, so
-   * it would make a backup with a future date look new.
+   * Gives a decision the time of the leader's clock, if the time of the Raft entries is far ahead
+   * of it. That time never goes back, so after a clock was wrong, it would make a backup with a
+   * future date look new.
    */
   public static <R> Decision<R> byClock(Instant clock, Decision<R> decision) {
     return (draft, context) ->
@@ -84,7 +86,7 @@ public final class BackupDates {
         && isFuture(Durations.toJava(BackupCatalog.plan(state).getAttemptedAt()), clock);
   }
 
-  /** Lets a schedule that is ahead continue from the time of the leader's clock. */
+  /** Resets the time of the last attempt to the leader's clock, if {@link #isScheduleAhead}. */
   public static Decision<Boolean> rewindSchedule(Instant clock) {
     return (draft, context) -> {
       if (!isScheduleAhead(draft, clock)) {

@@ -18,14 +18,16 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Keeps the backups in earlier repositories within reach. They leave the catalog like any other
- * backup, but nothing is ever written to or deleted from those repositories.
+ * Keeps the backups in the repositories that the swarm used before the present one, so that they
+ * can still be restored. They expire from the catalog like any other backup, but nothing is ever
+ * written to or deleted from those repositories.
  *
- * <p>An {@link EarlierRepository} omits what it shares with the present target, so that it follows
- * a rotation of the keys: the credentials, or the whole repository if the swarm has returned to it.
+ * <p>An {@link EarlierRepository} omits its credentials if they equal the present repository's, so
+ * that it also gets new ones after a key rotation. If the swarm has returned to that repository,
+ * the record omits the whole repository.
  */
 public final class BackupHistory {
-  /** The plan has the credentials of each. */
+  /** Limits the earlier repositories, because the plan stores the credentials of each. */
   private static final int REPOSITORIES_MAX = 10;
 
   private BackupHistory() {}
@@ -97,7 +99,10 @@ public final class BackupHistory {
     return repository.mergeFrom(earlier.getRepository()).setImage(present.getImage()).build();
   }
 
-  /** Makes the plan's repository an earlier one, and removes the backups that are out of reach. */
+  /**
+   * Records the plan's repository as an earlier one, before the swarm changes to {@code next}.
+   * Returns the removals of the backups that can no longer be restored.
+   */
   static List<Change> leave(Snapshot state, BackupPlan.Builder plan, BackupTarget next) {
     List<StoredBackup> stored = BackupCatalog.stored(state);
     if (!plan.getEnabled()) {
@@ -119,7 +124,8 @@ public final class BackupHistory {
       }
     }
     List<EarlierRepository> newestFirst = List.copyOf(plan.getEarlierRepositoriesList()).reversed();
-    // A repository that was created again has none of its former snapshots.
+    // Forget a different repository that had the new one's URL, because its snapshots are gone, and
+    // the oldest repositories beyond the limit.
     return forget(
         state,
         plan,
@@ -143,7 +149,11 @@ public final class BackupHistory {
         .findFirst();
   }
 
-  /** The earlier repositories stay in their store, so they must not get another store's keys. */
+  /**
+   * Copies the present credentials to the earlier repositories that share them, before the present
+   * repository gets a new address and new credentials. The earlier ones stay in the old store,
+   * where the new credentials would not work.
+   */
   static void keepCredentials(BackupPlan.Builder plan, BackupSettings next) {
     BackupSettings old = plan.getTarget().getSettings();
     if (old.getRepository().equals(next.getRepository())
@@ -158,8 +168,9 @@ public final class BackupHistory {
   }
 
   /**
-   * Merges each earlier repository whose snapshots are all listed into the present one. Before
-   * feature level 11, a repository that was enabled at a new address counted as two.
+   * Treats an earlier repository as the present one if {@code listed} has all its snapshots. Before
+   * feature level 11, enabling backups at a repository's new address recorded it as a second
+   * repository.
    */
   static void reunite(Snapshot state, BackupPlan.Builder plan, Map<String, Boolean> listed) {
     for (EarlierRepository.Builder earlier : plan.getEarlierRepositoriesBuilderList()) {

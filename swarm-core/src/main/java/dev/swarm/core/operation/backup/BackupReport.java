@@ -143,7 +143,8 @@ public final class BackupReport {
   }
 
   /**
-   * Returns the copy's entry in the last backup, or else its last snapshot, or else {@code now}.
+   * Returns the copy's entry in the last backup, or else its last snapshot. If it has neither,
+   * returns {@code now}, which describes the copy without a snapshot.
    */
   private static VolumeBackup lastAttempt(
       Snapshot state,

@@ -31,7 +31,10 @@ record DataGroup(List<String> volumes, List<PathCopy> paths) {
     return of(state, names, node, candidates, VolumeGroup.finder(state, node));
   }
 
-  /** The groups of one node can share a {@linkplain VolumeGroup#finder finder}. */
+  /**
+   * Like the other overload, with a {@linkplain VolumeGroup#finder finder} that the groups of one
+   * node share for speed.
+   */
   static DataGroup of(
       Snapshot state,
       List<String> names,

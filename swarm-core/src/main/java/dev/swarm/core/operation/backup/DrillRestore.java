@@ -25,7 +25,11 @@ public final class DrillRestore {
 
   private DrillRestore() {}
 
-  /** Also raises the feature level, because an older manager would not know the drill. */
+  /**
+   * Returns the state as a drill: without alert receivers or active job runs, and with outbound
+   * traffic blocked. It also raises the feature level, because an older manager would ignore the
+   * drill's limits.
+   */
   public static Snapshot prepare(Snapshot saved) {
     List<Change> changes = new ArrayList<>();
     changes.add(
@@ -52,7 +56,10 @@ public final class DrillRestore {
                 .build()));
   }
 
-  /** The run that was active during the backup would start again on a new node. */
+  /**
+   * Ends a job's run that was active during the backup. It would otherwise start again on a new
+   * node.
+   */
   private static List<Change> abandonRun(Snapshot saved, Service job) {
     RunEditor runs = new RunEditor(saved, job, saved.at());
     runs.end(JobRun.State.REPLACED, Drill.REASON);
@@ -69,7 +76,10 @@ public final class DrillRestore {
     plan.setDrillBlocksOutbound(plan.getDrill() && !request.getAllowOutbound());
   }
 
-  /** Refuses to report success for a choice that the running tasks do not follow. */
+  /**
+   * Refuses a repeated request that changes {@code --allow-outbound} after the drill's tasks have
+   * started, because the change would not apply to them.
+   */
   static Optional<Rejection> refuseChangedOutbound(Snapshot state, ContinueRestoreRequest request) {
     if (!Drill.isOn(state) || Drill.blocksOutbound(state) != request.getAllowOutbound()) {
       return Optional.empty();
@@ -88,7 +98,10 @@ public final class DrillRestore {
             : "and can reach and change external systems.");
   }
 
-  /** Returns why a request cannot continue the restore that {@code running} comes from. */
+  /**
+   * Returns an error if a repeated restore differs from the first attempt in {@code --drill}.
+   * {@code running} is the state that the first attempt has restored.
+   */
   public static Optional<String> mismatch(Snapshot running, boolean drill) {
     if (Drill.isOn(running) == drill) {
       return Optional.empty();

@@ -12,8 +12,9 @@ import java.util.Optional;
 
 /**
  * Detects volumes and host paths that have lost all their files, as after a mistaken {@code rm} or
- * when a disk is not mounted. No mark shows this. Their snapshots count as lacking the earlier data
- * until they have files again, or the operator accepts the loss.
+ * when a disk is not mounted. A volume's mark does not show such a loss, so the file counts of its
+ * snapshots decide. The snapshots count as lacking the earlier data until they have files again, or
+ * the operator accepts the loss.
  */
 public final class EmptiedData {
   /**

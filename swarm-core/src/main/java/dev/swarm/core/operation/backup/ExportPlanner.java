@@ -50,7 +50,10 @@ public final class ExportPlanner {
             .setExpectsWriters(expectsWriters(snapshot, request.getVolume().getName(), node)));
   }
 
-  /** A job's next run, or a task's restart, may begin during the download. */
+  /**
+   * Whether a task may begin to write the copy during the export, such as a job's next run or a
+   * restarted task.
+   */
   private static boolean expectsWriters(Snapshot snapshot, String name, NodeId node) {
     return Volumes.find(snapshot, name, node).filter(NodeVolume::isLatest).isPresent()
         && Volumes.users(snapshot, name).stream()

@@ -9,15 +9,18 @@ import java.util.Optional;
 /**
  * Something that backups leave out.
  *
- * @param what names the data, and the cause
- * @param remedy present if no backup is complete until the owner acts
- * @param services those that write the data, if there is a remedy
+ * @param what names the data, and why it is left out
+ * @param remedy what the operator must do before backups count as complete; empty if nothing
+ * @param services the services that write the data; empty if there is no remedy
  */
 public record Gap(String what, Optional<String> remedy, List<String> services) {
   private static final String IN_FILE =
       "; if the service has a Compose file, set that label there too";
 
-  /** Returns a gap that the owner has chosen, or that has no application's data. */
+  /**
+   * Returns a gap that needs no action, because the operator has chosen it or it has no
+   * application's data.
+   */
   static Gap accepted(String what) {
     return new Gap(what, Optional.empty(), List.of());
   }
@@ -32,7 +35,10 @@ public record Gap(String what, Optional<String> remedy, List<String> services) {
             + IN_FILE);
   }
 
-  /** Returns a gap that only the label's item {@code name=off} closes. */
+  /**
+   * Returns the gap of data that no backup can save. The operator can only accept it, by adding
+   * {@code name=off} to the service's {@link BackupPathsLabel}.
+   */
   static Gap unsavable(String what, List<Service> services, String name) {
     Service first = services.getFirst();
     return open(

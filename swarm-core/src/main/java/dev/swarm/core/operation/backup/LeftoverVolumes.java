@@ -27,14 +27,17 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Finds the volumes that a whole restore must empty on the new nodes, because tasks could mount
- * them and no backup replaces them. The specs decide, so it does not matter what a node has
- * reported.
+ * Finds the volumes that a restore of the whole swarm must empty on the newly joined nodes. Such a
+ * node may have old files under a name that tasks mount and that no backup replaces. The names come
+ * from the cluster state, so it does not matter which volumes a node has reported.
  */
 public final class LeftoverVolumes {
   private LeftoverVolumes() {}
 
-  /** Returns one list for each node. The node keeps the files of those volumes that have any. */
+  /**
+   * Returns one list for each new node. If a listed volume has files, the node moves them to a
+   * volume with another name.
+   */
   public static List<List<VolumeRestore>> of(Snapshot state, BackupOperation operation) {
     Instant started = Durations.toJava(operation.getStartedAt());
     return newNodes(state)
@@ -52,7 +55,7 @@ public final class LeftoverVolumes {
         .build();
   }
 
-  /** Describes the nodes whose leftovers stay. */
+  /** Returns a warning for each new node whose daemon cannot move its old volumes aside. */
   static Stream<String> warnings(Snapshot state) {
     return newNodes(state)
         .filter(node -> !canMoveAside(node) && names(state, node).findAny().isPresent())

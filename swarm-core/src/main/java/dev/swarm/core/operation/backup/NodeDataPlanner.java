@@ -92,7 +92,8 @@ final class NodeDataPlanner {
     for (PathCopy copy : PathCoverage.on(state, removed)) {
       changes.addAll(handOverPath(copy, next, Optional.ofNullable(backups.remove(copy.path()))));
     }
-    // The removal has deleted the records of the data that no replica waits for.
+    // Removing the node has deleted the records of the copies that no replica waits for. The
+    // remaining backups belong to those copies.
     backups.forEach(
         (name, saved) -> changes.addAll(handOverUnrecorded(name, removed, next, saved)));
     changes.addAll(PathRestores.moveDirectories(state, removed, next.id()));
@@ -207,7 +208,10 @@ final class NodeDataPlanner {
     return chosen;
   }
 
-  /** Whether the successor must keep the volume's name free for the copy that tasks use. */
+  /**
+   * Whether this unused copy must not be restored on the successor, because that node also gets the
+   * copy with the same name that the tasks use.
+   */
   private boolean yields(NodeVolume copy, Node next, BackupWork work) {
     List<NodeVolume> used = Volumes.withData(state, copy.name());
     return !used.contains(copy)

@@ -17,7 +17,8 @@ import java.util.stream.Collectors;
 
 /**
  * Asks the nodes whether the host paths without a label may be saved, and stores their answers. The
- * limits apply to growth, so a database stays in the backups, but no run uploads a media library.
+ * size limits are added to a path's largest snapshot. A slowly growing database thus stays in the
+ * backups, but no single run uploads a media library.
  */
 public final class PathChecks {
   static final long BYTES_MAX = 10L << 30;

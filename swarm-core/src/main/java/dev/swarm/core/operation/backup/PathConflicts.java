@@ -19,7 +19,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Reports the host paths that have other data on a second node, and lets the operator decide. */
+/**
+ * Reports the host paths that were restored on another node while their former node may have newer
+ * files, and lets the operator choose between the two.
+ */
 public final class PathConflicts {
   private PathConflicts() {}
 

@@ -14,11 +14,13 @@ import java.util.stream.Stream;
 /**
  * A host path's data on one node.
  *
- * @param mode empty if backups leave it out, although no label says so
- * @param needed whether a task would start without the data, if nothing held it
- * @param services those that mount it; none if its project is down
- * @param stacks those that write it, or have it in their directory
- * @param byDefault whether it is saved without a label, and so fails alone
+ * @param mode how backups save it; empty if they leave it out although no label says so
+ * @param needed whether its tasks would start without their data on a node that lacks the files.
+ *     False for temporary directories, and for most read-only mounts
+ * @param services the services that mount it; none if its project is down
+ * @param stacks the stacks that write it, or have it in their project's directory
+ * @param byDefault whether it is saved although it has no label. If saving it fails, the other data
+ *     of its tasks is still saved
  * @param omission why the mode is empty
  */
 record PathCopy(
@@ -49,7 +51,10 @@ record PathCopy(
     return mode.isPresent() && mode.get() != Mode.OFF;
   }
 
-  /** Whether its tasks' other data is saved and restored only with it. */
+  /**
+   * Whether the path is saved, and not merely {@code byDefault}. The other data of its tasks is
+   * then saved and restored only together with it.
+   */
   boolean isRequired() {
     return isSaved() && !byDefault;
   }
@@ -62,18 +67,20 @@ record PathCopy(
         .toList();
   }
 
-  /** Whether its tasks wait if a restore lacks it. */
+  /** Whether the path's tasks must wait if a restore cannot bring its files. */
   boolean isAwaited() {
     return needed && !mode.equals(Optional.of(Mode.OFF));
   }
 
-  /** Whether this copy stands for the other too. A backup of a path has the paths inside it. */
+  /**
+   * Whether {@code other} is the same path on the same node, or is saved as a part of this path.
+   */
   boolean includes(PathCopy other) {
     return node.equals(other.node)
         && (path.equals(other.path) || (isSaved() && other.path.startsWith(path + "/")));
   }
 
-  /** If the labels disagree, the safest counts. */
+  /** Merges an included copy into this one. If their modes differ, the safest one counts. */
   PathCopy with(PathCopy included) {
     return new PathCopy(
         path,

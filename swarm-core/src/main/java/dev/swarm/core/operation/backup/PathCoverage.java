@@ -62,7 +62,8 @@ final class PathCoverage {
 
   /** Merges each path into an earlier one that includes it. */
   private static List<PathCopy> mergeNested(List<PathCopy> sorted) {
-    // Health reads this often, and a global service has a copy on each node.
+    // Group by node to avoid comparing all pairs: health checks call this often, and a global
+    // service has a copy on each node.
     Map<NodeId, List<PathCopy>> byNode = new HashMap<>();
     for (PathCopy copy : sorted) {
       List<PathCopy> copies = byNode.computeIfAbsent(copy.node(), node -> new ArrayList<>());
@@ -131,7 +132,8 @@ final class PathCoverage {
               copy -> copy.isLatest() && boundPath(state, copy).equals(Optional.of(mount.path())))
           .map(NodeVolume::node);
     }
-    // A replica that was scaled away has no task, and a global service has no record.
+    // Use both the recorded nodes and the tasks' nodes: a replica that was scaled away has no task,
+    // and a global service has no record.
     Table<Slot, NodeId> recorded = state.volumeNodes().getOrDefault(service.id(), Table.empty());
     return Stream.concat(
         recorded.stream(),
@@ -142,7 +144,10 @@ final class PathCoverage {
                     : rule.lastNode(slot).stream()));
   }
 
-  /** A project's paths keep their data while the project is down. */
+  /**
+   * Returns the recorded paths of removed services, which keep their data while their project is
+   * down.
+   */
   private static Stream<PathCopy> recorded(Snapshot state) {
     return state.table(StoredKinds.HOST_PATHS).stream()
         .sorted(Comparator.comparing(HostPath::id))
@@ -190,7 +195,8 @@ final class PathCoverage {
   }
 
   /**
-   * Like a volume, a path outlives its services in the backups until it is deleted or forgotten.
+   * Returns the host paths in the last backup. Like a volume, a path stays in the backups after its
+   * services are removed, until it is deleted or the operator uses {@code --forget}.
    */
   private static Stream<VolumeBackup> stillSaved(Snapshot state) {
     StoredBackup latest = BackupCatalog.latest(state).orElse(StoredBackup.getDefaultInstance());
@@ -204,7 +210,10 @@ final class PathCoverage {
                 < latest.getIndex());
   }
 
-  /** Returns the host path that has a volume's data. Only a plain volume can have a mark. */
+  /**
+   * Returns the host directory that a volume's driver options bind it to. A copy with a data ID is
+   * never bound, because nodes mark only volumes without options.
+   */
   static Optional<String> boundPath(Snapshot state, NodeVolume copy) {
     if (copy.mark().getDataId() != 0) {
       return Optional.empty();
@@ -214,7 +223,10 @@ final class PathCoverage {
         .findFirst();
   }
 
-  /** Returns a path in its normal form, and a bound volume as its path. */
+  /**
+   * Returns the name under which backups list a volume or a host path. A path is normalized, and a
+   * volume that is bound to a host directory is listed as that directory.
+   */
   static String nameInBackups(Snapshot state, String name) {
     return switch (TaskData.named(name)) {
       case TaskData.HostPath(String path) -> HostPathMount.normalize(path);

@@ -26,13 +26,13 @@ enum PathOmission {
   INVISIBLE(Choice.OFF, "the daemon does not see the host paths of its engine"),
   ENCLOSING(Choice.OFF, "it contains a mount point, or the engine's or the daemon's directory");
 
-  /** What the owner must decide before a backup is complete. */
+  /** What the operator must decide about the path before a backup counts as complete. */
   enum Choice {
     NONE,
-    /** Nothing, but a label would include the path. */
+    /** No decision is needed, but a label would include the path. */
     OPTIONAL,
     MODE_OR_OFF,
-    /** The path cannot be saved. */
+    /** The path cannot be saved, so the operator must set its label to {@code off}. */
     OFF
   }
 

@@ -12,8 +12,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Chooses a snapshot for a lost copy that no request names. That is the copy's last one, unless a
- * member of its group has an unfinished restore or was emptied.
+ * Chooses the snapshot that a restore uses for a copy if the request names no date. That is the
+ * copy's last snapshot, unless the copy or a member of its group has an unfinished restore, or has
+ * lost data.
  */
 final class PreferredBackups {
   private final Snapshot state;
@@ -45,7 +46,10 @@ final class PreferredBackups {
     return choose(chooser.get(), copy, last, group.names());
   }
 
-  /** Like {@link #forCopy}, for a volume restore. Only a lost node's group comes along. */
+  /**
+   * Like {@link #forCopy}, for a restore of one volume. The volume's group counts only if its node
+   * is lost, because only then is the whole group restored.
+   */
   VolumeBackup forRestore(VolumeBackup last) {
     if (chooser.isEmpty()) {
       return last;
@@ -60,7 +64,10 @@ final class PreferredBackups {
     return Volumes.find(state, name, node).orElse(NodeVolume.of(name, node));
   }
 
-  /** The group's data must be from one instant, so its oldest preferred snapshot decides. */
+  /**
+   * Returns the copy's snapshot from the oldest backup that any member of its group needs, because
+   * the group's data must be from one instant.
+   */
   private VolumeBackup choose(
       BackupChooser backups, NodeVolume copy, VolumeBackup last, Stream<String> group) {
     Optional<VolumeBackup> repeated = repeated(backups, copy);

@@ -18,7 +18,10 @@ final class ProjectPaths {
     copies = PathCoverage.all(state);
   }
 
-  /** Adds the project whose directory has a path to the path's backup. */
+  /**
+   * If the path lies in a project's directory, records in its backup that project and the path
+   * relative to the directory.
+   */
   static void describe(Snapshot state, PathCopy copy, VolumeBackup.Builder backup) {
     copy.stacks().stream()
         .filter(
@@ -46,7 +49,10 @@ final class ProjectPaths {
     return relocated.build();
   }
 
-  /** A path that the project still uses has not moved, even if the directory has. */
+  /**
+   * Returns where a saved path is now, if it lay in a project's directory. Empty if the project
+   * still mounts the saved path, even if the directory has moved.
+   */
   private Optional<String> presentPath(VolumeBackup saved) {
     String stack = saved.getProject();
     if (stack.isEmpty() || directory(state, stack).isEmpty()) {

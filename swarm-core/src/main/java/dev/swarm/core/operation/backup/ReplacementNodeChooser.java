@@ -47,7 +47,9 @@ record ReplacementNodeChooser(Snapshot state, List<Node> lost, List<Node> ready)
     return BackupCatalog.plan(state).getRestoredNodesList().contains(node.id().value());
   }
 
-  /** Returns why the operator's map cannot be followed yet. */
+  /**
+   * Returns which node the restore must wait for before it can follow the operator's {@code --map}.
+   */
   Optional<String> awaited(Map<String, String> chosen) {
     if (usable().findAny().isEmpty() && !lost.isEmpty()) {
       return Optional.of("waiting for a node that is not drained");
@@ -59,7 +61,10 @@ record ReplacementNodeChooser(Snapshot state, List<Node> lost, List<Node> ready)
         .map("waiting for node %s to be Ready and not drained"::formatted);
   }
 
-  /** Tasks do not wait for data on a drained node. */
+  /**
+   * Returns the nodes that may get data. A drained node may not, because tasks would start
+   * elsewhere without waiting for its data.
+   */
   private Stream<Node> usable() {
     return ready.stream().filter(node -> !node.isDrained());
   }
@@ -69,8 +74,9 @@ record ReplacementNodeChooser(Snapshot state, List<Node> lost, List<Node> ready)
   }
 
   /**
-   * Follows the operator's map, and then equal host names. The other nodes follow in the order of
-   * their names, those with data first.
+   * Maps each lost node to its successor: the node that {@code --map} names, or else the node with
+   * the same host name. The remaining lost nodes go to the least used nodes, in the order of their
+   * names, starting with those that have volumes.
    */
   SequencedMap<Node, Node> choose(Map<String, String> chosen) {
     SequencedMap<Node, Node> replacements = new LinkedHashMap<>();
@@ -90,7 +96,11 @@ record ReplacementNodeChooser(Snapshot state, List<Node> lost, List<Node> ready)
     return replacements;
   }
 
-  /** Returns the best node for more data. {@code successors} has one entry for each lost node. */
+  /**
+   * Returns the best node to take another lost node's data: one that can restore, is active, and
+   * has the data of the fewest nodes. {@code successors} lists a node once for each lost node that
+   * it replaces.
+   */
   Optional<Node> leastUsed(List<NodeId> successors) {
     Comparator<Node> bestFirst =
         Comparator.comparing((Node node) -> !VolumeGroup.canRestore(node))
@@ -100,7 +110,7 @@ record ReplacementNodeChooser(Snapshot state, List<Node> lost, List<Node> ready)
     return usable().min(bestFirst);
   }
 
-  /** Gives each successor the labels that it lacks. */
+  /** Gives each successor the labels of its lost node. Its own labels take precedence. */
   static List<Change> inheritLabels(Map<Node, Node> replacements) {
     Map<NodeId, Node> labelled = new TreeMap<>();
     replacements.forEach((old, chosen) -> {

@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Knows a repository by restic's ID, which a copy at another address keeps. Only the address is
- * known of a repository that has had no backup since feature level 11.
+ * Identifies a repository by restic's ID, which stays the same in a copy at another address. The ID
+ * is stored by the first backup at feature level 11 or higher. Until then, the address identifies
+ * the repository.
  */
 public final class RepositoryIdentity {
   private static final int SHOWN_ID_CHARS = 10;
@@ -33,7 +34,7 @@ public final class RepositoryIdentity {
   /**
    * Returns why an operation must not use the repository at its address.
    *
-   * @param id as in {@link BackupJobStatus}
+   * @param id the ID of the repository that was found there; empty if none could be opened
    */
   public static Optional<String> mismatch(Snapshot state, BackupOperation operation, String id) {
     BackupTarget target = BackupSteps.target(state, operation);

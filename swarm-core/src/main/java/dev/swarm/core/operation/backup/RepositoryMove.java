@@ -25,8 +25,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What the leader has found at a repository's new address. Every copy has the repository's ID, so
- * only its contents tell the repository from a copy that is older or unfinished.
+ * What the leader has found at a repository's new address. Every copy of a repository has the same
+ * ID, so only the contents show whether the copy is complete, or is older or unfinished.
  *
  * @param listed has the IDs of the swarm's snapshots as keys
  * @param check the result of checking the structure; the default instance if nothing was checked

@@ -9,7 +9,10 @@ import dev.swarm.v1.VolumeBackup;
 import java.util.List;
 import java.util.Optional;
 
-/** A chosen snapshot, and the copy on {@code home} that it succeeds. */
+/**
+ * A snapshot that a restore has chosen, with the copy that it replaces ({@code source}), that
+ * copy's node ({@code home}), and the data that belongs with it ({@code group}).
+ */
 record RestoreChoice(
     String name, VolumeBackup backup, Optional<NodeVolume> source, NodeId home, DataGroup group) {
   /** Whether the swarm still has a record of the data. */

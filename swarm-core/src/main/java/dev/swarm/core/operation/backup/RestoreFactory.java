@@ -24,7 +24,10 @@ record RestoreFactory(Snapshot state, Decision.Context context) {
       DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT).withZone(ZoneOffset.UTC);
   private static final int KEPT_NAME_CHARS_MAX = 220;
 
-  /** The restored copy starts a new branch, so any other copy that turns up is a conflict. */
+  /**
+   * Returns the instruction to install a volume. The restored copy's mark starts a new branch, so
+   * any older copy that is found later is reported as a conflict.
+   */
   VolumeRestore volume(String name, NodeId node, VolumeBackup backup, Optional<NodeVolume> source) {
     VolumeRestore.Builder restore =
         VolumeRestore.newBuilder().setName(name).setNodeId(node.value());

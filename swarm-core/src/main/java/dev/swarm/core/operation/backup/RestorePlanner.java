@@ -81,7 +81,10 @@ final class RestorePlanner {
     return chosen.stream().map(saved -> RestoreChoice.of(state, saved)).toList();
   }
 
-  /** The backup must also suit the copies that come along, which only a trial plan shows. */
+  /**
+   * Returns the copies that are restored although the request does not name them. The chosen backup
+   * must suit them too, but they follow from the choice, so a trial plan finds them first.
+   */
   private List<NodeVolume> findCompanions(List<String> names, RestoreVolumeRequest request)
       throws RejectedException {
     if (!request.getNewName().isEmpty()) {
@@ -188,7 +191,10 @@ final class RestorePlanner {
     return copies.values();
   }
 
-  /** Returns the group of an unfinished install, which may have split or removed their records. */
+  /**
+   * Returns the volumes that an unfinished restore installs together with this one. They come from
+   * its record, because the failed restore may have moved or removed the records of their copies.
+   */
   private Map<String, NodeVolume> interrupted(String name, NodeId node) {
     Map<String, NodeVolume> copies = new TreeMap<>();
     UnfinishedInstalls.find(state, name, node).stream()
@@ -205,7 +211,10 @@ final class RestorePlanner {
         .orElse(NodeVolume.of(name, node));
   }
 
-  /** Decides about another volume of the group, which needs its data from the same instant. */
+  /**
+   * Decides about another volume of the group. A usable copy on the destination keeps its data. An
+   * unusable copy, or one on a lost node, is restored from the same backup if possible.
+   */
   private void addCompanionVolume(NodeVolume other, RestoreChoice cause, Node node)
       throws RejectedException {
     boolean stays = other.node().equals(node.id());
@@ -230,7 +239,10 @@ final class RestorePlanner {
     }
   }
 
-  /** A path of the group comes along from a lost node, or if its own restore is unfinished. */
+  /**
+   * Decides about a host path of the group. The path is restored too if it leaves a lost node, or
+   * if its tasks wait for a restore and it has a backup. Otherwise it keeps its data.
+   */
   private void addCompanionPath(PathCopy other, RestoreChoice cause, Node node)
       throws RejectedException {
     NodeVolume copy = NodeVolume.of(other.path(), other.node());

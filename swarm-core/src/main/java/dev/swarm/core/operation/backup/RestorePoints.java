@@ -29,7 +29,10 @@ public final class RestorePoints {
     chooser = new BackupChooser(state);
   }
 
-  /** Empty if the request names neither a volume nor a stack, or if there is no backup. */
+  /**
+   * Returns the choices. Empty if the request names neither a volume nor a stack, or if there is no
+   * backup.
+   */
   public static List<RestorePoint> of(Snapshot state, GetBackupsRequest request) {
     if (!BackupCatalog.plan(state).getEnabled()) {
       return List.of();
@@ -53,7 +56,7 @@ public final class RestorePoints {
     }
     long copies =
         BackupCoverage.wanted(state).stream().filter(one -> one.getName().equals(name)).count();
-    // A single copy may have been saved on another node.
+    // Name a node only if there are several copies. A sole copy may have moved since its backup.
     return withDefault(request.toBuilder().setFromNode(copies > 1 ? node : "").build(), dated);
   }
 
@@ -61,7 +64,8 @@ public final class RestorePoints {
     RestoreVolumeRequest request = RestoreVolumeRequest.newBuilder().setStack(stack).build();
     List<RestorePoint> dated = new ArrayList<>();
     Set<Set<String>> listed = new HashSet<>();
-    // A backup that failed for a volume selects an older one, which is listed under its own date.
+    // The date of a backup that failed for a volume selects an older backup's snapshots. Go from
+    // oldest to newest, so that those snapshots are listed once, under their own date.
     for (StoredBackup backup : BackupHistory.backups(state).reversed()) {
       RestoreVolumeRequest exact = request.toBuilder().setAt(backup.getTakenAt()).build();
       List<VolumeBackup> chosen = chosenBy(exact);
@@ -94,7 +98,7 @@ public final class RestorePoints {
     return points;
   }
 
-  /** Writes the time as a restore's notes do. */
+  /** Describes a choice. The time has the same format as in a restore's notes. */
   private static String describe(List<VolumeBackup> chosen) {
     Instant taken =
         chosen.stream()

@@ -9,7 +9,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What a state knows of the backups before it. Holds no other part of the state. */
+/** The backup records of one saved cluster state. It holds no other part of that state. */
 final class SavedCatalog {
   private final long index;
   private final Instant at;
@@ -67,9 +67,10 @@ final class SavedCatalog {
   }
 
   /**
-   * Whether this state has a record of the run that saved another. A run that failed after it had
-   * saved its state is no backup, but an operation and a tag. A new leader saves a run's state
-   * again.
+   * Whether this state continues {@code earlier}, because it has a record of the run that saved
+   * {@code earlier}. A run that failed after saving its state is recorded not as a backup, but as
+   * an operation and a tag. One run can save two states if a new leader repeats it, and the later
+   * of them then follows the other.
    */
   boolean follows(SavedCatalog earlier) {
     String run = earlier.last.getId();
@@ -86,8 +87,8 @@ final class SavedCatalog {
   }
 
   /**
-   * Whether this state proves that it does not continue another, which it does not {@linkplain
-   * #follows follow}. The mere lack of a record proves nothing, because records expire.
+   * Whether this state proves that it does not continue {@code other}. Call this only if {@link
+   * #follows} is false, which alone proves nothing, because records expire.
    */
   boolean excludes(SavedCatalog other, Instant now) {
     return index <= other.index
@@ -96,8 +97,9 @@ final class SavedCatalog {
   }
 
   /**
-   * The oldest operations leave first, so a successor with an operation from before {@code other}
-   * would also have that state's own. And {@code other} would have each of its earlier backups.
+   * Whether this record could not exist in a state that continues {@code other}. Operations expire
+   * oldest first, so such a state could not have an operation from before {@code other} and lack
+   * the run that saved {@code other}. Nor could it have an earlier backup that {@code other} lacks.
    */
   private static boolean contradicts(BackupObject object, SavedCatalog other, Instant now) {
     boolean hasEarlierTime =

@@ -35,7 +35,10 @@ final class SavedHistories {
   /** The IDs of the snapshots that the states list. */
   private final Set<String> known = new HashSet<>();
 
-  /** The failures after {@code at} count separately, because that time is the way around them. */
+  /**
+   * Starts a search among the listed states. Unreadable states after {@code at} count separately
+   * towards {@link #FAILURES_MAX}, so that the operator can skip them by naming an earlier time.
+   */
   SavedHistories(List<Listed> listed, Instant at, Instant now) {
     latestDateFirst =
         listed.stream().sorted(Comparator.comparing(Listed::date).reversed()).toList();
@@ -71,7 +74,10 @@ final class SavedHistories {
         .count();
   }
 
-  /** A history's first backup after a state knows most about the time of that state. */
+  /**
+   * Returns a state that may show whether a forgotten state belongs to a history: that history's
+   * first backup after the forgotten state, which has the most records from that time.
+   */
   private Optional<Listed> nextWitness() {
     return heads().stream()
         .flatMap(head -> forgottenBy(head).flatMap(earlier -> firstAfter(head, earlier).stream()))

@@ -57,7 +57,10 @@ final class StackVolumes {
     return state.services().stream().map(StackVolumes::stackOf).anyMatch(stack::equals);
   }
 
-  /** Whether the volume is gone, as is the only replica that would mount it. */
+  /**
+   * Whether no node has the volume, and its name belongs to one replica that has no task, as after
+   * a service was scaled down.
+   */
   static boolean isScaledAway(Snapshot state, String name) {
     return TaskData.named(name) instanceof TaskData.Volume
         && Volumes.named(state, name).isEmpty()

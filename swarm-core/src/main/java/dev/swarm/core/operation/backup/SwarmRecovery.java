@@ -148,7 +148,7 @@ public final class SwarmRecovery {
     }
   }
 
-  /** Returns what the restore waits for before it maps the nodes. */
+  /** Returns what the restore waits for before it can choose each lost node's successor. */
   public static Optional<String> awaited(Snapshot state, BackupOperation operation) {
     ContinueRestoreRequest wanted = operation.getWork().getNodes();
     // A running node must not be replaced by mistake, because its data is newer than the backup.
@@ -263,8 +263,9 @@ public final class SwarmRecovery {
   }
 
   /**
-   * Guards the decision that resumes orchestration. The operator may finish a failed restore, once
-   * the tasks wait for the missing volumes.
+   * Wraps the decision that resumes orchestration, and ends the restore with it. A failed restore
+   * may be finished too, once every lost node has been replaced, because the tasks then wait for
+   * the volumes that are missing.
    */
   public static Decision<Boolean> finishing(Decision<Boolean> resume) {
     return (draft, context) -> {

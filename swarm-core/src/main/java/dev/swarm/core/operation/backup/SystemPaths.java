@@ -6,7 +6,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Knows the host paths that belong to a machine, so that a restore must not replace them unasked.
+ * Lists the host paths that belong to a machine and not to an application. A restore must not
+ * replace them unless a label asks for that.
  */
 final class SystemPaths {
   private static final List<String> TREES =
@@ -34,7 +35,10 @@ final class SystemPaths {
           "/var/log",
           "/var/tmp");
 
-  /** Applications keep data below these directories, as in /var/lib/postgresql. */
+  /**
+   * These directories are system paths, but the paths below them are not, because applications keep
+   * data there, as in /var/lib/postgresql.
+   */
   private static final Set<String> PARENTS =
       Set.of("/usr", "/usr/local", "/usr/share", "/var", "/var/lib");
 

@@ -26,7 +26,10 @@ import java.util.stream.Stream;
 final class UnsavedMounts {
   private final Snapshot state;
 
-  /** The label of one service decides for all that mount the same source. */
+  /**
+   * The mount sources that a label turns backups off for. One service's label applies to all
+   * services that mount the same source.
+   */
   private final Set<String> sourcesSwitchedOff;
 
   UnsavedMounts(Snapshot state) {
@@ -99,7 +102,10 @@ final class UnsavedMounts {
         : Optional.empty();
   }
 
-  /** Covers the paths that {@link PathCoverage} does not know. */
+  /**
+   * Returns the gap of a host path that {@link PathCoverage} does not track, because it is labelled
+   * as shared or contains a template.
+   */
   private Optional<Gap> ofHostPath(Service service, Mount mount, HostPathMount path) {
     boolean untracked =
         HostData.isData(path) ? path.isSharedBy(service.spec()) : path.path().contains("{{");

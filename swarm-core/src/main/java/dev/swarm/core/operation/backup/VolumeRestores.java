@@ -54,7 +54,9 @@ public final class VolumeRestores {
     return state.nodes().find(node).map(Node::isDown).orElse(true);
   }
 
-  /** Stops the tasks that use the old copies, or the destination's. */
+  /**
+   * Stops the tasks that use the restored volumes, on their former nodes and on the destinations.
+   */
   public static Decision<Snapshot> freeze(BackupSteps steps) {
     return steps.step((draft, context, operation) -> {
       List<VolumeRestore> restores = operation.getWork().getRestoresList();

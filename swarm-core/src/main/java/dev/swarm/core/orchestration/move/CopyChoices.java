@@ -19,7 +19,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Lists the answers that a user can give to a move or a resolve. The first is the default. */
+/**
+ * Lists the choices that a client offers for {@code volume move} and {@code volume resolve}. The
+ * first choice is the default, and those that the leader would refuse come last.
+ */
 public final class CopyChoices {
   private static final Comparator<NodeChoice> ACCEPTED_FIRST =
       Comparator.comparing(NodeChoice::getRefused);
@@ -52,7 +55,10 @@ public final class CopyChoices {
     return copy.isLatest() && !snapshot.nodes().contains(copy.node());
   }
 
-  /** The source of a clean move is no alternative: it has only older data. */
+  /**
+   * Whether the operator could choose this copy in place of the one in use. The source of a
+   * completed move is not offered, because it has only older data.
+   */
   private static boolean isAlternative(Snapshot snapshot, NodeVolume copy) {
     if (!snapshot.nodes().contains(copy.node())) {
       return false;
@@ -68,7 +74,7 @@ public final class CopyChoices {
   public static List<NodeChoice> resolutions(Snapshot snapshot, String name) {
     List<NodeVolume> copies = Volumes.named(snapshot, name);
     List<NodeChoice> choices = new ArrayList<>();
-    // A real copy comes before one that has lost its data.
+    // List the copies that have data before those in state MISSING.
     copies.stream()
         .filter(copy -> isAlternative(snapshot, copy))
         .sorted(Comparator.comparing(copy -> copy.state() == State.MISSING))

@@ -40,7 +40,7 @@ public record MoveSteps(String id, int attempt) {
             .orElseGet(() -> reject(SUPERSEDED));
   }
 
-  /** Stops the tasks, after the passes that ran beside them. */
+  /** Stops the volumes' tasks for the last pass. The earlier passes copy while the tasks run. */
   public Decision<Snapshot> freeze() {
     return step(
         Phase.COPYING,
@@ -48,8 +48,9 @@ public record MoveSteps(String id, int attempt) {
   }
 
   /**
-   * Must be recorded before the destination gives the data its name. If the move then fails, that
-   * data becomes stale, and no task may take it for the current copy.
+   * Records the destination's copies as incomplete. This must precede the install of the data under
+   * the volumes' names. If the move then fails, the source is written again, and no task may
+   * mistake the destination's data for the current copy.
    */
   public Decision<Snapshot> beginInstall() {
     return step(

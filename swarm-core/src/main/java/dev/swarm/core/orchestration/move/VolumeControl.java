@@ -147,7 +147,9 @@ public record VolumeControl(String name, NodeId node) {
   }
 
   /**
-   * Chooses the current copy, unless {@code keep} is {@link NodeId#NONE}, and ends the warnings.
+   * Handles {@code volume resolve}: makes the copy on {@code keep} the current one, and ends the
+   * volume's warnings. With {@link NodeId#NONE}, it accepts the data that the tasks use now, or
+   * gives up the copies on removed nodes.
    */
   public static Decision<String> resolve(String name, NodeId keep) {
     return (draft, context) -> {
@@ -196,7 +198,7 @@ public record VolumeControl(String name, NodeId node) {
     return OrchestrationPause.of(snapshot).map(pause -> pause.refusal("stop tasks"));
   }
 
-  /** Returns why this copy's files may not leave it, in an archive or for another volume. */
+  /** Returns why this copy's files may not be exported, to an archive or to another volume. */
   public Optional<Rejection> refusalOfExport(Snapshot snapshot) {
     return CopyUse.EXPORT
         .obstacle(snapshot, name, node)
@@ -217,7 +219,7 @@ public record VolumeControl(String name, NodeId node) {
     return obstacle.map(why -> refusal(snapshot, "send files to", why));
   }
 
-  /** Returns why this copy must stay. */
+  /** Returns why this copy may not be removed. */
   public Optional<Rejection> refusalOfRemoval(Snapshot snapshot, boolean force) {
     Optional<String> obstacle = inTransferOrUse(snapshot);
     if (obstacle.isEmpty() && !force) {

@@ -59,8 +59,10 @@ public record VolumeDrain(Snapshot snapshot, NodeId node) {
   }
 
   /**
-   * Whether a drain must move the volumes without being asked to: a service must not leave one of
-   * them, and no task uses a volume for which the operator has yet to choose.
+   * Whether a drain must move the node's volumes even without {@code --move-volumes}. That is so if
+   * a service must not leave one of them ({@link VolumeRule#mustKeep}), the node can transfer
+   * volumes, and no task uses any of the other volumes, about which the operator would have to
+   * decide.
    */
   public boolean isRequired() {
     VolumeRule rule = new VolumeRule(snapshot);
@@ -123,7 +125,8 @@ public record VolumeDrain(Snapshot snapshot, NodeId node) {
         .forEach(m -> left.removeAll(m.volumes()));
     Plan failure = Plan.NOTHING;
     boolean awaitsJob = false;
-    // A group that fits nowhere goes last, because it may have to follow another one.
+    // Record a failure only after all groups were tried. A group without a destination may get one
+    // when another group has moved.
     while (!left.isEmpty()) {
       VolumeGroup group = new VolumeGroup(snapshot, List.of(left.getFirst()), node);
       Optional<VolumeOperation> failed =
@@ -151,7 +154,8 @@ public record VolumeDrain(Snapshot snapshot, NodeId node) {
       }
       failure = add(group.volumes(), NodeId.NONE, Phase.FAILED, explain(group, candidates));
     }
-    // After an election, for example, no node takes tasks until it has registered again.
+    // Record no failure while a node may soon become Ready. After an election, for example, no node
+    // takes tasks until it has registered again.
     boolean expectsNode =
         snapshot.nodes().stream()
             .anyMatch(one -> !one.isReady() && !one.isDown() && !one.hostname().isEmpty());
@@ -170,7 +174,10 @@ public record VolumeDrain(Snapshot snapshot, NodeId node) {
         && drain().filter(Drain::paced).isEmpty();
   }
 
-  /** Lets failed moves be repeated. A move can fail before an engine's outage is known. */
+  /**
+   * Removes the records of failed moves, so that the drain tries them again. For example, a move
+   * can fail because of a stopped engine before the node has reported that outage.
+   */
   private static Plan forgetFailures(List<VolumeOperation> moves) {
     Plan.Builder plan = Plan.builder();
     moves.stream()

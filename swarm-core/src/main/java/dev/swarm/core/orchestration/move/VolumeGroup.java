@@ -83,7 +83,8 @@ public final class VolumeGroup {
   }
 
   /**
-   * Returns the groups of given volumes on one node. Faster than the constructor for many groups.
+   * Returns a function that finds the group of some volumes on {@code source}. For many groups this
+   * is faster than the constructor, because it indexes the node only once.
    */
   public static Function<List<String>, VolumeGroup> finder(Snapshot snapshot, NodeId source) {
     VolumeTies ties = new VolumeTies(snapshot, source);
@@ -100,7 +101,10 @@ public final class VolumeGroup {
         .toList();
   }
 
-  /** Returns the users of a single volume whose data is on the node. */
+  /**
+   * Returns the mounts whose services must run on this node, because it has the only data of a
+   * single volume. Empty for any other volume or node.
+   */
   static Stream<VolumeUsers.User> joining(Snapshot snapshot, String name, NodeId node) {
     if (!Volumes.isSingle(snapshot, name)
         || !Volumes.withData(snapshot, name).stream()
@@ -203,7 +207,10 @@ public final class VolumeGroup {
     return node.runsDaemon() && node.runsSupportedDaemon() && !node.lacksItsEngine();
   }
 
-  /** Returns another node for the volumes: one that can run their tasks, or else any active one. */
+  /**
+   * Returns the node to which a lost node's volumes are restored: one that can run their tasks, or
+   * else any active one.
+   */
   public Optional<NodeId> refuge(Instant now) {
     List<Node> usable =
         candidates(now).stream()

@@ -27,14 +27,18 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Describes volumes and their moves for clients. Only the leader's memory has the byte counts. */
+/**
+ * Describes volumes and their moves for clients. The descriptions lack the number of bytes that a
+ * move has copied, which only the leader's memory has.
+ */
 public final class VolumeReport {
   private static final int DRIVER_BYTES_MAX = 256;
 
   private VolumeReport() {}
 
   /**
-   * Combines the recorded copies with the nodes' reports, which are not trusted.
+   * Lists the copies that the cluster state records, and the volumes that the nodes report. The
+   * reports are untrusted input, so invalid names are dropped and driver names are truncated.
    *
    * @param name selects a volume, unless it is empty
    * @param node selects a node, unless it is {@link NodeId#NONE}
@@ -107,7 +111,9 @@ public final class VolumeReport {
     return copy;
   }
 
-  /** Describes the node-local volumes of the services' first replicas, for a plan. */
+  /**
+   * Describes the node-local volumes that the services' first replicas mount, for a deploy's plan.
+   */
   public static List<StackPlan.Volume> planned(Snapshot snapshot, Set<String> services) {
     return services.stream()
         .flatMap(name -> snapshot.serviceNamed(name).stream())

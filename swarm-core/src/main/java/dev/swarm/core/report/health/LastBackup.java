@@ -40,7 +40,8 @@ public final class LastBackup {
   }
 
   /**
-   * Returns when the last backup is too old: for a repository, at the second run that is missing.
+   * Returns the time at which the last backup becomes too old. With a repository, that is an hour
+   * after the second scheduled run that follows it.
    */
   static Optional<Instant> overdueAt(Snapshot state) {
     BackupPlan plan = BackupCatalog.plan(state);

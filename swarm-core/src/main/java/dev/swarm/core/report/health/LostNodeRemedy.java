@@ -22,7 +22,7 @@ final class LostNodeRemedy {
 
   private LostNodeRemedy() {}
 
-  /** {@code node} is the word that selects the node in a command. */
+  /** Returns the steps. {@code node} is the name or ID that selects the node in a command. */
   static String of(Snapshot state, String node, boolean manager, NodeData data) {
     List<String> steps = new ArrayList<>();
     for (NodeVolume copy : data.otherCopies()) {

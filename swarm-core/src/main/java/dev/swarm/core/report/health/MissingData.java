@@ -11,8 +11,9 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * A copy of a volume on which a task started without its latest data, until the operator resolves
- * that. A node that shares its name with another is given by its ID.
+ * A copy of a volume on which a task started without its latest data. It is reported until the
+ * operator runs {@code volume resolve}. If several nodes have the same name, the node's ID is used
+ * in place of its name.
  *
  * @param node the name of the node with the copy
  * @param services the services that have written the copy
@@ -45,14 +46,20 @@ public record MissingData(
         .toList();
   }
 
-  /** The record does not know that a bound volume's directory is on a shared file system. */
+  /**
+   * Whether the task has its earlier data after all, because the volume is on a shared file system.
+   * The copy's record does not show that for a volume that is bound to a host directory.
+   */
   private static boolean sharesEarlierData(Snapshot state, NodeVolume copy) {
     return state.has(ClusterFeature.DATA_SAFETY)
         && isShared(state, copy, copy.node())
         && (isShared(state, copy, copy.dataLeftOn()) || !state.nodes().contains(copy.dataLeftOn()));
   }
 
-  /** After a service's removal, only the node knows the directory of a bound volume. */
+  /**
+   * Whether the volume is shared on the node. The node's own report counts too, because after a
+   * service's removal no spec says which directory the volume is bound to.
+   */
   private static boolean isShared(Snapshot state, NodeVolume copy, NodeId node) {
     return Volumes.isShared(state, copy.name(), node)
         || state.nodes().find(node).stream()

@@ -31,7 +31,10 @@ final class MountHealthRules {
     byService.forEach((service, waits) -> report(service, waits, problems));
   }
 
-  /** A node that is Down, or lacks its engine, is a problem of its own. */
+  /**
+   * Whether the task's wait is worth reporting. It is not if the task has ended, or if its node is
+   * Down or lacks its engine, which is reported as the node's problem.
+   */
   private static boolean isCurrent(Snapshot state, Task task) {
     return task.occupiesNode()
         && state
