@@ -44,7 +44,8 @@ public final class EarlyBuilds implements AutoCloseable {
               try {
                 startAll(project, project.namespace(), json);
               } catch (IOException | ComposeError e) {
-                // An image has never been built, or the deploy will report the same error.
+                // No early builds then. Either an image has never been built, or the deploy will
+                // meet and report the same error.
               }
             },
             NodeThreads::start);
@@ -88,7 +89,7 @@ public final class EarlyBuilds implements AutoCloseable {
     if (id.equals(previous.id()) || !previous.isInContainerdStore()) {
       return id;
     }
-    // The earlier image may have been removed during the build.
+    // The previous image can replace the new one only if it still exists after the build.
     boolean duplicate =
         describe(id, json).filter(previous::hasContentOf).isPresent()
             && describe(previous.id(), json).isPresent();
@@ -106,7 +107,7 @@ public final class EarlyBuilds implements AutoCloseable {
     }
   }
 
-  /** The engine keeps an image that a container uses. */
+  /** Removes an image that has no tag. The engine refuses that if a container uses the image. */
   private static void removeIfUntagged(String id, JsonParser json) {
     if (describe(id, json).filter(InspectedImage::isDangling).isPresent()) {
       ProjectImages.untag(id);
@@ -125,7 +126,8 @@ public final class EarlyBuilds implements AutoCloseable {
   }
 
   /**
-   * Waits for a service's build, tags its image and returns the ID. Without one, the caller builds.
+   * Waits for a service's early build, tags its image, and returns the image's ID. Returns empty if
+   * there is no usable early build, and the caller must then build the image itself.
    */
   Optional<String> finish(String name, String platform, Consumer<String> output)
       throws IOException {
@@ -151,7 +153,8 @@ public final class EarlyBuilds implements AutoCloseable {
     if (!early.images().tag(name, id.get())) {
       return Optional.empty();
     }
-    // That store deletes a tag's former image only if a build moves the tag.
+    // The containerd store deletes a tag's former image if a build moves the tag, but not if
+    // 'docker tag' does.
     if (early.previous().isInContainerdStore()) {
       removeIfUntagged(early.previous().id(), early.json());
     }
@@ -174,7 +177,8 @@ public final class EarlyBuilds implements AutoCloseable {
       return images;
     }
 
-    // Another service's build may have moved the tag of an unchanged image.
+    // Inspects all the images, because another service's build may have moved the tag of an
+    // unchanged one.
     List<String> names = localNames.keySet().stream().sorted().toList();
     List<InspectedImage> current =
         built.inspect(names.stream().map(localNames::get).toList(), cluster.json());

@@ -23,8 +23,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The context of a build that adds one layer to an image for each of a service's mounts, and then
- * one for each directory's edits since its archive entered the cache.
+ * Writes the context of a {@code docker build} that adds a service's mounted files to its image.
+ * Each mount becomes one layer. If the {@link LayerCache} has an earlier archive of a directory,
+ * that layer has the earlier archive, and a further layer has the edits since. A small edit then
+ * changes only a small layer.
  */
 final class LayerContext {
   /** The prefix of the labels that only an image with layers of edits has. */
@@ -32,7 +34,10 @@ final class LayerContext {
 
   private static final String EDIT_LAYERS = LABELS + "layers";
 
-  /** Identifies the mounts' files, however the layers divide them. */
+  /**
+   * The label with a digest of the mounted files, which does not depend on how the layers divide
+   * them.
+   */
   private static final String FILES = LABELS + "files";
 
   private final String base;
@@ -66,7 +71,10 @@ final class LayerContext {
             .orElse(0);
   }
 
-  /** Returns the previous image if it has layers of edits, and the written context's files. */
+  /**
+   * Returns the previous image if its {@link #FILES} label shows that it has the same files as the
+   * context that was written.
+   */
   Optional<InspectedImage> previousWithSameFiles() {
     return previous.filter(image -> image.label(FILES).equals(Optional.of(files)));
   }
@@ -89,10 +97,14 @@ final class LayerContext {
     }
   }
 
-  /** Adds the temporary file with each directory's present archive to {@code archives}. */
+  /**
+   * Writes the context. Adds each temporary archive of a directory to {@code archives}, for the
+   * caller to delete.
+   */
   private void write(TarEncoder tar, List<Path> archives) throws IOException {
     MessageDigest digest = Sha256.start();
-    // Docker recognizes an archive only if its first member has no pax header.
+    // An empty first member, because Docker recognizes an archive only if its first member has no
+    // pax header.
     tar.add(Entry.of("first", Entry.Kind.FILE, 0), new byte[0]);
     List<String> lines = new ArrayList<>(List.of("FROM " + base));
     List<String> edits = new ArrayList<>();
@@ -142,8 +154,9 @@ final class LayerContext {
   }
 
   /**
-   * Adds a directory's archives, and returns whether one has edits. An archive's size precedes it
-   * in the context, so it goes through a file.
+   * Adds a directory's archive to the context, and a second archive if there are edits since the
+   * cached one. Returns whether there are. The archives go through temporary files, because a tar
+   * member's size precedes its content.
    */
   private boolean addDirectory(
       Path directory, Path present, String name, String editsName, TarEncoder context)
@@ -159,7 +172,8 @@ final class LayerContext {
           archives = cache.get().split(key, present, kept.file, edits.file);
         }
       } catch (IOException e) {
-        // As such an exception, it counts as the cause of the build's failure.
+        // LocalCommands reports a FileSystemException as the cause of the build's failure. It would
+        // take any other for a result of docker's exit.
         throw e instanceof FileSystemException
             ? e
             : new FileSystemException(null, null, Reason.of(LargeTemporaryFiles.explain(e)));

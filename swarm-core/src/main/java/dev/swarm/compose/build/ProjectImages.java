@@ -50,14 +50,21 @@ public final class ProjectImages {
   private static final Pattern COMPUTED_BASE =
       Pattern.compile("(?im)^\\s*FROM\\s+(?:--\\S+\\s+)*+[^\\s:]*\\$");
 
-  /** A stage's base image without its tag, and the next instruction. */
+  /**
+   * Matches the start of a build stage: its base image without the tag, and the next instruction.
+   */
   private static final Pattern FIRST_STEP =
       Pattern.compile("(?im)^\\s*FROM\\s+(?:--\\S+\\s+)*+([^\\s:@]+).*+(?:\\s*#.*)*+\\s*(?=(.*))");
 
-  /** Cleared for a build that needs a local image, which only the engine's own builder sees. */
+  /**
+   * The variable that selects a buildx builder. It is cleared for a build that needs a local image,
+   * because only the engine's own builder can see one.
+   */
   private static final String BUILDER = "BUILDX_BUILDER";
 
-  // The suffixes of a service's other tags in the client's engine.
+  // The suffixes of a service's other tags in the client's engine. KEPT marks an image that
+  // 'compose build' built with flags. The other two name the image with and without the layers that
+  // hold mounted files.
   private static final String KEPT = "-kept";
   private static final String WITH_FILES = "-files";
   private static final String WITHOUT_FILES = "-base";
@@ -68,7 +75,10 @@ public final class ProjectImages {
   private final Map<String, String> builders = new HashMap<>();
   private final BuiltImages built = new BuiltImages();
 
-  /** The flags of the user's {@code docker build}. */
+  /**
+   * The flags that the user's {@code docker build} supports, once they are known. They show whether
+   * it is buildx, BuildKit or the classic builder.
+   */
   private Optional<Set<String>> builderFlags =
       "0".equals(System.getenv("DOCKER_BUILDKIT")) ? Optional.of(Set.of()) : Optional.empty();
 
@@ -143,7 +153,7 @@ public final class ProjectImages {
     try {
       images.addAll(DockerfileImages.of(dockerfile(build), build.map("args")));
     } catch (IOException | InvalidPathException remoteContext) {
-      // Only the builder can read that Dockerfile.
+      // The Dockerfile is in a remote context or a pipe, which only the builder can read.
     }
     tags(name).forEach(images::remove);
     return images;
@@ -171,7 +181,10 @@ public final class ProjectImages {
     return embedded.stream().filter(each -> each.service().equals(name)).toList();
   }
 
-  /** A service without {@code build:} can name the image that another service builds. */
+  /**
+   * Returns the service that builds this service's image: the service itself if it has {@code
+   * build:}, or else another that builds an image of the same name.
+   */
   public Optional<String> builderOf(String name) {
     return service(name).has("build")
         ? Optional.of(name)
@@ -192,7 +205,10 @@ public final class ProjectImages {
     return ImageReference.parse(pushed).name().replace(PushedReference.PREFIX, "") + ":adopted";
   }
 
-  /** Returns the service with the name of its pushed image, if it has one. */
+  /**
+   * Returns the service with {@code image} set to its {@link #pushedName}, if its image is pushed.
+   * Otherwise returns it unchanged.
+   */
   public Mapping named(String name, Mapping service) {
     return isPushed(name) ? service.with("image", pushedName(name)) : service;
   }
@@ -242,7 +258,10 @@ public final class ProjectImages {
     return mayUse(name, earlier) || (mayShareStep(name, earlier) && !hasBuildx());
   }
 
-  /** Whether a service has a build that, without its tags, changes only the local build cache. */
+  /**
+   * Whether a service has a build that is safe to start early and to repeat: apart from its tags,
+   * it changes only the local build cache.
+   */
   boolean isRepeatable(String name) {
     Mapping build = service(name).child("build");
     try {
@@ -282,8 +301,9 @@ public final class ProjectImages {
   }
 
   /**
-   * The classic builder would run a common step of concurrent builds twice. The next build would
-   * then take the other result from the cache, and change an image.
+   * Whether two builds may begin with the same step. The classic builder must not run such builds
+   * concurrently: it would run the step twice, and the next build could take the other result from
+   * the cache, which changes the image although nothing was edited.
    */
   public boolean mayShareStep(String name, String other) {
     try {
@@ -355,7 +375,8 @@ public final class ProjectImages {
       if (embeddedIn(name).isEmpty()) {
         return localName(name);
       }
-      // BuildKit does not store a base image that it pulls.
+      // Tags the base, for a later replaceFiles(). That fails if the engine lacks the image,
+      // because BuildKit does not store a base that it pulls. An outdated tag must then not remain.
       if (!succeeds("tag", localName(name), pushedName(name) + WITHOUT_FILES)) {
         untag(pushedName(name) + WITHOUT_FILES);
       }
@@ -369,7 +390,10 @@ public final class ProjectImages {
     return project.loader().shared().rebuild.orElse(List.of());
   }
 
-  /** Whether the local image was built with flags that this build lacks. */
+  /**
+   * Whether the local image comes from {@code compose build} with flags, and no rebuild was
+   * requested. Such an image is deployed as it is, because this build would lack those flags.
+   */
   private boolean isKept(String name) {
     if (project.loader().shared().rebuild.isPresent()) {
       return false;
@@ -423,7 +447,8 @@ public final class ProjectImages {
   }
 
   /**
-   * Completes {@link #buildUntagged}. Returns false if the engine does not know the builder's ID.
+   * Gives the result of {@link #buildUntagged} its tags. Returns false if the engine does not know
+   * the image ID that the builder has reported.
    */
   boolean tag(String name, String id) {
     if (!tags(name).stream().allMatch(tag -> succeeds("tag", id, tag))) {
@@ -447,7 +472,8 @@ public final class ProjectImages {
             .text("dockerfile_inline")
             .orElse("")
             .getBytes(StandardCharsets.UTF_8);
-    // A docker from a snap cannot read this process's temporary files.
+    // An inline Dockerfile goes through standard input, because a docker that was installed as a
+    // snap cannot read this process's temporary files.
     LocalCommands.docker(loading(arguments), variables, in -> in.write(inline), output, started);
   }
 
@@ -475,7 +501,8 @@ public final class ProjectImages {
         };
     ImageIdFile.capture(build, build).ifPresent(id -> built.record(List.of(image), id));
 
-    // Another state of the layer cache divides the same files differently, which is no change.
+    // The same files can give other layers if the LayerCache has changed. The previous image is
+    // then kept, so that the service does not restart without a change.
     Optional<InspectedImage> same = context.previousWithSameFiles();
     if (same.isPresent()
         && context.haveSameBase(
@@ -506,7 +533,8 @@ public final class ProjectImages {
       return Optional.empty();
     }
     InspectedImage before = InspectedImage.all(List.of(tag), cluster.json()).getFirst();
-    // Only the managers can compute a reference. The push of a deployed image sends nothing.
+    // Checks that the local image is the deployed one. Only the managers can compute an image's
+    // reference, so this pushes it, which sends no data if they have it.
     if (!cluster.push(pushedName(name), before).equals(deployed)) {
       return Optional.empty();
     }
@@ -556,7 +584,10 @@ public final class ProjectImages {
     return builderFlags().filter(flags -> flags.contains("--load")).isPresent();
   }
 
-  /** Returns empty if docker cannot run. The build reports that failure. */
+  /**
+   * Returns the flags that {@code docker build --help} lists. Returns empty if docker cannot run, a
+   * failure that the build then reports.
+   */
   private synchronized Optional<Set<String>> builderFlags() {
     if (builderFlags.isEmpty()) {
       Set<String> flags = new HashSet<>();
@@ -572,7 +603,9 @@ public final class ProjectImages {
   }
 
   /**
-   * The classic builder parses a here-document, and then drops its text. Only BuildKit has secrets.
+   * Rejects a Dockerfile with a here-document if the builder is the classic one, which would
+   * silently drop the document's text. That builder has neither {@code --load} nor {@code
+   * --secret}.
    */
   private void requireHeredocSupport(String name) throws IOException {
     String dockerfile;
@@ -661,7 +694,11 @@ public final class ProjectImages {
         : source;
   }
 
-  /** Several builds may need the secret, and docker does not inherit this process's descriptors. */
+  /**
+   * Reads a build secret from a pipe, so that it can be passed in a variable. docker cannot read
+   * the pipe itself: several builds may need the secret, and docker does not inherit this process's
+   * file descriptors.
+   */
   private String pipedSecret(Path file, SourcePosition position) {
     try (InputStream in = project.loader().shared().inputs.open(file)) {
       ByteString data = ByteString.readFrom(in);

@@ -62,7 +62,8 @@ public final class ProjectPull {
   }
 
   /**
-   * Whether a deployed service needs {@link ProjectLabels#PULLED}. A tag moves for all its users.
+   * Whether a deployed service runs another image than its tag now points to, and so needs {@link
+   * ProjectLabels#PULLED}. This includes unselected services that use the same tag.
    */
   public boolean isOutdated(ServiceSpec service) {
     return differs(service, ProjectControl.tagOf(service));
@@ -73,7 +74,10 @@ public final class ProjectPull {
     return !digest.isEmpty() && !service.getTask().getContainer().getImage().endsWith("@" + digest);
   }
 
-  /** Forgets the images that removed services had under the tags. */
+  /**
+   * Makes the managers forget the images that removed services had under the pulled tags, so that a
+   * later {@code up} does not return to them.
+   */
   public void forgetImages() throws IOException {
     List<String> tags =
         found.keySet().stream().filter(tag -> !lookup(tag).getDigest().isEmpty()).sorted().toList();
@@ -99,7 +103,7 @@ public final class ProjectPull {
     return differs(spec.get(), tag) ? "the next 'up' rolls out a newer image" : "up to date";
   }
 
-  /** Returns a line for each other service. */
+  /** Returns a line for each service whose lookup failed. */
   public List<String> failures() {
     return tagsByService.entrySet().stream()
         .filter(each -> lookup(each.getValue()).getDigest().isEmpty())

@@ -84,8 +84,9 @@ public record BridgeOptions(Mapping networks) {
   }
 
   /**
-   * Docker Engine publishes through one network, and prefers one that is not internal. Its other
-   * criteria vary by version, so the first address by network name applies.
+   * Returns the address on which the service's ports are published by default. Docker Engine
+   * publishes through one network, and prefers one that is not internal. Its other criteria vary by
+   * version, so this takes the first network by name that sets an address.
    */
   private Optional<String> defaultAddress(Mapping service) {
     List<String> names = service.child("networks").names().stream().sorted().toList();

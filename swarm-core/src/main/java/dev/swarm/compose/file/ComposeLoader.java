@@ -228,7 +228,10 @@ public record ComposeLoader(
         });
   }
 
-  /** Gives each name without a value the value of that variable. */
+  /**
+   * Fills in the entries of the mapping at {@code key} that have no value, such as {@code DEBUG} in
+   * {@code environment}, from the project's variables.
+   */
   private Mapping inherit(Mapping parent, String key) {
     Mapping values = parent.child(key);
     for (String name : values.names()) {

@@ -221,7 +221,8 @@ public final class ComposeProject {
     Mapping declared = (tree.child(section).has(key) ? tree.child(section) : all).child(key);
     String name = ComposeValues.name(stack, key, declared);
     NameSyntax syntax = section.equals("networks") ? NameSyntax.DNS_LABEL : NameSyntax.FILE_NAME;
-    // A name in lower case wins any collision, so it needs no pass over the whole section.
+    // Skips the search for names that differ only in case. Of such names, the one in lower case
+    // keeps its usual form.
     if (declared.on("external") || name.equals(name.toLowerCase(Locale.ROOT))) {
       return syntax.derive(name);
     }
@@ -247,7 +248,10 @@ public final class ComposeProject {
     return parent == null ? here : parent;
   }
 
-  /** Returns a project for a build, which must not replace the layers of deployed mounts. */
+  /**
+   * Returns the project without its mounts, for a build of the code alone. That build must not
+   * replace the local image whose layers hold the deployed mounts' files.
+   */
   public ComposeProject withoutMounts() {
     return withTree(
         ComposePathResolver.each(tree, "services", service -> service.without("volumes")));
@@ -277,7 +281,10 @@ public final class ComposeProject {
     return withInPlace(InPlaceFiles.stored(loader.folder(), listing, nodes));
   }
 
-  /** Returns empty if the writable files are copied to volumes. */
+  /**
+   * Returns the project's directory on its node, if the tasks mount their writable files there.
+   * Empty if those files are copied to volumes.
+   */
   public Optional<InPlaceFiles> inPlace() {
     return inPlace;
   }
@@ -341,7 +348,7 @@ public final class ComposeProject {
   }
 
   public String yaml() {
-    // Docker Compose escapes dollar signs, so that its output can be read again.
+    // Escapes dollar signs as Docker Compose does, so that the output can be read again.
     return isProject()
         ? YamlWriter.write(VolumesFrom.asWritten(tree)).replace("$", "$$")
         : YamlWriter.write(whole);

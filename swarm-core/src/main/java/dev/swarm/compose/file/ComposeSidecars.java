@@ -72,7 +72,10 @@ public final class ComposeSidecars {
     return targets;
   }
 
-  /** Returns the named service that has all the wanted namespaces, perhaps as a sidecar itself. */
+  /**
+   * Chooses the sidecar's owner among the services that it names: the one that is in all the wanted
+   * namespaces. That service may be a sidecar itself.
+   */
   private Optional<String> owner(Map<Namespace, String> targets) {
     return targets.values().stream()
         .filter(candidate ->
@@ -131,7 +134,10 @@ public final class ComposeSidecars {
     };
   }
 
-  /** Blames a key other than {@code network_mode}, which is the first. */
+  /**
+   * Describes a service that names two owners. The advice is to change {@code pid} or {@code ipc},
+   * never {@code network_mode}, which comes first in {@code targets}.
+   */
   private static String describeSecondOwner(Mapping service, Map<Namespace, String> targets) {
     String first = targets.values().iterator().next();
     Namespace other =
@@ -153,7 +159,8 @@ public final class ComposeSidecars {
       return service;
     }
     String owner = owner(targets).orElseThrow();
-    // The deploy's order does not reach the tasks that follow a restart or a move of the owner.
+    // depends_on orders only the deploy. A label makes the sidecar also wait for a healthy owner
+    // after the owner has restarted or moved.
     boolean awaitsHealth =
         service
             .child("depends_on")
@@ -177,7 +184,10 @@ public final class ComposeSidecars {
                 }));
   }
 
-  /** Returns the services whose IPC namespace a sidecar joins, which Docker must allow. */
+  /**
+   * Returns the services whose IPC namespace a sidecar joins. Docker allows that only if the
+   * namespace is shareable.
+   */
   public Set<String> ipcOwners() {
     Set<String> owners = new HashSet<>();
     for (Mapping service : services.children()) {

@@ -90,7 +90,7 @@ public final class ProjectNormalizer {
     return ProjectSchema.started(position).with("restart", Scalar.yes(position));
   }
 
-  /** A dependency that the file declares stays as it is. */
+  /** Adds a dependency, unless the file already declares one on that service. */
   private static Mapping dependOn(Mapping service, String name, Mapping dependency) {
     return service.edit("depends_on", all -> all.has(name) ? all : all.with(name, dependency));
   }

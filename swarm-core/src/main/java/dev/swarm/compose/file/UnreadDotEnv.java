@@ -41,7 +41,10 @@ final class UnreadDotEnv {
     this.environment = environment;
   }
 
-  /** Reads the file once a variable is unset. Skips a pipe, whose writer may never come. */
+  /**
+   * Reads the file when the first unset variable needs it. Skips a named pipe, because reading it
+   * would block until something writes.
+   */
   private void load() {
     if (isLoaded) {
       return;
@@ -60,7 +63,10 @@ final class UnreadDotEnv {
     }
   }
 
-  /** Whether the file is known to set the variable. A file for a shell may not parse. */
+  /**
+   * Whether the file is known to set the variable. If it does not parse, as one written for a shell
+   * may not, a line that assigns the name counts.
+   */
   boolean sets(String name) {
     load();
     return flaw.isEmpty()
@@ -82,7 +88,7 @@ final class UnreadDotEnv {
     return differs ? Optional.of(new Use(name, position, file, flaw)) : Optional.empty();
   }
 
-  /** Returns the error for one or more uses, which names no value. */
+  /** Returns the error for one or more uses. It quotes no value, because that may be a password. */
   static String refusal(List<Use> uses) {
     Use first = uses.getFirst();
     Set<String> names =

@@ -52,7 +52,10 @@ public final class VolumesFrom {
     references = new ServiceReferences(project);
   }
 
-  /** Returns the lenders that exist. As in Docker, a later entry wins a path, so it comes first. */
+  /**
+   * Returns a service's lenders that exist, the last entry first. If two lenders mount the same
+   * path, the later entry wins, as in Docker.
+   */
   public List<Lender> lendersOf(Mapping service) {
     List<Lender> lenders = new ArrayList<>();
     for (YamlValue item : service.items(KEY).reversed()) {
@@ -142,7 +145,7 @@ public final class VolumesFrom {
     if (lender.readOnly()) {
       copy = copy.with("read_only", yes);
     }
-    // Only the lender's image fills an empty volume.
+    // "nocopy", so that an empty volume is filled from the lender's image, not the borrower's.
     return isVolume(mount) ? copy.edit("volume", options -> options.with("nocopy", yes)) : copy;
   }
 

@@ -46,7 +46,7 @@ public final class GitFiles {
         tracked.addAll(VolumePaths.parents(file));
       }
       if (project.startsWith(source)) {
-        // The project's own repository is not the tasks' data.
+        // The files in the project's own .git count as tracked: they are not the tasks' data.
         paths.stream()
             .filter(path -> VolumePaths.isIn(path, List.of(".git")))
             .forEach(tracked::add);
@@ -113,7 +113,10 @@ public final class GitFiles {
     }
   }
 
-  /** An application such as a wiki keeps its data in a repository of its own. */
+  /**
+   * Whether the source is a git repository that the project's repository ignores. An application
+   * such as a wiki may keep its data in such a repository, so its tracked files are data too.
+   */
   private static boolean isIgnoredRepository(Path project, Path source) {
     try {
       return Files.isDirectory(source.resolve(".git"))
@@ -141,14 +144,15 @@ public final class GitFiles {
       throws IOException {
     ProcessBuilder builder =
         Programs.builder(
-                // A task may have written the repository's configuration, which can name a program.
+                // Turns off core.fsmonitor. A task may have written the repository's configuration,
+                // and git would run the program that this setting names.
                 Stream.concat(Stream.of("git", "-c", "core.fsmonitor="), Stream.of(arguments))
                     .toList())
             .directory(directory.toFile())
             .redirectError(ProcessBuilder.Redirect.DISCARD);
-    // In a hook, these variables describe another directory.
+    // If the client runs in a git hook, these variables would point git at the hook's repository.
     builder.environment().keySet().removeAll(Set.of("GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE"));
-    // A partial clone would ask its remote for an unknown commit.
+    // Keeps a partial clone from asking its remote for a commit that it lacks.
     builder.environment().put("GIT_NO_LAZY_FETCH", "1");
     Process process = builder.start();
     CompletableFuture<Boolean> written =

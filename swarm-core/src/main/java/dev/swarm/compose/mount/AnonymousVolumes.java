@@ -43,7 +43,10 @@ public final class AnonymousVolumes {
   private final Set<String> notes = new LinkedHashSet<>();
   private final Set<String> warnings = new LinkedHashSet<>();
 
-  /** Letters only, because the digits in a name identify the replica. */
+  /**
+   * The random part of new volumes' names. It has only letters, because the digits in a name
+   * identify the replica.
+   */
   private final String token;
 
   /** {@code renewed} are the full names of the services that get new volumes. */
@@ -54,7 +57,8 @@ public final class AnonymousVolumes {
       List<AdoptedContainer> adopted,
       List<VolumeCopy> copies,
       RandomGenerator random) {
-    // A repeated adoption must find the volumes to which an interrupted one has given the data.
+    // An adoption derives the token from a container's ID. If it is interrupted and repeated, it
+    // then finds the volumes to which it has already moved the data.
     token = letters(adopted.isEmpty() ? randomBytes(random) : Sha256.of(adopted.getFirst().id()));
     this.adopted = adopted;
     this.copies = copies;
@@ -85,7 +89,10 @@ public final class AnonymousVolumes {
         .anyMatch(VolumeClaims.sourcesOf(volume)::contains);
   }
 
-  /** Whether the engine named a volume, or this class did. */
+  /**
+   * Whether a volume's name is that of an anonymous volume: 64 hex digits from the engine, or a
+   * name that this class has generated.
+   */
   public static boolean isAnonymous(StackNamespace stack, String volume) {
     return volume.matches(
         "[0-9a-f]{64}|"
@@ -112,9 +119,10 @@ public final class AnonymousVolumes {
   }
 
   /**
-   * Adds the volumes to a stack.
+   * Returns the stack with a named volume for each anonymous one.
    *
-   * @param plan has the images' volumes; if one is unknown, its service keeps those that it has
+   * @param plan has the volumes that the images declare. If those of an image are unknown, its
+   *     service keeps the volumes that it is deployed with.
    */
   public StackSpec keep(StackSpec spec, StackPlan plan, List<ProjectBinds.Embedded> embedded) {
     notes.clear();
@@ -137,7 +145,10 @@ public final class AnonymousVolumes {
     return result.build();
   }
 
-  /** As in Docker Compose, a service that the deploy leaves alone keeps a lender's old volume. */
+  /**
+   * Warns if a service gets new anonymous volumes, and a service outside this deploy shares the old
+   * ones through {@code volumes_from}. As in Docker Compose, that service keeps the old volumes.
+   */
   private void warnOfBorrowers(StackSpec spec) {
     Map<String, ServiceSpec> untouched = new TreeMap<>(deployed);
     spec.getServicesList()
@@ -204,7 +215,7 @@ public final class AnonymousVolumes {
     String name = service.getAnnotations().getName();
     boolean global = service.hasGlobal() || service.hasGlobalJob();
     String part = (stack.descope(name) + mount.getTarget()).replaceAll("[^\\w.]+", "-");
-    // Two paths can have the same short form.
+    // Two paths, such as /a/b and /a-b, can give the same part, so a suffix makes it unique.
     String unique = part.substring(0, Math.min(part.length(), NAME_PART_MAX));
     while (isTaken(service, stem(name, unique))) {
       unique += "-x";
@@ -235,7 +246,10 @@ public final class AnonymousVolumes {
                         + " --reschedule-after ends the wait"));
   }
 
-  /** Returns a name without its replica. A new service takes a volume that was restored for it. */
+  /**
+   * Returns a volume's name without the replica's number. A new service reuses the name of an
+   * unused volume that matches its path, as after a restore, so that it gets that data.
+   */
   private String stem(String service, String part) {
     String prefix = stack.prefixed(PREFIX + part + "-");
     if (deployed.containsKey(service) || renewed.contains(service) || !adopted.isEmpty()) {
@@ -255,8 +269,9 @@ public final class AnonymousVolumes {
   }
 
   /**
-   * Mounts a fresh volume on files that are built into the image, if they lie inside a kept
-   * anonymous volume. The kept volume would otherwise show the files of its first image for ever.
+   * Mounts a fresh anonymous volume on files that are built into the image, if they lie inside a
+   * kept anonymous volume. The engine fills only an empty volume from the image, so the kept volume
+   * would always show the files of the first image.
    */
   private static void uncover(ProjectBinds.Embedded part, ContainerSpec.Builder container) {
     if (container.getMountsList().stream()

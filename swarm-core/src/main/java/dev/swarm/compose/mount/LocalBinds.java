@@ -47,10 +47,11 @@ public final class LocalBinds implements BindSources {
   private final SortedMap<Path, SourcePosition> volumes = new TreeMap<>();
 
   /**
-   * Considers all profiles, so that activating one does not change where data is.
+   * Finds the sources of all profiles, so that activating a profile does not change where data is.
    *
    * @param readOnly the writable files that get no volume
-   * @param existing the names of all volumes, which show whether a missing source is a file
+   * @param existing the names of all volumes. A missing source counts as a file if its volume has
+   *     the name for a file.
    */
   public LocalBinds(
       ComposeProject project, StackNamespace stack, Set<Path> readOnly, Set<String> existing) {
@@ -121,7 +122,10 @@ public final class LocalBinds implements BindSources {
     return relative || inProject ? Optional.of(path) : Optional.empty();
   }
 
-  /** If the project's directory is a link, {@code $(pwd -P)/data} is in it too. */
+  /**
+   * Rewrites a path below the project's real directory as one below the directory that the user
+   * named, which may be a symbolic link. {@code $(pwd -P)/data} then equals {@code ./data}.
+   */
   private Path throughLink(Path path) {
     return path.startsWith(realFolder) && !path.startsWith(loader.folder())
         ? loader.folder().resolve(realFolder.relativize(path))
@@ -199,7 +203,10 @@ public final class LocalBinds implements BindSources {
         .toList();
   }
 
-  /** Returns the same text wherever the project is checked out. */
+  /**
+   * Returns a path as the user sees it, such as {@code ./data} or {@code ~/data}. The text is the
+   * same wherever the project is checked out.
+   */
   public String shown(Path path) {
     if (inHome.containsKey(path)) {
       return inHome.get(path);
@@ -208,7 +215,10 @@ public final class LocalBinds implements BindSources {
     return relative.startsWith("..") ? relative : "./" + relative;
   }
 
-  /** Deployed projects find their data by this name, so it must never change. */
+  /**
+   * Returns the name of a source's volume. Deployed projects find their data by this name, so the
+   * way it is derived must never change.
+   */
   public String volumeName(Path source) {
     return name(isFile(source) ? "file-" : "dir-", source);
   }

@@ -66,7 +66,8 @@ final class BorrowedVolumes {
     if (project.services().children().stream().noneMatch(each -> each.has("volumes_from"))) {
       return withOwn;
     }
-    // A borrowed volume replaces the one that the borrower's image declares at the same path.
+    // Names the volumes again after the borrowing, so that a borrower gets no volume of its own at
+    // a path where it has borrowed one.
     return nameVolumes.apply(new BorrowedVolumes(project, stack, deployed).borrow(spec, withOwn));
   }
 
@@ -106,7 +107,10 @@ final class BorrowedVolumes {
         || AnonymousVolumes.isAnonymous(stack, mount.getSource());
   }
 
-  /** A lender that this deploy leaves alone lends the volumes that it has now. */
+  /**
+   * Returns the lender's spec from this deploy or, if the deploy omits the lender, the deployed
+   * one.
+   */
   private ServiceSpec specOf(Lender lender) {
     String name = stack.scope(lender.service());
     ServiceSpec spec = named.getOrDefault(name, deployed.get(name));
@@ -153,8 +157,8 @@ final class BorrowedVolumes {
   }
 
   /**
-   * Removes the slot from the name of a job's new volume, and returns that name. In a job's first
-   * task, the slot stands for the node's ID, which a borrower cannot know.
+   * Removes the slot from the name of a job's new volume, and returns that name. A job's first task
+   * has slot 0, for which the template yields the node's ID, and a borrower cannot know that ID.
    */
   private String fixName(Mount mount, Lender job) {
     String name = stack.scope(job.service());

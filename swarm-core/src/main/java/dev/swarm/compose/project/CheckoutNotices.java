@@ -67,7 +67,10 @@ public final class CheckoutNotices {
     }
   }
 
-  /** Names the protected files that differ here. */
+  /**
+   * Returns a warning about the files that keep the version from the project's directory on its
+   * node, although this checkout has another. Only {@code --send} replaces them.
+   */
   static Optional<String> heldBack(
       CheckoutComparison comparison, KeptFiles kept, ComposeProject project) {
     Set<String> held =
@@ -160,7 +163,10 @@ public final class CheckoutNotices {
     return rest;
   }
 
-  /** Returns the files that change although they were not edited here. */
+  /**
+   * Returns the files that the deploy would return to an older version: another checkout has
+   * changed them, and this one has not. Also collects the changed files that git ignores.
+   */
   private List<String> checkFiles(String name, StackPlan.Service service) {
     Map<String, ProjectFile> before = byName(comparison.running(name));
     Map<String, ProjectFile> after = byName(comparison.filesOf(service.getAfter()));
@@ -203,7 +209,11 @@ public final class CheckoutNotices {
     return byName;
   }
 
-  /** Variables are part of a service, so a deploy cannot hold them back. */
+  /**
+   * Reports a changed environment that may come from an env file that git ignores, such as a
+   * developer's own {@code .env}. Unlike a mounted file, the variables cannot keep their deployed
+   * values, because they are part of the service's spec.
+   */
   private void checkEnvironment(String name) {
     List<String> files =
         project.loader().shared().envFiles.stream()

@@ -122,7 +122,10 @@ public record DeletedVolumes(Predicate<String> local, Predicate<String> cluster)
             .build());
   }
 
-  /** Includes the volumes of inactive profiles. External ones come last, so that they prevail. */
+  /**
+   * Returns the declared volumes, including those of inactive profiles. The external ones come
+   * last, so that a volume is kept if another key declares the same name.
+   */
   private static List<ProjectVolume> declared(ComposeProject files) {
     StackNamespace stack = StackNamespace.named(files.name().orElseThrow());
     Mapping volumes = files.whole().child("volumes");

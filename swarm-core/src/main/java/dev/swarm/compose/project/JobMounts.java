@@ -113,7 +113,10 @@ public final class JobMounts {
     return mount.setSource(source);
   }
 
-  /** A directory that the project copied to a volume lacks the tasks' writes. */
+  /**
+   * Rejects a path that the project has copied to a volume, and warns about one that overlaps with
+   * such a path. The job would see the local files, without what the tasks have written.
+   */
   private void checkCopies(String source, Path path) throws IOException {
     ListVolumesResponse listing = cluster.volumes();
     if (listing.getProject().hasDirectory()) {
@@ -223,7 +226,8 @@ public final class JobMounts {
   private static void replace(ContainerSpec.Builder container, Mount mount) {
     String target = asDirectory(mount.getTarget());
     ContainerSpec old = container.build();
-    // A read-only directory consists of one mount, and a config or secret for each file.
+    // A read-only directory is deployed as a tmpfs, with a config or secret for each file.
+    // Replacing that mount must also remove those files.
     boolean replaces =
         old.getMountsList().stream()
             .anyMatch(other -> asDirectory(other.getTarget()).equals(target));

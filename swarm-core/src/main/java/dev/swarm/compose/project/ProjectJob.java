@@ -39,12 +39,15 @@ import java.util.regex.Pattern;
 
 /** Derives the job of {@code swarm compose run} from a project's service. */
 public final class ProjectJob {
-  /** Docker's rule for a container's name, which also admits a single character here. */
+  /** Docker's rule for a container's name, except that a single character is allowed too. */
   private static final Pattern NAME = Pattern.compile("\\p{Alnum}[\\w.-]{0,252}");
 
   private static final Pattern OLD_ENGINE = Pattern.compile("(1\\d?|20)\\..*");
 
-  /** The labels that place a job with its service's host paths, and in its owner's namespaces. */
+  /**
+   * The labels that a job takes from its service. They place the job on the node with the service's
+   * host paths, and let a sidecar's job join the same owner's namespaces.
+   */
   private static final List<String> INHERITED_LABELS =
       List.of(
           Sidecar.OWNER_LABEL,
@@ -108,8 +111,8 @@ public final class ProjectJob {
   }
 
   /**
-   * Gives the job of {@code service} a name in its stack. DNS and exec also find it without the
-   * prefix.
+   * Renames a job, as {@code --name} asks. The full name gets the stack's prefix, but DNS and exec
+   * also find the job without it.
    */
   public static void rename(ServiceSpec.Builder job, ServiceSpec service, String name) {
     String stack = StackLabel.of(service.getAnnotations());
@@ -118,7 +121,7 @@ public final class ProjectJob {
         .putAllLabels(ServiceNames.labels(stack, name))
         .putLabels(ExecLabels.CONTAINER_NAME, name);
     for (int i = 0; i < service.getTask().getNetworksCount(); i++) {
-      // The host's network allows no aliases.
+      // Only on the networks where the service has aliases, because the host's network allows none.
       if (service.getTask().getNetworks(i).getAliasesCount() > 0) {
         job.getTaskBuilder().getNetworksBuilder(i).addAliases(name);
       }
@@ -141,9 +144,10 @@ public final class ProjectJob {
   }
 
   /**
-   * Returns the job as one that runs only on a node that can attach a client, and only once it has.
+   * Returns the job as one that a client attaches to. It runs only on a node that supports that,
+   * and its container starts only when the client has attached.
    *
-   * @param terminal the size, as in {@link ExecLabels#ATTACH}
+   * @param terminal the terminal's size, as in {@link ExecLabels#ATTACH}; empty for no terminal
    */
   public static ServiceSpec attached(ServiceSpec job, boolean input, Optional<String> terminal) {
     ServiceSpec.Builder result = job.toBuilder();
@@ -188,7 +192,11 @@ public final class ProjectJob {
         .toList();
   }
 
-  /** Names are reused, because the managers remember each service that wrote a volume. */
+  /**
+   * Returns the first name {@code SERVICE-run-N} that no service has. A random name would not do,
+   * because the managers remember the name of each service that wrote a volume, and that list would
+   * grow with every run.
+   */
   private static String freeName(String service, List<ServiceSpec> deployed) {
     for (int number = 1; ; number++) {
       String suffix = "-run-" + number;

@@ -26,7 +26,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Stops and starts a project's service by editing its spec, which the next deploy undoes too. */
+/**
+ * Stops and starts a project's service by editing its spec. The next deploy replaces that spec, and
+ * so also starts a stopped service.
+ */
 public final class ProjectStops {
 
   private ProjectStops() {}
@@ -35,7 +38,7 @@ public final class ProjectStops {
     return StoppedServices.isStopped(service);
   }
 
-  /** Jobs end by themselves, and every update would run them again. */
+  /** False for a job. A job ends by itself, and the update that stops it would run it again. */
   public static boolean canStop(ServiceSpec service) {
     return !ServiceMode.parse(service).isJob();
   }
@@ -78,7 +81,10 @@ public final class ProjectStops {
     return result.build();
   }
 
-  /** Only a change that replaces its tasks is a reason to stop a running service. */
+  /**
+   * Whether {@code compose create} updates a deployed service. That stops a running service, so it
+   * happens only if the change would replace its tasks anyway.
+   */
   private static boolean needsUpdate(StackPlan.Service service) {
     ServiceSpec before = service.getBefore();
     ServiceSpec after = service.getAfter();

@@ -15,7 +15,10 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Computes the values by which a checkout's record recognizes a version. None of them is 0. */
+/**
+ * Computes the fingerprints by which a checkout's record recognizes a version of a file, an image
+ * or a service.
+ */
 public final class Fingerprints {
   /** Stands for a file that is missing or unreadable. */
   static final long NONE = 0;
@@ -44,7 +47,7 @@ public final class Fingerprints {
     }
   }
 
-  /** Changes with a file's mode and owner. */
+  /** Returns a hash of a file's mode and owner; 0 if they are unavailable. */
   static int ofAccess(Path file) {
     try {
       return LocalTree.isUnix(file)
@@ -64,13 +67,16 @@ public final class Fingerprints {
     }
   }
 
-  /** Returns when a file was modified, or else the directory that it is missing from. */
+  /**
+   * Returns a file's modification time, in nanoseconds since 1970. For a missing file, returns that
+   * of the nearest existing parent, which changed when the file was deleted.
+   */
   static long modified(Path file) {
     for (Path at = file; at != null; at = at.getParent()) {
       try {
         return Files.getLastModifiedTime(at, LinkOption.NOFOLLOW_LINKS).to(TimeUnit.NANOSECONDS);
       } catch (IOException missing) {
-        // The parent changed when the file was deleted.
+        // Tries the parent.
       }
     }
     return 0;

@@ -49,7 +49,7 @@ final class ComposeContainers {
                 network -> !network.text("Labels", AdoptedContainer.LABEL + "project").isEmpty())
             .toList();
     for (Inspected bridge : bridges) {
-      // The network's own list omits stopped containers.
+      // Asks 'docker ps', because the network's own list of containers omits the stopped ones.
       String users =
           cluster.docker(
               List.of(
@@ -75,7 +75,8 @@ final class ComposeContainers {
 
   /** Waits until the node has removed the stack's networks from its engine. */
   static void awaitRemoval(TakeoverCluster cluster, List<String> names) throws IOException {
-    // A blocked 'docker compose up' leaves its own bridge networks, which it will use again.
+    // A 'docker compose up' that the held names have blocked leaves bridge networks with these
+    // names. They are not awaited, because Docker Compose will use them again.
     List<String> awaited = new ArrayList<>(names);
     awaited.removeAll(
         cluster
@@ -103,14 +104,15 @@ final class ComposeContainers {
   }
 
   void stop() throws IOException {
-    // After a reboot in the middle of the adoption, a container would run beside its task.
+    // Turns off "restart: always". After a reboot in the middle of the adoption, the engine would
+    // otherwise start the container beside its task.
     docker(List.of("update", "--restart=no"), restartingAlways());
     for (List<AdoptedContainer> stage : stages.reversed()) {
       docker(List.of("stop"), stage);
     }
   }
 
-  /** Keeps the volumes. */
+  /** Removes the containers and their bridge networks, and keeps the volumes. */
   void remove() throws IOException {
     docker(List.of("rm"), containers);
     for (Inspected bridge : bridges) {
@@ -120,7 +122,8 @@ final class ComposeContainers {
 
   /** Undoes {@link #stop}, also if that failed halfway. */
   void start() throws IOException {
-    // The engine continues a stop whose client was interrupted, and would ignore the start.
+    // Waits for the stops first. The engine continues a stop whose client was interrupted, and
+    // ignores the start of a container that is still stopping.
     docker(List.of("stop"), containers);
     docker(List.of("update", "--restart=always"), restartingAlways());
     for (List<AdoptedContainer> stage : stages) {

@@ -37,7 +37,8 @@ import java.util.stream.Collectors;
 /** Compares Docker Compose's containers with the planned tasks, which must get all their data. */
 record ContainerComparison(ProjectDeploy deploy, StackNamespace stack, String node) {
   /**
-   * Returns the names of the tasks' anonymous volumes, by those of the containers'.
+   * Maps the name of each container's anonymous volume to that of the task's volume that gets its
+   * data.
    *
    * @throws ComposeError if a task would not replace a container, or would mount other data
    */
@@ -80,7 +81,10 @@ record ContainerComparison(ProjectDeploy deploy, StackNamespace stack, String no
     return volumes;
   }
 
-  /** With {@code volumes_from}, a container has anonymous volumes that another one passes on. */
+  /**
+   * Sorts the containers by their dependencies. A container with {@code volumes_from} then comes
+   * after the one whose anonymous volumes it shares, so those are matched first.
+   */
   private List<AdoptedContainer> lendersFirst(List<AdoptedContainer> containers) {
     return ProjectStops.stages(deploy.origin().project(), containers, AdoptedContainer::service)
         .stream()
@@ -119,8 +123,8 @@ record ContainerComparison(ProjectDeploy deploy, StackNamespace stack, String no
   }
 
   /**
-   * A deploy pushes some images by their local tags, which may have moved since the containers
-   * began.
+   * Rejects the adoption if an image is pushed by its local tag, and that tag no longer points to
+   * the image that the container runs.
    */
   void requireSameLocalImages(ProjectCluster cluster) {
     ProjectImages images = deploy.images();
@@ -182,7 +186,8 @@ record ContainerComparison(ProjectDeploy deploy, StackNamespace stack, String no
           .anyMatch(each ->
               stack.scope(each.service()).equals(service.getName())
                   && !each.anonymousVolumes().isEmpty())) {
-        // The managers learn of its anonymous volumes only after the user has agreed.
+        // The plan cannot know that the service must run here: the managers learn of its anonymous
+        // volumes only after the user has agreed to the adoption.
         nodes = Set.of(node);
       }
       if (!nodes.isEmpty()) {
@@ -196,7 +201,8 @@ record ContainerComparison(ProjectDeploy deploy, StackNamespace stack, String no
 
   private boolean needsItsNode(AdoptedContainer container, StackPlan plan, boolean withAnonymous) {
     ServiceSpec planned = serviceOf(container);
-    // A constraint is the user's own choice of a node.
+    // A service that uses its machine's network, sockets or devices must stay on this node, unless
+    // the user has chosen its nodes with a constraint.
     if (MachineUse.by(planned) && planned.getTask().getPlacement().getConstraintsCount() == 0) {
       return true;
     }

@@ -74,7 +74,8 @@ final class EjectedDifferences {
   private static StackPlan plan(
       ComposeProject project, StackNamespace stack, List<Path> copied, ProjectCluster cluster)
       throws IOException {
-    // The eject replaces the copied directories, so their edits do not matter.
+    // Skips the local edits to the sources that have volumes, because the eject replaces those
+    // sources with the volumes' files.
     return new ProjectDeploy(
             project,
             DeployRequest.newBuilder().setStack(stack.name()).build(),
@@ -156,7 +157,11 @@ final class EjectedDifferences {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /** A difference is the user's own edit, unless another checkout has deployed since. */
+  /**
+   * Records a difference. It is a loss only if it concerns the image or the data, and another
+   * checkout has deployed the service since. Otherwise it counts as the user's own edit, and gets a
+   * note.
+   */
   private void add(
       String name, String difference, boolean concernsData, CheckoutComparison comparison) {
     if (concernsData && comparison.isBehind(name, CheckoutComparison.DEFINITION)) {

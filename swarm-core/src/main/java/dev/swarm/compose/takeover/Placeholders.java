@@ -16,8 +16,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The containers that pass anonymous volumes to Docker Compose, which finds such a volume only on
- * the container that it replaces. They cannot start.
+ * Creates the containers through which {@code compose eject} passes anonymous volumes to Docker
+ * Compose. Docker Compose reuses an anonymous volume only if the container that it replaces mounts
+ * it. These containers exist only to be replaced, and cannot start.
  */
 record Placeholders(StackNamespace stack, ProjectCluster cluster) {
   /** Differs from every real hash, so that Docker Compose replaces the container. */
@@ -37,7 +38,7 @@ record Placeholders(StackNamespace stack, ProjectCluster cluster) {
         .toList();
   }
 
-  /** Leaves one container for each replica with anonymous volumes. */
+  /** Removes the existing placeholders, and creates one for each replica with anonymous volumes. */
   void replace(List<ServiceSpec> services, EjectedImages images) throws IOException {
     for (String id : ids()) {
       cluster.docker(List.of("rm", id));
@@ -58,7 +59,7 @@ record Placeholders(StackNamespace stack, ProjectCluster cluster) {
           new ArrayList<>(
               List.of(
                   "create",
-                  // The node still holds the name that Docker Compose will give the replacement.
+                  // Not Docker Compose's own name for the container, which the node still holds.
                   "--name=%s-%s-%d-ejected".formatted(stack.name(), shortName, replica),
                   "--network=none",
                   "--entrypoint=/run-docker-compose-up-first",
@@ -70,7 +71,9 @@ record Placeholders(StackNamespace stack, ProjectCluster cluster) {
               "oneoff=False")
           .forEach(label -> words.add("--label=" + AdoptedContainer.LABEL + label));
       volumes.forEach((target, name) -> words.add("--volume=" + name + ":" + target + ":nocopy"));
-      // At a VOLUME of the image, the engine would add a volume that hides the real one.
+      // Covers the other mount targets with a tmpfs. If the image declares a VOLUME there, the
+      // engine would add an anonymous volume, which Docker Compose would use instead of the real
+      // one.
       mounts(service).stream()
           .filter(mount -> !ProjectLabels.isAnonymous(mount))
           .forEach(mount -> words.add("--mount=type=tmpfs,target=" + mount.getTarget()));

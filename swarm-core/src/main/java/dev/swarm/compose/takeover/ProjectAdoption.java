@@ -30,7 +30,10 @@ import java.util.stream.Collectors;
  * same images and data. If the deploy fails, the containers run again.
  */
 public final class ProjectAdoption {
-  /** Without a limit, a task that never starts would keep the project down. */
+  /**
+   * The deploy's timeout if the user gives none. Without one, a task that never starts would keep
+   * the project down, instead of returning it to Docker Compose.
+   */
   private static final Duration TIMEOUT_DEFAULT = Duration.ofMinutes(5);
 
   private static final String SAVED_TAG = "-before-adoption";
@@ -47,7 +50,7 @@ public final class ProjectAdoption {
   /** Whether an interrupted adoption has deployed the services, whose volumes have the data. */
   private final boolean resumed;
 
-  /** The names of the tasks' anonymous volumes, by those of the containers'. */
+  /** Maps the name of each container's anonymous volume to that of the task's volume. */
   private final Map<String, String> volumes;
 
   private final Set<String> handedOver = new HashSet<>();
@@ -119,7 +122,10 @@ public final class ProjectAdoption {
     return DeployRequests.untilHealthy(request.build());
   }
 
-  /** Leaves the built tags as they were, because Docker Compose uses them if the adoption fails. */
+  /**
+   * Builds and pushes the images, and then points each local tag back to its former image, which
+   * Docker Compose needs if the adoption fails. The new images get the tags after a success.
+   */
   private void prepareImages() throws IOException {
     tags =
         deploy.images().services().stream()
@@ -261,7 +267,8 @@ public final class ProjectAdoption {
     try {
       HeldNameRelease.await(cluster::volumes, cluster::pause);
     } catch (IOException e) {
-      cluster.warn(Reason.of(e)); // the containers run nevertheless
+      // Only a warning, because the containers are already running again.
+      cluster.warn(Reason.of(e));
     }
   }
 
@@ -269,7 +276,8 @@ public final class ProjectAdoption {
   private String undo() {
     boolean interrupted = Thread.interrupted();
     try {
-      // A container must not start while a task may still write the same files.
+      // Removes the stack first: no container may start while a task may still write the same
+      // files.
       if (submitted || resumed) {
         cluster.removeStack();
         cluster.updateProject(

@@ -84,7 +84,10 @@ final class ReturnedFiles {
     return sibling(".swarm-eject");
   }
 
-  /** Has the digest of the archives that replaced the source, until the ejection has finished. */
+  /**
+   * Returns the file that marks the source as replaced until the ejection has finished. It contains
+   * a digest of the volumes' archives, so that a repeated ejection notices changed volumes.
+   */
   private Path receipt() {
     return sibling(".swarm-ejected");
   }
@@ -116,7 +119,8 @@ final class ReturnedFiles {
       VolumeSync volume = new VolumeSync(cluster::sync, local.volumeName(part));
       SentFiles record = volume.readRecord();
       if (record.getFilesCount() == 0) {
-        return Stream.empty(); // the volume holds only data
+        // The volume holds only data, so the source has no edits to send.
+        return Stream.empty();
       }
       LocalFiles found = LocalFiles.read(local, part, record);
       VolumeFiles files = new VolumeFiles(volume, found, record, List.of());
@@ -151,7 +155,8 @@ final class ReturnedFiles {
       Path extracted = Files.createDirectory(staging().resolve("volume-" + parts.indexOf(part)));
       extract(part, extracted, archives);
       Path place = staged().resolve(source.relativize(part));
-      // A task may have replaced a directory with a link to a path of this machine.
+      // A task may have replaced a parent directory with a symbolic link, through which the move
+      // would write to another place on this machine.
       for (Path parent = place.resolveSibling("");
           !parent.equals(staging());
           parent = parent.resolveSibling("")) {
@@ -180,12 +185,14 @@ final class ReturnedFiles {
     String volume = local.volumeName(part);
     List<String> tar = new ArrayList<>(TAR);
     tar.add("--directory=" + directory);
-    // The mount points of inner volumes belong to root, and are replaced anyway.
+    // Skips the mount points of inner volumes. They belong to root, and the inner volumes' files
+    // replace them anyway.
     parts.stream()
         .filter(inner -> inner.startsWith(part) && !inner.equals(part))
         .forEach(inner -> tar.add("--exclude=./" + part.relativize(inner)));
 
-    // tar accepts an archive that ends early, between two files.
+    // The export's failure is recorded separately, because tar accepts an archive that is cut off
+    // between two files.
     AtomicReference<String> failure = new AtomicReference<>("");
     try {
       LocalCommands.run(
@@ -205,7 +212,10 @@ final class ReturnedFiles {
     }
   }
 
-  /** Keeps the directory itself, which may be a mount point or the shell's working directory. */
+  /**
+   * Moves the local files aside, and puts the download in their place. An existing directory itself
+   * stays, because it may be a mount point or the shell's working directory.
+   */
   void install() throws IOException {
     if (installed) {
       return;

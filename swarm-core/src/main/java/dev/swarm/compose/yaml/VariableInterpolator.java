@@ -99,7 +99,8 @@ public final class VariableInterpolator {
   public Mapping mapping(Mapping mapping) {
     Map<String, YamlValue> entries = new LinkedHashMap<>();
     mapping.entries().forEach((key, yamlValue) -> entries.put(key, apply(yamlValue)));
-    // A message about a key may quote its value.
+    // A key's position gets its value's substitution too, so that an error at the key quotes the
+    // value as it was written, and not a password from a variable.
     Map<String, SourcePosition> keys = new LinkedHashMap<>(mapping.keys());
     entries.forEach((key, value) ->
         value
@@ -176,8 +177,8 @@ public final class VariableInterpolator {
   private int closing(String text, int from, SourcePosition sourcePosition) {
     int end = end(text, from);
     if (end < 0 && dialect == ComposeDialect.PROJECT) {
-      // A default such as a password may open a brace. Docker Compose then takes the line's last
-      // one.
+      // A default such as a password may contain an unmatched "{". Docker Compose then ends the
+      // variable at the line's last "}".
       int lineEnd = text.indexOf('\n', from);
       end = text.lastIndexOf('}', lineEnd < 0 ? text.length() : lineEnd);
     }
@@ -218,7 +219,8 @@ public final class VariableInterpolator {
     if (value == null) {
       listener.unset(name.group(), sourcePosition, true);
     }
-    // A default such as a password hash contains dollar signs that must not be read as variables.
+    // In a stack, a default that is no valid template, such as a password hash with dollar signs,
+    // is taken literally.
     Supplier<String> word =
         () ->
             dialect == ComposeDialect.PROJECT || isTemplate(rest)

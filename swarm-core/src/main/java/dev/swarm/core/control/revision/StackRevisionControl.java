@@ -77,9 +77,8 @@ public final class StackRevisionControl {
 
   /**
    * Returns the spec to record for a service in the baseline, the revision that a failed deploy
-   * returns to. For a service with canaries, that is its stable version. With {@code
-   * completedOnly}, it is also the last completed version in place of an unfinished or failed
-   * update.
+   * returns to. A service with canaries gets its last completed spec, so that a rollback does not
+   * promote them. With {@code completedOnly}, so does a service whose update has not completed.
    */
   private static ServiceSpec baseline(
       StagedChanges staged, Service service, boolean completedOnly) {
@@ -120,8 +119,8 @@ public final class StackRevisionControl {
   }
 
   /**
-   * Records the stable version of each service that still has canaries. A deploy can succeed in
-   * that state, because it does not wait for the stack's services that its file omits.
+   * Records the last completed spec of each service that still has canaries. A deploy can succeed
+   * in that state, because it does not wait for the stack's services that its file omits.
    */
   private static void dropCanaries(StagedChanges staged, StackRevision.Builder revision) {
     for (int i = 0; i < revision.getServicesCount(); i++) {

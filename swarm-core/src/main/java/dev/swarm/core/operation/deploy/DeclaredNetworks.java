@@ -75,17 +75,22 @@ final class DeclaredNetworks {
 
   private static Map<String, String> labels(NetworkSpec spec) {
     Map<String, String> labels = new HashMap<>(spec.getAnnotations().getLabelsMap());
-    labels.remove(StackLabel.KEY); // the deploy adds it
+    // The deploy adds this label, so it is no difference.
+    labels.remove(StackLabel.KEY);
     return labels;
   }
 
   private static Map<String, String> options(NetworkSpec spec) {
     Map<String, String> options = new HashMap<>(spec.getDriverConfig().getOptionsMap());
-    options.remove(Network.VXLAN_IDS); // Docker Engine managers add it
+    // Docker Engine managers add this option, so it is no difference.
+    options.remove(Network.VXLAN_IDS);
     return options;
   }
 
-  /** The managers choose a gateway if the file has none. */
+  /**
+   * Whether the network has this address range. If the file names no gateway, any gateway matches,
+   * because the managers have chosen one.
+   */
   private static boolean has(NetworkSpec existing, IPAMConfig wanted) {
     return existing.getIpam().getConfigsList().stream()
         .filter(config -> isSamePrefix(config.getSubnet(), wanted.getSubnet()))
@@ -99,7 +104,10 @@ final class DeclaredNetworks {
     return Subnet.parse(one).map(Subnet::prefix).equals(Subnet.parse(other).map(Subnet::prefix));
   }
 
-  /** Two networks cannot have the same subnet, so a new name alone does not always help. */
+  /**
+   * Returns how to get a network with the wanted settings. Two networks cannot have overlapping
+   * subnets, so a new name alone does not always help.
+   */
   private static String remedy(NetworkSpec existing, NetworkSpec wanted) {
     boolean overlaps = subnets(wanted).anyMatch(one -> subnets(existing).anyMatch(one::overlaps));
     return overlaps

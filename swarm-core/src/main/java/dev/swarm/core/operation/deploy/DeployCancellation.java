@@ -62,7 +62,10 @@ public final class DeployCancellation {
     return abandon(deploy, user, "The user who started the deploy was removed.", draft, context);
   }
 
-  /** Ends a deploy that a restore has brought back, because its jobs may have run since. */
+  /**
+   * Ends a deploy that was running when the restored backup was taken. It must not continue,
+   * because its jobs may have run after the backup.
+   */
   static List<Change> ofBackup(Deployment deploy, Snapshot draft, Decision.Context context) {
     String why = "The swarm was restored from a backup made during the deploy.";
     return abandon(deploy, Permissions.of(deploy, draft, context.now()), why, draft, context);
@@ -81,7 +84,8 @@ public final class DeployCancellation {
 
   private Deployment run() throws RejectedException {
     Deployment deploy = DeployControl.find(cluster.snapshot(), stack, request.getId());
-    // With this ID, a repeated request finds the rollback that it has started.
+    // The rollback's ID derives from the deploy's, so that a repeated request finds the rollback
+    // instead of starting another.
     String rollback = "undo-" + deploy.getId();
     Optional<Deployment> repeated = DeployHistory.find(cluster.snapshot(), stack, rollback);
     if (request.getRollback() && repeated.isPresent()) {
@@ -161,7 +165,8 @@ public final class DeployCancellation {
    */
   private long target(Deployment deploy) throws RejectedException {
     if (DeployReport.isRollback(deploy) && hasFailed(deploy.getBaseline())) {
-      // An earlier revision would not undo the rollback, and could even be its own target.
+      // The state before this rollback is a failed revision. Returning to an earlier one would not
+      // undo the rollback, and could restore the very revision that it was restoring.
       throw refusal(
           "it is a rollback from revision %d, which did not complete; cancel it without --rollback"
               .formatted(deploy.getBaseline()));

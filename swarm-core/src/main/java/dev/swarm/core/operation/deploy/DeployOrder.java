@@ -117,7 +117,10 @@ public final class DeployOrder {
     return new Stage(List.copyOf(after.values()), writersFirst(members));
   }
 
-  /** A volume's readers would otherwise start on other nodes, before its writer has chosen one. */
+  /**
+   * Puts the readers of a local volume after its writers. A reader that came first could start on
+   * another node than the one that the writer then chooses.
+   */
   private static List<StackService> writersFirst(List<StackService> services) {
     Set<String> written =
         services.stream().flatMap(service -> volumes(service, false)).collect(Collectors.toSet());
@@ -182,7 +185,10 @@ public final class DeployOrder {
     throw new InvalidDependency(path.getLast(), name, problem);
   }
 
-  /** Never advises a sidecar to leave its owner, whose network may be a VPN. */
+  /**
+   * Describes a dependency cycle. If it has a sidecar, the advice is to remove another dependency
+   * than the one on its owner, because the owner's network may be a VPN.
+   */
   private String describeCycle(List<String> cycle) {
     String remedy = "remove one of these dependencies";
     for (int i = 0; i < cycle.size(); i++) {

@@ -27,7 +27,10 @@ public final class DeployReport {
     return deploy.getState() == State.RUNNING || deploy.getState() == State.ROLLING_BACK;
   }
 
-  /** Whether the deploy only waits for a rollback that a user requested. */
+  /**
+   * Whether the deploy is the record of a rollback that a user requested. Such a deploy only waits
+   * for the restored services.
+   */
   public static boolean isRollback(Deployment deploy) {
     return deploy.getDoneCount() > 0 && deploy.getDone(0).getKind() == Kind.RESTORE;
   }
@@ -97,10 +100,14 @@ public final class DeployReport {
     };
   }
 
-  /** Returns a request for each rollout that the deploy, or its rollback, has started, by name. */
+  /**
+   * Returns a progress request for each rollout that the deploy, or its rollback, has started, by
+   * service name.
+   */
   static Map<String, ServiceProgressRequest> submitted(DeploymentOrBuilder deploy) {
-    // A new service has no update that could fail, so without a timeout only its restarts can
-    // trigger a rollback. With a timeout, it may crash until then, as while its database starts.
+    // A new service has no update that could fail, so without a timeout only a crash loop can
+    // trigger the rollback. With a timeout, the service may crash until the time is up, for example
+    // while its database starts.
     boolean failsOnCrashLoop =
         deploy.getRollbackOnFailure()
             && deploy.getState() == State.RUNNING

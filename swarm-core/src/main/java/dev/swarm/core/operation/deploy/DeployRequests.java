@@ -23,10 +23,15 @@ import java.util.regex.Pattern;
 
 /** Checks a deploy request as a whole, before its objects are validated one by one. */
 public final class DeployRequests {
-  /** Keeps the list of a deploy's steps within one Raft entry. */
+  /**
+   * The most objects in a deploy that the managers run, so that its steps fit in one Raft entry.
+   */
   public static final int OBJECTS_MAX = 2_000;
 
-  /** The limit of a dry run. A client deploys a stack between the two limits itself. */
+  /**
+   * The most objects in a plan. For a stack with more than {@link #OBJECTS_MAX}, the managers only
+   * plan, and the client runs the deploy.
+   */
   public static final int PLANNED_OBJECTS_MAX = 10_000;
 
   public static final int BYTES_MAX = 64 << 20;

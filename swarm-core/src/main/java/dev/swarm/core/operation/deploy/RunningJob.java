@@ -17,7 +17,10 @@ import java.util.Optional;
  * cancelled or superseded deploy has left running.
  */
 record RunningJob(ServiceProgress progress) {
-  /** Finds a project's job, or one that other services depend on. Docker stops any other job. */
+  /**
+   * Returns the running job that the deploy's next step would update, if it belongs to a project or
+   * other services depend on it. Any other job's run is stopped, as in Docker.
+   */
   static Optional<RunningJob> beforeNextStep(DeploymentOrBuilder deploy, StackCluster cluster) {
     DeployStep next = deploy.getPending(0);
     if (next.getKind() != Kind.SERVICE) {

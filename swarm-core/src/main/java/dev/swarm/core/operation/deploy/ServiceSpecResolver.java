@@ -47,8 +47,9 @@ record ServiceSpecResolver(StackCluster cluster) {
   }
 
   /**
-   * Chooses a pushed image ahead of admission, so that the spec can be compared with the stored
-   * one. A shared image does not replace a registry's image.
+   * Pins the service to the pushed image of that name, and returns whether it did. This happens
+   * before the managers admit the spec, so that the spec can be compared with the stored one. A
+   * pushed image that all stacks share does not replace an image that a registry has.
    */
   private boolean pinPushed(StackService wanted, ServiceSpec stored, ServiceSpec.Builder spec) {
     String image = ImageReference.normalized(wanted.getSpec().getTask().getContainer().getImage());

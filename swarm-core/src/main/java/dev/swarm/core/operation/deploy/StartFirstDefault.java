@@ -19,9 +19,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Chooses the {@linkplain ProjectDefault update settings} that a project's file omits. A service
- * starts first if it gets requests from outside, and two of its tasks can safely run together. A
- * sidecar that gets them through its owner only rolls back, because its tasks would share ports.
+ * Chooses the {@linkplain ProjectDefault update settings} that a project's file omits. An update
+ * starts the new task before it stops the old one if the service gets requests from outside, and
+ * two of its tasks can safely run together.
+ *
+ * <p>A sidecar that gets requests through its owner's network only gets the automatic rollback. Its
+ * old and new tasks would share that network, and compete for the same ports.
  */
 record StartFirstDefault(StackCluster cluster) {
   /** Returns the spec to store, which keeps the label only if the defaults apply. */
@@ -62,7 +65,10 @@ record StartFirstDefault(StackCluster cluster) {
     return current;
   }
 
-  /** On another network than an overlay, such as the host's, a task can have a fixed address. */
+  /**
+   * Whether an old and a new task can safely run together. All networks must be overlays, because
+   * on another network, such as the host's, both tasks could need the same address.
+   */
   private boolean mayOverlap(ServiceSpec spec) {
     return spec.getTask().hasContainer()
         && Storage.of(spec.getTask()) == Storage.NONE
@@ -75,7 +81,10 @@ record StartFirstDefault(StackCluster cluster) {
             .allMatch(network -> cluster.isOverlay(network.getTarget()));
   }
 
-  /** A second task could find a serial port locked, or a GPU's memory taken. */
+  /**
+   * Whether the task may use a device exclusively. A second task could find a serial port locked,
+   * or a GPU's memory taken.
+   */
   private static boolean usesDevices(Map<String, String> labels) {
     return labels.containsKey(ProjectLabels.ON_NODE)
         || !ContainerOption.DEVICES.in(labels).isEmpty()

@@ -40,7 +40,10 @@ final class JobPoller {
    */
   private static final Duration LONG_POLL = Duration.ofMillis(500);
 
-  /** No node is connected just after an election, or while its daemon restarts. */
+  /**
+   * How long a job waits for a node that does not answer. Nodes are disconnected for a while after
+   * an election, and while their daemon restarts.
+   */
   private static final Duration OUTAGE_MAX = Duration.ofMinutes(1);
 
   private static final int NODES_AT_A_TIME = 8;
@@ -68,7 +71,10 @@ final class JobPoller {
     return String.join("; ", progress.values());
   }
 
-  /** Completes when the job is done, or has downloaded what it may not install yet. */
+  /**
+   * Completes when the job is done. A restore's job that may not install yet completes when its
+   * download is done.
+   */
   CompletionStage<BackupJobStatus> run(NodeId node, BackupJob job) {
     PolledJob polled = new PolledJob(node, job);
     later(Duration.ZERO, polled::poll);
@@ -172,7 +178,9 @@ final class JobPoller {
         .thenApply(_ -> results.stream().map(CompletableFuture::join).toList());
   }
 
-  /** Completes when nothing is awaited any more, and shows what is until then. */
+  /**
+   * Polls {@code awaited} until it returns empty. Until then, its text is shown as the progress.
+   */
   CompletionStage<Void> until(Supplier<Optional<String>> awaited) {
     CompletableFuture<Void> done = new CompletableFuture<>();
     later(Duration.ZERO, () -> check(awaited, done));

@@ -149,7 +149,10 @@ final class PhaseRun {
     return BackupSteps.job(start, operation).toBuilder().setKind(kind);
   }
 
-  /** Runs a job on the leader's node. Its result is never that of an earlier leadership's job. */
+  /**
+   * Runs a job on the leader's own node. The job's name contains the state's index, so a new
+   * leadership never gets the result that the node has kept from an earlier one.
+   */
   private CompletionStage<BackupJobStatus> here(BackupJob.Builder job) {
     return jobs.run(
         host.self(),
@@ -204,14 +207,20 @@ final class PhaseRun {
         .thenCompose(move -> record(move.finish(steps)));
   }
 
-  /** A check locks the repository, which a swarm that only reads it must not do. */
+  /**
+   * Checks the repository's structure. Skipped if this swarm only reads the repository, because a
+   * check writes a lock.
+   */
   private CompletionStage<BackupJobStatus> checkStructure() {
     return RepositoryMove.onlyReads(start, operation)
         ? CompletableFuture.completedStage(BackupJobStatus.getDefaultInstance())
         : here(job(Kind.VERIFY));
   }
 
-  /** Returns the state with the results of the checks. */
+  /**
+   * Has the nodes check the host paths that have no backup label, and returns the cluster state in
+   * which the results are recorded.
+   */
   private CompletionStage<Snapshot> checkPaths() {
     if (!PathChecks.areDue(start)) {
       return CompletableFuture.completedStage(start);
@@ -225,7 +234,10 @@ final class PhaseRun {
         .thenCompose(answers -> record(PathChecks.record(steps, answers)));
   }
 
-  /** This job needs no credentials, and its failure costs only these paths their backup. */
+  /**
+   * Checks one node's paths. The job gets no repository credentials, because it needs none. If it
+   * fails, these paths are not saved, and the rest of the backup continues.
+   */
   private CompletionStage<Map.Entry<NodeId, List<PathCheck>>> checkPathsOn(
       NodeId node, List<PathCheck> checks) {
     BackupJob.Builder job = job(Kind.CHECK_PATHS).setName("paths").clearRepository();
@@ -235,7 +247,10 @@ final class PhaseRun {
         .thenApply(answers -> Map.entry(node, answers));
   }
 
-  /** Starts with the groups whose tasks an earlier leader has stopped. */
+  /**
+   * Saves all groups of volumes. The groups whose tasks an earlier leader has stopped go first, so
+   * that those tasks start again sooner.
+   */
   private CompletionStage<?> saveVolumes(Snapshot state) {
     List<List<VolumeBackup>> groups =
         BackupCoverage.groups(state).stream()
@@ -262,7 +277,10 @@ final class PhaseRun {
         .thenCompose(answers -> record(BackupGaps.record(steps, flatten(answers))));
   }
 
-  /** This job needs no credentials, and its failure costs no backup. */
+  /**
+   * Asks a node for data that no backup saves. The job gets no repository credentials, because it
+   * needs none. Its failure does not fail the backup.
+   */
   private CompletionStage<List<UnsavedData>> findUnsavedOn(NodeId node) {
     BackupJob job = job(Kind.FIND_UNSAVED).setName("unsaved").clearRepository().build();
     return jobs.run(node, job)
@@ -274,10 +292,14 @@ final class PhaseRun {
     return lists.stream().flatMap(List::stream).toList();
   }
 
-  /** The state comes last, because it lists the snapshots that count. */
+  /**
+   * Saves the cluster state. This comes after the volumes, because the saved state lists their
+   * snapshots, and a restore ignores any other snapshot.
+   */
   private CompletionStage<?> saveState() {
     Instant at = clock.now();
-    // Waits for a new leader's first decision, which ends the backup in a forced new cluster.
+    // Records the phase again, to get a state that includes a new leader's first decision. In a
+    // forced new cluster, that decision ends the backup.
     return record(steps.advance(Phase.SAVING_STATE))
         .thenCompose(state -> host.write(steps.stateToSave(state, at), stateKey()))
         .thenCompose(files -> uploadState(files, at));
@@ -306,9 +328,10 @@ final class PhaseRun {
   }
 
   /**
-   * Lists the repository's snapshots. The node keeps a job's result for 30 s, so one listing serves
-   * both the confirmation and the expiry if the verification between them is short. A repeated
-   * expiry gets a new listing, because the first one has emptied the tag.
+   * Lists the repository's snapshots. The node keeps a job's result for 30 s under the job's name,
+   * so {@link #confirm} and {@link #expire} share one listing if the verification between them is
+   * short. A repeated expiry gets a new listing: the name contains the run's tag, which the first
+   * expiry has cleared.
    */
   private CompletionStage<Map<String, Boolean>> listAfter(ResticSnapshot savedState) {
     BackupJob.Builder list = job(Kind.LIST);
@@ -413,13 +436,13 @@ final class PhaseRun {
         .thenCompose(status -> record(LeftoverVolumes.moved(steps, volumes, status.getKeptList())));
   }
 
-  /** One volume's failure does not keep the others from being restored. */
+  /** Restores each volume on its own, so that one failure does not stop the others. */
   private CompletionStage<?> installAll() {
     return jobs.each(restores(), VolumeRestore::getNodeId, this::tryInstalling)
         .thenCompose(errors -> moveLeftoversAside().thenCompose(done -> endInstalling(errors)));
   }
 
-  /** Returns the error, if there is one. */
+  /** Restores one volume, and returns the error message if that fails. */
   private CompletionStage<Optional<String>> tryInstalling(VolumeRestore restore) {
     String prefix = "cannot restore %s: ".formatted(HostData.describe(restore.getName()));
     return install(List.of(restore))

@@ -29,7 +29,9 @@ final class RestoreJobs {
     this.clock = clock;
   }
 
-  /** Fails as soon as one job does. */
+  /**
+   * Completes when all nodes have downloaded their snapshots, and fails as soon as one job fails.
+   */
   CompletionStage<Void> download() {
     return download(() -> true);
   }
@@ -48,7 +50,10 @@ final class RestoreJobs {
     return ready;
   }
 
-  /** Keeps asking for a job until all may install, so that its node keeps the download. */
+  /**
+   * Runs a job's download, and then repeats the request until all jobs may install. A node cancels
+   * a job that the leader no longer polls, and would lose the download.
+   */
   private CompletionStage<?> hold(BackupJob job, BooleanSupplier quiet) {
     return poller
         .run(node(job), job)
@@ -71,6 +76,7 @@ final class RestoreJobs {
   }
 
   /**
+   * Downloads the snapshots, waits until the tasks have stopped, and installs the snapshots.
    * Returns the IDs of the copies whose earlier data the nodes have kept.
    *
    * @param quiet whether the volumes' tasks have stopped

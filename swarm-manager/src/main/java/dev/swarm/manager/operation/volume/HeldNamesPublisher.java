@@ -27,11 +27,18 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
-/** Sends each node what it must hold: see {@link ComposeNames} and {@link HeldVolumes}. */
+/**
+ * Sends each node the container names and the volumes that it must hold in its engine, so that
+ * Docker Compose cannot take the names, and a prune cannot delete the volumes. See {@link
+ * ComposeNames} and {@link HeldVolumes}.
+ */
 final class HeldNamesPublisher implements CommitListener {
   private static final Duration TIME_LIMIT = Duration.ofMinutes(1);
 
-  /** Repairs a failed request, and a daemon's restart that did not change its node's state. */
+  /**
+   * How often a node's lists are sent again. That makes up for a failed request, and for a restart
+   * of the daemon that did not change the node's state.
+   */
   private static final Duration REPEAT_AFTER = Duration.ofSeconds(30);
 
   private final Supplier<Snapshot> state;

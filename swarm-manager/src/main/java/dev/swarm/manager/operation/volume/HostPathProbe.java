@@ -19,8 +19,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 
 /**
- * Surveys the host paths of projects between deploys: for changed services, new nodes and waiting
- * tasks.
+ * Asks the nodes where the host paths of projects have data, between deploys. A changed service, a
+ * node that becomes Ready and a task that waits for a node each start such a survey.
  */
 public final class HostPathProbe extends LeaderListener {
   private static final Duration REPEAT_AFTER = Duration.ofSeconds(5);
@@ -107,7 +107,7 @@ public final class HostPathProbe extends LeaderListener {
     due.forEach(survey -> stacks.add(survey.stack()));
     if (!due.isEmpty()) {
       asking = true;
-      // The next survey repeats one that could not be recorded.
+      // A failure is ignored: these stacks stay in the set, so the next survey covers them.
       var _ =
           HostPathAgents.all(due.stream().map(this::askAndRecord))
               .whenComplete((done, failure) -> events.execute(this::surveyed));

@@ -47,7 +47,10 @@ import org.slf4j.LoggerFactory;
 public final class MoveRunner implements CommitListener {
   private static final Logger LOG = LoggerFactory.getLogger(MoveRunner.class);
 
-  /** The changes made during a longer pass are worth another pass before the tasks stop. */
+  /**
+   * If a pass takes this long, the tasks may have changed much meanwhile, so another pass runs
+   * before they are stopped.
+   */
   private static final Duration LONG_PASS = Duration.ofSeconds(30);
 
   private static final int LIVE_PASSES_MAX = 3;
@@ -61,7 +64,7 @@ public final class MoveRunner implements CommitListener {
   /** The operations that a thread of this manager works on. */
   private final Map<String, Transfer> running = new ConcurrentHashMap<>();
 
-  /** By operation and volume. */
+  /** The progress of each copy, by operation ID and then by volume name. */
   private final Map<String, Map<String, Progress>> progress = new ConcurrentHashMap<>();
 
   private volatile boolean leads;
@@ -131,7 +134,8 @@ public final class MoveRunner implements CommitListener {
     String failure = "internal error; see the leader's daemon log";
     try {
       if (!found.isExport()) {
-        // Not abandoned if the transfer ends, because the failure must name the new attempt.
+        // Waits for the result even if the transfer ends, unlike transfer.await(). The failure that
+        // end() records must name the new attempt.
         VolumeOperation move = state.submit(steps.restart()).toCompletableFuture().join();
         steps = MoveSteps.of(move);
         move(move, transfer);
@@ -156,7 +160,8 @@ public final class MoveRunner implements CommitListener {
   }
 
   /**
-   * Has no effect on a finished move. If it is not committed, the next commit or leader retries.
+   * Fails the move or ends the export, unless it has finished. If that is not committed, the
+   * operation stays stored, and the next commit or the next leader starts it again.
    */
   private void end(MoveSteps steps, String failure) {
     state.submit(steps.fail(failure)).whenComplete((snapshot, error) -> running.remove(steps.id()));
@@ -187,7 +192,7 @@ public final class MoveRunner implements CommitListener {
       copy.destination.send(VolumeProtocol.INSTALL);
       copy.destination.receive(KindCase.DONE);
     }
-    // Not through the transfer, which this very step ends.
+    // Not transfer.await(): this commit ends the transfer, which would look like a failure.
     state.submit(steps.commit()).toCompletableFuture().join();
   }
 
@@ -202,7 +207,8 @@ public final class MoveRunner implements CommitListener {
           VolumeInvitation.newBuilder().setName(name).setMarks(true);
       VolumeStream source = transfer.invite(move.source(), invitation.setRole(Role.SEND));
       VolumeTransferStarted volume = source.receive(KindCase.STARTED).getStarted();
-      // The last volume's node checks the space for all of them.
+      // Each invitation has the total size so far, so the destination checks that all the volumes
+      // fit together.
       bytes += volume.getSizeBytes();
       invitation.setRole(Role.RECEIVE).setSizeBytes(bytes).putAllLabels(volume.getLabelsMap());
       invitation.setHasRecord(volume.getHasRecord()).setKeyedHashes(volume.getKeyedHashes());

@@ -117,7 +117,10 @@ public final class TransferBroker implements CommitListener {
     };
   }
 
-  /** The stream of a failed node would stay open until its connection times out. */
+  /**
+   * Aborts the transfers whose nodes are Down. Their streams would otherwise stay open until the
+   * connections time out.
+   */
   @Override
   public void committed(Snapshot snapshot, List<Delta> deltas) {
     transfers.forEach(transfer -> transfer.abortIfLost(snapshot));
@@ -182,7 +185,10 @@ public final class TransferBroker implements CommitListener {
       }
     }
 
-    /** Asks a node to attach. Nothing may be sent before its first frame, which is started. */
+    /**
+     * Asks a node to join the transfer, and returns its stream. The caller must receive the node's
+     * first frame, {@code STARTED}, before it sends anything.
+     */
     VolumeStream invite(NodeId node, VolumeInvitation.Builder invitation) {
       Invited invited = new Invited(node, ids.next());
       String prefix = "node %s: ".formatted(state.snapshot().nodeName(node));
@@ -209,7 +215,10 @@ public final class TransferBroker implements CommitListener {
       return stream.frames;
     }
 
-    /** Waits for a node that is not connected, as no node is just after an election. */
+    /**
+     * Sends the invitation. Retries while the node is not connected, as is the case for every node
+     * just after an election.
+     */
     private void ask(NodeId node, VolumeInvitation invitation, String prefix) {
       Invited invited = new Invited(node, invitation.getTransferId());
       if (!invitations.containsKey(invited)) {
@@ -219,7 +228,8 @@ public final class TransferBroker implements CommitListener {
           .ask(node, VolumeProtocol.INVITE, invitation, ATTACH_TIMEOUT)
           .whenComplete((answer, failure) -> {
             if (failure == null || !invitations.containsKey(invited)) {
-              return; // an agent that has attached has accepted, even if its answer is lost
+              // An agent that has attached its stream has accepted, even if its answer was lost.
+              return;
             }
             if (failure.getCause() instanceof AgentRequestException known
                 && known.kind() == AgentRequestException.Kind.NOT_CONNECTED) {

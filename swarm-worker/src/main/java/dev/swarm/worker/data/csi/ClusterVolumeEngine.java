@@ -41,7 +41,10 @@ final class ClusterVolumeEngine extends ForwardingEngine {
   private final Supplier<Dependencies> dependencies;
   private final MountWaits waits;
 
-  /** Each task's calls in progress. A stop removes them, so that no start follows the stop. */
+  /**
+   * The driver calls that each task waits for. A stop removes the task's entry, so that the task
+   * does not start when those calls end.
+   */
   private final Map<String, CompletionStage<?>> pending = new ConcurrentHashMap<>();
 
   /**
@@ -66,7 +69,10 @@ final class ClusterVolumeEngine extends ForwardingEngine {
     this.waits = waits;
   }
 
-  /** Does not mount, because the task's predecessor may still have the volumes. */
+  /**
+   * Only reserves the volumes' directories. {@link #start} mounts them, because the task that this
+   * one replaces may still be using the volumes.
+   */
   @Override
   public CompletionStage<Unit> prepare(Task task, Dependencies secrets) {
     if (!ClusterVolume.isMountedBy(task.getSpec())) {
@@ -87,7 +93,10 @@ final class ClusterVolumeEngine extends ForwardingEngine {
         mounts -> startChecked(withBinds(task, mounts), mounts));
   }
 
-  /** Checks again once the container exists, because the engine may have waited for a client. */
+  /**
+   * Starts the task, and checks its mounts again once the container exists. The start may have
+   * waited for a client to attach, and a mount may have been lost meanwhile.
+   */
   private CompletionStage<Unit> startChecked(Task task, List<Bound> mounts) {
     CompletableFuture<Unit> started = super.start(task).toCompletableFuture();
     return CompletableFuture.anyOf(started, logAvailable(task).toCompletableFuture())
@@ -117,9 +126,10 @@ final class ClusterVolumeEngine extends ForwardingEngine {
   }
 
   /**
-   * CSI forbids a second publication of a single-node volume, so readers share the writers', and
-   * only their containers' mounts are read-only. A multi-node volume with one writer is the
-   * exception, because only one node may mount it for writing.
+   * Whether the driver must publish the volume read-only for this mount. CSI forbids a second
+   * publication of a single-node volume, so its readers share the writable publication, and only
+   * their bind mounts are read-only. The readers of a multi-node volume with one writer need a
+   * read-only publication, because only one node may mount it for writing.
    */
   private static boolean publishesReadOnly(VolumeAccessMode access, Mount mount) {
     return switch (access.getSharing()) {
@@ -170,7 +180,9 @@ final class ClusterVolumeEngine extends ForwardingEngine {
     return values;
   }
 
-  /** Makes a call for the volume, and names the volume in its error. */
+  /**
+   * Makes a call after the volume's earlier calls have ended, and names the volume in its error.
+   */
   private <T> CompletionStage<T> inTurn(
       VolumeAssignment volume, Supplier<CompletionStage<T>> call) {
     return CompletableFuture.completedStage(volume.getId())
@@ -219,7 +231,9 @@ final class ClusterVolumeEngine extends ForwardingEngine {
         loop::execute);
   }
 
-  /** Names the task's volumes that have a call in progress, which may be another task's. */
+  /**
+   * Names the first of the task's volumes that has a call in progress, which may be another task's.
+   */
   private Optional<String> unanswered(Task task) {
     return task.getClusterVolumesList().stream()
         .filter(volume -> volumes.isBusy(volume.getId()))

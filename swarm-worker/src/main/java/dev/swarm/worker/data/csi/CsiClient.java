@@ -49,7 +49,10 @@ final class CsiClient implements AutoCloseable {
   private static final int PUBLISH_UNPUBLISH_VOLUME = 2;
   private static final int STAGE_UNSTAGE_VOLUME = 1;
 
-  /** The refusals of an attach that do not suggest another user: the disk is gone, for example. */
+  /**
+   * The errors of an attach that do not mean that another server uses the disk. For example, the
+   * disk no longer exists.
+   */
   private static final Set<Status.Code> UNATTACHABLE =
       Set.of(Status.Code.NOT_FOUND, Status.Code.INVALID_ARGUMENT, Status.Code.RESOURCE_EXHAUSTED);
 
@@ -128,7 +131,10 @@ final class CsiClient implements AutoCloseable {
                 .build());
   }
 
-  /** Hetzner's driver would detach the disk from any server, and then delete it. */
+  /**
+   * Throws if the disk is in use elsewhere, which a trial attach reveals. A delete alone is not
+   * safe: Hetzner's driver would detach the disk from any server, and then delete it.
+   */
   private void requireUnattached(DriverCall call) {
     try {
       var _ = attach(call);
@@ -141,7 +147,9 @@ final class CsiClient implements AutoCloseable {
     detach(call);
   }
 
-  /** Returns the context for the node's calls. */
+  /**
+   * Attaches the disk to a node, and returns the publish context that the node's calls must pass.
+   */
   Map<String, String> attach(DriverCall call) {
     if (!call.getAttaches()) {
       return Map.of();
@@ -170,7 +178,10 @@ final class CsiClient implements AutoCloseable {
     }
   }
 
-  /** Without a node, a detach would take the volume from all nodes. */
+  /**
+   * Returns the driver's ID of the call's node, which must not be empty: in CSI, a detach without a
+   * node detaches the volume from all nodes.
+   */
   private static String driverNode(DriverCall call) {
     if (call.getDriverNodeId().isEmpty()) {
       throw Status.INVALID_ARGUMENT.withDescription("the call names no node").asRuntimeException();

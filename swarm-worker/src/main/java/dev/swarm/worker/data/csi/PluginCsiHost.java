@@ -47,7 +47,7 @@ import org.slf4j.LoggerFactory;
 public final class PluginCsiHost implements CsiHost, AutoCloseable {
   private static final Duration DESCRIBE_LIMIT = Duration.ofSeconds(15);
 
-  /** Staging can include formatting a large disk. */
+  /** The time limit of a mount. It is long, because the driver may first format a large disk. */
   private static final Duration MOUNT_LIMIT = Duration.ofMinutes(10);
 
   private static final List<Duration> MOUNT_PAUSES =
@@ -68,7 +68,11 @@ public final class PluginCsiHost implements CsiHost, AutoCloseable {
   private final Map<String, Described> described = new ConcurrentHashMap<>();
   private @Nullable EventLoopGroup loops; // guarded by this
 
-  /** What a plugin reported. It makes a new socket at each start, when its settings can change. */
+  /**
+   * What a plugin has reported about this node, and when its socket was created. A plugin's
+   * settings can change with a restart, which creates a new socket, so the plugin is then asked
+   * again.
+   */
   private record Described(FileTime socketCreated, NodeGetInfoResponse info) {}
 
   public PluginCsiHost(ManagedPlugins plugins) {
@@ -109,7 +113,10 @@ public final class PluginCsiHost implements CsiHost, AutoCloseable {
     return result.build();
   }
 
-  /** A plugin that is restarting keeps its last report. */
+  /**
+   * Returns what the plugin reports about this node. If it does not answer, as during its restart,
+   * the last report stays.
+   */
   private NodeGetInfoResponse nodeInfo(ManagedPlugin plugin) {
     Described last = described.get(plugin.name());
     try {
@@ -183,8 +190,9 @@ public final class PluginCsiHost implements CsiHost, AutoCloseable {
   }
 
   /**
-   * If no target is left, an earlier attempt has failed to unstage. Some drivers count how often a
-   * path was published, and refuse until it has been unpublished as often.
+   * Returns the targets that exist, or all targets if none is left. In that case an earlier attempt
+   * has unpublished the volume, but failed to unstage it. Some drivers count the publications of a
+   * path, and refuse to unstage until it has been unpublished as often.
    */
   private static List<String> targetsToUnpublish(List<String> entries) {
     List<String> present = VolumeDirectory.TARGETS.stream().filter(entries::contains).toList();
@@ -222,7 +230,10 @@ public final class PluginCsiHost implements CsiHost, AutoCloseable {
     return forTask(secrets, () -> mountPatiently(volume, readOnly, secrets)).thenAccept(_ -> {});
   }
 
-  /** A device can appear on the node some time after its attachment has been confirmed. */
+  /**
+   * Mounts a volume, and retries with backoff. A device can appear on the node some time after the
+   * driver has confirmed its attachment.
+   */
   private VolumeDirectory mountPatiently(
       VolumeAssignment volume, boolean readOnly, Map<String, String> secrets)
       throws IOException, InterruptedException {
@@ -263,7 +274,10 @@ public final class PluginCsiHost implements CsiHost, AutoCloseable {
     return directory;
   }
 
-  /** Release 0.4.0 published a volume separately for its readers, and that mount may remain. */
+  /**
+   * Removes a read-only publication, because a single-node volume can have only one. A daemon of
+   * release 0.4.0 may have left it for the volume's readers.
+   */
   private static void unpublishReadOnly(
       CsiClient client, VolumeAssignment volume, VolumeDirectory directory) throws IOException {
     String target = VolumeDirectory.target(true);
@@ -272,7 +286,10 @@ public final class PluginCsiHost implements CsiHost, AutoCloseable {
     }
   }
 
-  /** The engine enables its plugins only after it has started, so a task waits for them. */
+  /**
+   * Returns the volume's plugin. If it is unavailable, the task waits instead of failing, because
+   * the engine enables its plugins only after it has started.
+   */
   private ManagedPlugin nodePlugin(VolumeAssignment volume) {
     try {
       return plugins.require(ManagedPlugin.CSI_NODE, volume.getDriver().getName());
@@ -308,7 +325,8 @@ public final class PluginCsiHost implements CsiHost, AutoCloseable {
     Status status = Status.fromThrowable(failure);
     return switch (status.getCode()) {
       case FAILED_PRECONDITION -> DriverResult.Failure.CONFLICT;
-      // Drivers report most refusals so, even a quota. Only a failure on this side has a cause.
+      // Drivers use these codes for most refusals, even for an exceeded quota. A status with a
+      // cause arose in this process instead, so the driver may have carried out the call.
       case INTERNAL, UNKNOWN ->
           status.getCause() == null
               ? DriverResult.Failure.REFUSED
@@ -333,7 +351,7 @@ public final class PluginCsiHost implements CsiHost, AutoCloseable {
       if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
         return "the plugin did not answer in time";
       }
-      // Only a failure of the connection has a cause.
+      // A status from the driver has no cause. One with a cause is a failure of the connection.
       text =
           status.getCause() == null
               ? Objects.requireNonNullElse(status.getDescription(), text)

@@ -31,7 +31,10 @@ import java.util.stream.Collectors;
 final class AnonymousVolumeEngine extends ForwardingEngine {
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
-  /** Limits the checks of a volume with many files from its image to 1% of a CPU. */
+  /**
+   * The time between two checks of a task is at least this many times the last check's duration.
+   * That limits them to 1% of a CPU, even if the image has put many files in a volume.
+   */
   private static final int PAUSE_FACTOR = 100;
 
   /** What the checks of one task have found. */
@@ -69,7 +72,10 @@ final class AnonymousVolumeEngine extends ForwardingEngine {
     this.host = host;
   }
 
-  /** A node that has no manager restarts a task itself, maybe before its volume is recorded. */
+  /**
+   * Mounts the volumes that an earlier run of the same task has written. A node that has no manager
+   * restarts a task itself, possibly before the managers have added them to its spec.
+   */
   @Override
   public CompletionStage<Unit> prepare(Task task, Dependencies dependencies) {
     Watch watch = watches.get(task.getId());

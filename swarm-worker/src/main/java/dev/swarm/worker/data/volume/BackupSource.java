@@ -13,9 +13,10 @@ import java.util.List;
 /**
  * A volume or host path that is being saved.
  *
- * @param staging becomes the root of the snapshot
+ * @param staging the staging volume, whose directory becomes the root of the snapshot
  * @param restic reports its progress with the volume's name
- * @param runTag makes the leader remove a snapshot that no backup lists
+ * @param runTag the tag of this backup run. The leader removes a snapshot with this tag that no
+ *     backup lists.
  */
 record BackupSource(
     Volume volume,
@@ -38,7 +39,10 @@ record BackupSource(
     return List.of("--tag", runTag, "--tag", "volume=" + name());
   }
 
-  /** For a snapshot that is only a parent. Users of plain restic select by the volume's tag. */
+  /**
+   * Returns the tags of a snapshot that serves only as a parent. It lacks the volume's tag, so that
+   * a user of plain restic, who selects by that tag, does not restore it.
+   */
   List<String> temporaryTags() {
     return List.of("--tag", runTag, "--tag", "temporary");
   }

@@ -17,7 +17,10 @@ final class HostFiles {
 
   private HostFiles() {}
 
-  /** Follows links, as the engine does for a bind mount. The path need not exist. */
+  /**
+   * Returns the path without symbolic links, as the engine resolves it for a bind mount, or throws
+   * if it cannot be saved or restored. The path need not exist.
+   */
   static Path resolve(VolumeStore engine, String name) throws IOException {
     if (!engine.sharesHostPaths()) {
       throw new IOException("the daemon does not see the host paths of its engine");
@@ -26,7 +29,7 @@ final class HostFiles {
     if (!HostData.isData(new HostPathMount(real.toString(), true, false))) {
       throw new IOException("host path %s leads to the system's files".formatted(name));
     }
-    // A copy would silently omit that file system's files.
+    // A copy does not enter other file systems, so it would silently omit an inner mount's files.
     Optional<Path> inner =
         MountPoints.all()
             .filter(mount -> mount.startsWith(real) && !mount.equals(real))
@@ -39,7 +42,10 @@ final class HostFiles {
     return real;
   }
 
-  /** Also follows a link whose target is lost, so that a restore brings that target back. */
+  /**
+   * Resolves all symbolic links, even one whose target does not exist. A restore then recreates
+   * that target, and keeps the link.
+   */
   static Path withoutLinks(Path path) throws IOException {
     try {
       return path.toRealPath();
@@ -51,7 +57,10 @@ final class HostFiles {
     }
   }
 
-  /** A Btrfs subvolume counts too, because no rename crosses its border. */
+  /**
+   * Whether a rename cannot cross the path's boundary: the path is a mount point, or a Btrfs
+   * subvolume.
+   */
   static boolean isMountPoint(Path path) throws IOException {
     return MountPoints.all().anyMatch(path::equals)
         || (Files.isDirectory(path)

@@ -24,12 +24,18 @@ record HostMounts(Path table, Path uuidLinks) {
   static final HostMounts OF_HOST =
       new HostMounts(Path.of("/proc/self/mountinfo"), Path.of("/dev/disk/by-uuid"));
 
-  /** The mount point of all paths that need no file system of their own. */
+  /**
+   * The mount point that is reported for a path whose file system cannot be absent, or holds no
+   * lasting data.
+   */
   static final String ROOT = "/";
 
   private static final Logger LOG = LoggerFactory.getLogger(HostMounts.class);
 
-  /** No data outlasts a boot on these. The topmost mount is autofs if the real one has failed. */
+  /**
+   * The file systems that keep no data across a boot. autofs is among them, because it is the
+   * topmost mount if the automounter has failed to mount the real one.
+   */
   private static final Set<String> WITHOUT_DATA = Set.of("tmpfs", "ramfs", "devtmpfs", "autofs");
 
   /** Follows the path's links, and makes an automounter mount its file system. */
@@ -53,7 +59,8 @@ record HostMounts(Path table, Path uuidLinks) {
     String point = ROOT;
     for (Path above = path; above != null; above = above.getParent()) {
       MountedFileSystem mount = mounts.get(above.toString());
-      // A bind mount within one file system is not a disk that could be absent.
+      // Prefers the outermost mount point of the same device, because a bind mount within one file
+      // system is not a disk that could be absent.
       if (mount != null && (found == null || found.device().equals(mount.device()))) {
         found = mount;
         point = above.toString();

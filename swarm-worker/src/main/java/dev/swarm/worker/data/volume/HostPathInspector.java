@@ -24,7 +24,9 @@ import java.util.stream.Stream;
 
 /** Reports whether host paths exist and have data. It reads no file's contents. */
 final class HostPathInspector {
-  /** A larger tree of empty directories counts as data. */
+  /**
+   * Limits the walk. A tree with more entries counts as data, even if all are empty directories.
+   */
   private static final int DIRECTORIES_MAX = 100;
 
   private final BooleanSupplier seesEngineFiles;
@@ -32,7 +34,8 @@ final class HostPathInspector {
   private final Executor threads;
 
   /**
-   * A network file system can block indefinitely, so a repeated request takes no further thread.
+   * The requests in progress. A network file system can block a thread indefinitely, so a repeated
+   * request shares the first one's result instead of blocking another thread.
    */
   private final Map<HostPathsRequest, CompletableFuture<HostPathsResponse>> running =
       new HashMap<>();
@@ -62,7 +65,10 @@ final class HostPathInspector {
     return answer.build();
   }
 
-  /** Ignores what a restore keeps in a mount point. */
+  /**
+   * Whether the path is a file, or a directory with files. Ignores {@code lost+found}, and the
+   * downloads and replaced files that a restore keeps in a mount point.
+   */
   static boolean hasData(Path path) {
     if (!Files.isDirectory(path)) {
       return Files.exists(path);
@@ -73,13 +79,15 @@ final class HostPathInspector {
               !HostPathStaging.NOT_DATA.matcher(String.valueOf(entry.getFileName())).matches())
           .anyMatch(HostPathInspector::hasFiles);
     } catch (IOException | UncheckedIOException e) {
-      return true; // a database makes its directory private
+      // An unreadable directory counts as data: databases make their directories private.
+      return true;
     }
   }
 
   private HostPathContent contentOf(String name) {
     try {
-      // The data is still this node's, so no task may start empty on another node.
+      // A path whose disk is not mounted still counts as data on this node, so that no task starts
+      // without that data on another node.
       if (fileSystems.isMissing(name)) {
         return HostPathContent.PATH_DATA;
       }
@@ -97,14 +105,18 @@ final class HostPathInspector {
     }
   }
 
-  /** An engine creates the directories of nested mounts, so empty directories are no data. */
+  /**
+   * Whether a tree has anything but directories. Empty directories are no data, because the engine
+   * creates them as the mount points of nested mounts.
+   */
   private static boolean hasFiles(Path directory) {
     try (Stream<Path> tree = Files.walk(directory)) {
       List<Path> first = tree.limit(DIRECTORIES_MAX + 1).toList();
       return first.size() > DIRECTORIES_MAX
           || first.stream().anyMatch(entry -> !Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS));
     } catch (IOException | UncheckedIOException e) {
-      return true; // a database makes its directory private
+      // An unreadable directory counts as data: databases make their directories private.
+      return true;
     }
   }
 }

@@ -34,7 +34,10 @@ final class OutageLimit implements BackupTools {
 
   private static final String REPORT = "written";
 
-  /** The shell's process becomes restic's, and the loop ends with the container. */
+  /**
+   * Prints every 2 s how many bytes restic has written. {@code $$} is restic's process, because the
+   * script ends with {@code exec restic}. The loop ends with the container.
+   */
   private static final String REPORTER =
       """
       while sleep 2; do
@@ -85,7 +88,7 @@ final class OutageLimit implements BackupTools {
 
   /** Decides whether the bytes that one run writes are progress. Thread-safe. */
   private static final class Traffic {
-    /** For each request that restic repeats, the number of its failures after a transfer. */
+    /** For each request that restic retries, how often it has failed after data was transferred. */
     private final Map<String, Integer> failedTransfers = new HashMap<>();
 
     private final Set<String> failedSinceTraffic = new HashSet<>();
@@ -110,7 +113,10 @@ final class OutageLimit implements BackupTools {
       }
     }
 
-    /** {@code total} is empty if the kernel does not count. */
+    /**
+     * Whether a report shows progress. {@code total} is the number of bytes that restic has
+     * written, or empty if the kernel does not count them.
+     */
     synchronized boolean showsProgress(String total) {
       if (!total.matches("\\d{1,18}")) {
         return false;

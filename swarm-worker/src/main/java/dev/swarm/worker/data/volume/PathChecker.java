@@ -52,7 +52,8 @@ record PathChecker(Optional<Path> engineRoot, Map<String, String> mounts) {
     if (engineRoot.isEmpty()) {
       return Result.INVISIBLE;
     }
-    // The mount table answers even if the file server does not.
+    // Checks the mount table before the path is touched, which would hang if its file server is
+    // down.
     if (isShared(Path.of(request.getPath()))) {
       return Result.SHARED;
     }
@@ -119,7 +120,10 @@ record PathChecker(Optional<Path> engineRoot, Map<String, String> mounts) {
       return result == Result.FITS ? FileVisitResult.CONTINUE : FileVisitResult.TERMINATE;
     }
 
-    /** Tasks remove files meanwhile, and the backup itself reports a path that is missing. */
+    /**
+     * Ignores a missing file: the tasks may remove files during the walk, and the backup itself
+     * reports a path that is missing.
+     */
     @Override
     public FileVisitResult visitFileFailed(Path file, IOException failure) throws IOException {
       if (failure instanceof NoSuchFileException) {

@@ -14,7 +14,8 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 
 /**
- * Divides a disk's free bytes and inodes among the copies of a group, and leaves the tasks some.
+ * Divides a disk's free bytes and inodes among the staged copies of a group, and keeps a reserve
+ * for the running tasks.
  */
 final class StagingSpace {
   /** Staging must not fill the disk on which the tasks write. */
@@ -37,14 +38,21 @@ final class StagingSpace {
     this(directory, StagingSpace::stopAdvice);
   }
 
-  /** {@code remedy} returns, for a volume's name, how to do without a copy. */
+  /**
+   * Measures the free space on the disk that has {@code directory}.
+   *
+   * @param remedy returns, for a volume's name, the advice to give if its copy does not fit
+   */
   StagingSpace(Path directory, UnaryOperator<String> remedy) throws IOException {
     this.directory = directory;
     this.remedy = remedy;
     measure();
   }
 
-  /** Must not be called once copying has started. */
+  /**
+   * Measures the free bytes and inodes. Must not be called once copying has started, because the
+   * copied files would then count twice.
+   */
   void measure() throws IOException {
     free = Files.getFileStore(directory).getUsableSpace();
     inodes = Inodes.of(directory.toString());
@@ -63,7 +71,10 @@ final class StagingSpace {
     claims.put(name, bytes);
   }
 
-  /** Like {@link #claim}, for each file that a pass copies. */
+  /**
+   * Like {@link #claim}, but called for each file that a pass copies. It also checks the disk's
+   * reserve at intervals.
+   */
   void grow(String name, long bytes) throws IOException {
     claim(name, bytes);
     if (++copiedFiles % FILES_PER_CHECK == 0) {

@@ -73,7 +73,11 @@ record TaskMountGuard(VolumeStore store, FileSystemGuard fileSystems, MountWaits
     }
   }
 
-  /** Only the engine knows the options of a volume that existed before the task. */
+  /**
+   * Returns the host paths that the task mounts, directly or through a volume whose options bind a
+   * path. The engine is asked for those options, because an existing volume can have ones that the
+   * task's spec lacks.
+   */
   private List<String> hostPaths(Task task) {
     if (!store.sharesHostPaths()) {
       return List.of();

@@ -71,7 +71,10 @@ public final class VolumeHandler {
   private final Clock clock;
   private Optional<AnonymousVolumeEngine> anonymous = Optional.empty();
 
-  /** The last change of the held names and volumes. Confined to the event loop. */
+  /**
+   * The latest change of the held names and volumes, which the next one waits for. Confined to the
+   * event loop.
+   */
   private CompletionStage<?> holding = CompletableFuture.completedStage(true);
 
   public VolumeHandler(
@@ -192,8 +195,8 @@ public final class VolumeHandler {
   }
 
   /**
-   * Keeps the changes in the order of the leader's requests. The volumes come first, because a
-   * client that waits for the release of a project's names may then delete its volumes.
+   * Changes what the node holds, after the earlier changes have ended. The volumes change before
+   * the names: a client may wait until a project's names are released, and then delete its volumes.
    */
   private CompletionStage<VolumeAnswer> changeHolds(
       Consumer<VolumeHolder> ofVolumes, Consumer<NameHolder> ofNames) {
@@ -234,7 +237,9 @@ public final class VolumeHandler {
 
   private ListVolumesResponse list(ListVolumesRequest request) throws IOException {
     if (!request.getComposeProject().isEmpty()) {
-      scan(); // no event reports the volumes that a running project has filled
+      // The engine sends no event when a running project fills a volume, so the inventory may be
+      // outdated.
+      scan();
     }
     return volumes().list(request);
   }
@@ -295,7 +300,10 @@ public final class VolumeHandler {
     return CompletableFuture.completedFuture(VolumeAnswer.getDefaultInstance());
   }
 
-  /** The leader ends the call, after the last frame or an error. */
+  /**
+   * Runs a transfer, and sends its error to the leader if it fails. This side never closes the
+   * call: the leader does, after the last frame or the error.
+   */
   private void run(VolumeTransfer transfer, StreamReceiver<VolumeFrame> call) {
     String what =
         "%s of volume %s"

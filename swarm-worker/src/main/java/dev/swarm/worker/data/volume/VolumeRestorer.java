@@ -46,7 +46,10 @@ final class VolumeRestorer implements AutoCloseable {
     this.restic = restic;
   }
 
-  /** Does a trial restore. It stores only a paused volume's files, and only if they fit. */
+  /**
+   * Tests that the snapshots can be restored, and changes no volume. A snapshot of the mode {@code
+   * pause} is downloaded to a staging volume if it fits. Any other is only read back.
+   */
   void test(List<VolumeRestore> restores) throws IOException {
     for (VolumeRestore restore : restores) {
       restic.reach();
@@ -70,7 +73,7 @@ final class VolumeRestorer implements AutoCloseable {
     }
   }
 
-  /** Skips the volumes that an earlier attempt has installed. */
+  /** Downloads the snapshots to staging, except those that an earlier attempt has installed. */
   void download(List<VolumeRestore> restores) throws IOException {
     if (restores.stream().anyMatch(VolumeRestore::hasBackup)) {
       restic.reach();
@@ -103,7 +106,7 @@ final class VolumeRestorer implements AutoCloseable {
 
   private void downloadPath(VolumeRestore restore) throws IOException {
     Path target = volumes.hostPathToRestore(restore.getName());
-    // All restores of a path have the same staging directory.
+    // Locks the path, because every restore of it uses the same staging directory.
     pathLocks.add(volumes.lock(target.toString()));
     HostPathStaging staging =
         new HostPathStaging(
@@ -122,7 +125,8 @@ final class VolumeRestorer implements AutoCloseable {
             done ->
                 restic.progress().accept("downloading %s: %s".formatted(restore.getName(), done)))
         .restore(snapshot, directory);
-    // Another node has made the snapshot, and a link could lead to this node's own files.
+    // The snapshot may come from a compromised node, and a symbolic link in these places could lead
+    // to this node's own files.
     if (!Files.isDirectory(directory.resolve("data"), LinkOption.NOFOLLOW_LINKS)
         || !Files.isRegularFile(
             directory.resolve(VolumeSaver.PROPERTIES), LinkOption.NOFOLLOW_LINKS)) {
@@ -131,11 +135,15 @@ final class VolumeRestorer implements AutoCloseable {
     TreeCopy.flush(directory);
   }
 
-  /** Returns the volumes whose earlier data is now in another volume. */
+  /**
+   * Installs the downloads, and returns the names of the volumes and host paths whose earlier data
+   * was moved aside.
+   */
   List<String> install(List<VolumeRestore> restores) throws IOException {
     List<Runnable> releases = new ArrayList<>();
     try {
-      // An install outlives its cancellation, and must not interleave with that of a later restore.
+      // Locks the volumes, because an install continues after its job is cancelled, and must not
+      // overlap with the install of a later restore.
       for (VolumeRestore restore : staged.keySet()) {
         releases.add(volumes.lock(restore.getName()));
         volumes.requireUnused(restore.getName(), _ -> true);
@@ -204,7 +212,10 @@ final class VolumeRestorer implements AutoCloseable {
     return restore.getMark().toBuilder().clearUnfinished().build();
   }
 
-  /** Releases an installed volume, or empties one whose files no backup replaces. */
+  /**
+   * Clears a volume's mark of an unfinished restore, so that its tasks can start. If the restore
+   * has no backup for the volume, its files are first moved aside.
+   */
   private void finish(VolumeRestore restore) throws IOException {
     MarkFile copy = volumes.find(restore.getName()).map(MarkFile::new).orElse(null);
     if (copy == null || !copy.isPlain() || restore.getKeepAs().isEmpty()) {

@@ -19,7 +19,10 @@ import java.util.concurrent.Executor;
  * takes from the parent. Calls block.
  */
 public final class BackupCopy implements AutoCloseable {
-  /** A larger file may be mostly holes, which a comparison would read. */
+  /**
+   * The size of the largest file that {@link #prove} compares. A larger file may be mostly holes,
+   * which the comparison would have to read.
+   */
   private static final long COMPARED_BYTES_MAX = 256 << 20;
 
   /**
@@ -28,7 +31,10 @@ public final class BackupCopy implements AutoCloseable {
    */
   private static final long FEW_BYTES = 16 << 20;
 
-  /** Copying a file takes at least as long as copying this many bytes. */
+  /**
+   * The least cost of a file in {@link #copiedMuch}. Copying even an empty file takes about as long
+   * as copying this many bytes.
+   */
   private static final long FILE_COST_BYTES = 16 << 10;
 
   /** Limits the space of a copy, whose files may change after its size was estimated. */
@@ -74,12 +80,18 @@ public final class BackupCopy implements AutoCloseable {
     }
   }
 
-  /** Lets programs that no pause reaches create, extend and remove files during the last pass. */
+  /**
+   * Tolerates files that are created, extended or removed during the last pass. Programs on the
+   * host may write a host path, and only containers can be paused.
+   */
   public void allowHostWrites() {
     tree.allowHostWrites();
   }
 
-  /** Makes the next backup expect writes if a pass finds a change since {@code time}. */
+  /**
+   * Records the volume as busy if a pass finds a file that has changed since {@code time}. The next
+   * backup then does not try to upload the volume in place.
+   */
   public void watchWritesSince(Instant time) {
     backupStart = time;
   }
@@ -95,7 +107,10 @@ public final class BackupCopy implements AutoCloseable {
     return passCostBytes > FEW_BYTES;
   }
 
-  /** Returns as soon as the writers may resume. */
+  /**
+   * Copies the last changes while the writers are paused. Returns once the volume has been read, so
+   * that the writers can resume. {@link #finish} then completes the copy.
+   */
   public void lastPass(Quota quota) throws IOException {
     pass(quota, true);
   }
@@ -159,7 +174,10 @@ public final class BackupCopy implements AutoCloseable {
     }
   }
 
-  /** Compares a file that was too new for a stamp, so that the next backup need not copy it. */
+  /**
+   * Compares a file with its copy, if it had changed too recently for its stamp to be trusted. If
+   * they are equal, the file is listed as proven, so the next backup need not copy it.
+   */
   private static SavedFile prove(
       SavedFile file, Flush flush, Descriptor originals, Descriptor copies) {
     if (file.proof() != Proof.NONE || file.size() > COMPARED_BYTES_MAX) {

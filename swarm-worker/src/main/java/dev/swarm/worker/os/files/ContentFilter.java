@@ -21,14 +21,20 @@ interface ContentFilter {
     return false;
   }
 
-  /** Reports a needed file whose stamp proves it unchanged since an earlier pass copied it. */
+  /**
+   * Reports a file whose content the copy needs and already has: an earlier pass copied it, and its
+   * stamp has not changed.
+   */
   default void kept(Entry file, Status status) throws IOException {}
 
-  /** Offers any other needed file. Returns false if the sender must read it. */
+  /**
+   * Lets the filter copy a new or changed file itself, as with a reflink. Returns false if the
+   * sender must read and send the content.
+   */
   default boolean copiesItself(Entry file, TreeWalker.Source source) throws IOException {
     return false;
   }
 
-  /** Reports another name of an earlier entry. */
+  /** Reports a hard link to an entry that was reported earlier. */
   default void linked(Entry link, Status status) throws IOException {}
 }

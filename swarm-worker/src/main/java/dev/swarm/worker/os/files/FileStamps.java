@@ -16,16 +16,23 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Proves that a file has not changed since a pass read it, by its inode, size and ctime.
+ * Proves that a file has not changed since a pass read it. The proof is the file's stamp: its
+ * inode, size and ctime.
  *
  * <p>A write through a memory mapping changes the ctime only if the page is clean. A stamp
  * therefore counts only if the file was flushed after that ctime and before the read.
  */
 final class FileStamps implements AutoCloseable {
-  /** ext4 and XFS, whose handling of mapped pages was tested. tmpfs never cleans a page. */
+  /**
+   * ext4 and XFS, on which a write to a flushed, mapped page was shown to change the ctime. That
+   * does not hold for tmpfs, which never flushes a page.
+   */
   private static final Set<Long> TRUSTED_FILE_SYSTEMS = Set.of(0xef53L, 0x58465342L);
 
-  /** Reading a smaller file again costs less than a flush of its own. */
+  /**
+   * The size from which a recently changed file is flushed by itself, to make its stamp valid.
+   * Reading a smaller file again in the next pass costs less than that flush.
+   */
   private static final long OWN_FLUSH_BYTES_MIN = 1 << 20;
 
   private final Path scratchDirectory;
@@ -89,7 +96,10 @@ final class FileStamps implements AutoCloseable {
         : OptionalLong.empty();
   }
 
-  /** Returns whether any write from now on changes the file's stamp. Must precede the read. */
+  /**
+   * Returns whether every write from now on will change the file's stamp, and flushes a large file
+   * if that makes it so. Call it before the file is read.
+   */
   boolean watch(TreeWalker.Source file) throws IOException {
     Status status = file.status();
     if (out == null || status.device() != flush.device()) {
@@ -109,7 +119,10 @@ final class FileStamps implements AutoCloseable {
     }
   }
 
-  /** Records a file that is unchanged or watched, for the next pass. */
+  /**
+   * Stores the stamp of a file that {@link #unchanged} or {@link #watch} has accepted, for the next
+   * pass to compare.
+   */
   void add(String path, Status status, long blocks) throws IOException {
     if (out != null) {
       out.writeInt(path.length());

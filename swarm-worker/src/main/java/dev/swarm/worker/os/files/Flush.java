@@ -7,12 +7,21 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
 
-/** A flush of a file system, after which {@link FileStamps} reveal writes to its settled files. */
+/**
+ * A flush of a file system. After it, any write changes the ctime of a settled file, which is one
+ * that last changed at least {@link #SETTLED_AGE} before the flush. See {@link FileStamps}.
+ */
 record Flush(long device, Instant start) {
-  /** A newer ctime may be shared by a later write, or belong to a write that is in progress. */
+  /**
+   * The age from which a ctime can be trusted. File times are coarse, so a later write could get
+   * the same ctime as a newer one. A newer ctime may also belong to a write that is in progress.
+   */
   static final Duration SETTLED_AGE = Duration.ofSeconds(2);
 
-  /** Flushes a volume's file system. Returns empty if its stamps prove nothing. */
+  /**
+   * Flushes a volume's file system. Returns empty if the flush fails, or if stamps cannot be
+   * trusted on that kind of file system.
+   */
   static Optional<Flush> of(Path volume, InstantSource clock) throws IOException {
     try (Descriptor root = Descriptor.root(volume)) {
       if (!FileStamps.trusts(root)) {
@@ -22,7 +31,8 @@ record Flush(long device, Instant start) {
       root.syncFileSystem();
       return Optional.of(flush);
     } catch (Linux.Failure e) {
-      return Optional.empty(); // a volume must be able to leave a disk that fails writes
+      // The copy continues without stamps, so that a volume can be moved off a failing disk.
+      return Optional.empty();
     }
   }
 

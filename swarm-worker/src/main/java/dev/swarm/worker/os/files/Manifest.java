@@ -119,8 +119,8 @@ final class Manifest implements AutoCloseable {
   }
 
   /**
-   * Advances past blocks without reading them, in the last pass. The new digest covers only their
-   * number, because the previous digest has verified them.
+   * Advances past an unchanged file's blocks without reading them, in the last pass. The new digest
+   * covers only their number, because the previous pass's digest has verified their hashes.
    */
   void skipBlocks(long count) throws IOException {
     int bytes = Integer.BYTES + BLOCK_RECORD_BYTES;

@@ -27,7 +27,9 @@ public final class ParentSnapshot {
   private static final Logger LOG = LoggerFactory.getLogger(ParentSnapshot.class);
   private static final int VERSION = 1;
 
-  /** The backup must start again without this parent. */
+  /**
+   * The parent snapshot cannot supply the unchanged files. The backup must start again without it.
+   */
   public static final class UnusableException extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -45,9 +47,15 @@ public final class ParentSnapshot {
     DIFFERENT
   }
 
-  /** How a snapshot was taken. Version 0.3 reads the code as whether the list is exact. */
+  /**
+   * How a snapshot was taken. The codes are stored, and version 0.3 reads every code but 0 as "the
+   * list is exact".
+   */
   enum Origin {
-    /** The snapshot may have other files too, or other versions of the listed ones. */
+    /**
+     * A {@link Seed}. Its list is not exact: the snapshot may have unlisted files, or other
+     * versions of the listed ones.
+     */
     SEED(0),
     QUIET_VOLUME(1),
     /** A writer changed the volume during the backup. */
@@ -65,7 +73,10 @@ public final class ParentSnapshot {
   private Optional<String> id = Optional.empty();
   private boolean quiet = true;
 
-  /** Ignores a list that is damaged, or was written with another {@code scope}. */
+  /**
+   * Reads the list in {@code file}. A list that is missing, damaged, or was written with another
+   * {@code scope} counts as no parent.
+   */
   public ParentSnapshot(Path file, String scope) {
     this.file = file;
     this.scope = VERSION + " " + scope;
@@ -101,7 +112,7 @@ public final class ParentSnapshot {
     return id;
   }
 
-  /** Whether the list that this object has read knows of no write during the last backup. */
+  /** Whether the last backup saw no write to the volume. Also true if there is no list. */
   public boolean wasQuiet() {
     return quiet;
   }
@@ -112,7 +123,7 @@ public final class ParentSnapshot {
   }
 
   /**
-   * Lists another snapshot.
+   * Replaces the list with that of a newer snapshot.
    *
    * @param files the encoded {@link SavedFile}s, in the order of a walk
    */
@@ -180,7 +191,10 @@ public final class ParentSnapshot {
       return proven ? Match.UNCHANGED : Match.LOOKALIKE;
     }
 
-    /** The answer holds only for an unchanged file. */
+    /**
+     * Whether the file had no extended attributes when it was saved. That still holds only if
+     * {@link #match} finds the file unchanged.
+     */
     boolean lacksXattrs(String path) throws IOException {
       SavedFile saved = find(path);
       return saved != null && saved.proof() == SavedFile.Proof.CONTENT_AND_NO_XATTRS;

@@ -15,7 +15,10 @@ final class Reflinks implements AutoCloseable {
   /** XFS and Btrfs, whose reflinks include the writes through a memory mapping. */
   private static final Set<Long> FILE_SYSTEMS = Set.of(0x58465342L, 0x9123683eL);
 
-  /** Cloning flushes a file, which is not worthwhile for a smaller one. */
+  /**
+   * The size of the smallest file that is cloned. Cloning flushes the file, which costs more than
+   * it saves for a smaller one.
+   */
   private static final long BYTES_MIN = 256 << 10;
 
   private final boolean possible;

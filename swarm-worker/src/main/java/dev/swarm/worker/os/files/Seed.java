@@ -8,8 +8,9 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Makes a parent of a snapshot that restic takes in place while the writers run. Such a snapshot is
- * no backup, but it has the content of each file whose stamp stays the same. Calls block.
+ * Turns a snapshot that restic takes in place, while the writers run, into a {@link
+ * ParentSnapshot}. Such a snapshot is not consistent, so it is no backup. It does have the right
+ * content for each file that has not changed since {@link #stamp}. Calls block.
  */
 public final class Seed implements AutoCloseable {
   private final Spool files;
@@ -19,7 +20,10 @@ public final class Seed implements AutoCloseable {
     files = new Spool(scratchDirectory);
   }
 
-  /** Must precede the snapshot. Returns false if no file has a stamp that could prove anything. */
+  /**
+   * Lists the files whose stamps can be trusted. Call it before restic takes the snapshot. Returns
+   * false if there are none, which makes a seed useless.
+   */
   public boolean stamp(Path volume, Clock clock) throws IOException {
     Optional<Flush> flush = Flush.of(volume, clock::now);
     if (flush.isPresent()) {

@@ -6,9 +6,15 @@ import dev.swarm.worker.os.files.SavedFile.Proof;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** The regular files that the last pass of a {@link BackupCopy} has seen. Each name counts. */
+/**
+ * The regular files that the last pass of a {@link BackupCopy} has seen. A file with several hard
+ * links counts once for each name.
+ */
 final class StagedFiles implements AutoCloseable {
-  /** Replaces the seconds of a lookalike's modification time. Every file system can store it. */
+  /**
+   * The temporary modification time of a lookalike, in seconds since 1970. Every file system can
+   * store this value.
+   */
   private static final long ALTERED_SECONDS = 86_399;
 
   private final Spool files;
@@ -18,7 +24,9 @@ final class StagedFiles implements AutoCloseable {
   private long placeholderBytes;
   private boolean allProven = true;
 
-  /** What all names of an inode share. */
+  /**
+   * What was found for the first name of a file with hard links. It applies to the later names too.
+   */
   private record FirstName(Match match, boolean proven, long changeNanos) {
     String encode() {
       return match + " " + proven + " " + changeNanos;
@@ -39,7 +47,8 @@ final class StagedFiles implements AutoCloseable {
 
   void addFile(Entry file, Status status, Match match, boolean proven) throws IOException {
     boolean linked = status.links() > 1;
-    // The parent may have a new file under one of its later names.
+    // The walk has not reached the file's other names yet. Under one of those, the parent may have
+    // a file with the same size and time, so the file must count as a lookalike.
     Match shared = linked && match == Match.DIFFERENT ? Match.LOOKALIKE : match;
     if (linked) {
       firstNames.add(status, new FirstName(shared, proven, status.changeNanos()).encode());

@@ -22,7 +22,10 @@ public final class ComposeCompatibility {
   private final List<Flag> known;
   private final Consumer<String> warnings;
 
-  /** The first call of a record's hashCode generates code, which would delay every command. */
+  /**
+   * Compares by identity, because the first call of a record's hashCode generates code, which would
+   * delay every command.
+   */
   private final Map<Flag, ComposeOmissions.Rule> rules = new IdentityHashMap<>();
 
   private final List<String> translated = new ArrayList<>();

@@ -71,8 +71,8 @@ public record ComposeInvocation(CommandContext context, ParsedFlags flags, Input
   }
 
   /**
-   * Moves the subcommand of {@code compose -f FILE logs -f} before the flags, and spells out the
-   * letters before it, which a subcommand may use for other flags.
+   * Rewrites {@code compose -f FILE logs -f} as {@code compose logs --file FILE -f}. The letters
+   * before the subcommand are spelled out, because the subcommand may use them for other flags.
    */
   public static List<String> subcommandFirst(List<String> words) {
     List<String> result = new ArrayList<>(words);
@@ -179,7 +179,10 @@ public record ComposeInvocation(CommandContext context, ParsedFlags flags, Input
     return reader.read();
   }
 
-  /** Earlier versions named a project after its link's target. Such a project keeps that name. */
+  /**
+   * Reads the project. If the working directory is a symbolic link, and the project is deployed
+   * only under the name of the link's target, as earlier versions named it, that name is used.
+   */
   ComposeFile read(Consumer<ProjectReader> options) throws IOException {
     if (!readsStream()) {
       context.api().connectInBackground();
@@ -203,7 +206,10 @@ public record ComposeInvocation(CommandContext context, ParsedFlags flags, Input
     return readLocally(directory(), options.andThen(reader -> reader.name(former)));
   }
 
-  /** The writer of a stream, such as gpg, may be prompting on the terminal that ssh would use. */
+  /**
+   * Whether a Compose or env file is a pipe or standard input. The client must then not connect
+   * yet: the pipe's writer, such as gpg, may be prompting on the terminal that ssh would use.
+   */
   private boolean readsStream() {
     return Stream.concat(flags.all("file").stream(), flags.all("env-file").stream())
         .anyMatch(file -> !Files.isRegularFile(Path.of(file)));

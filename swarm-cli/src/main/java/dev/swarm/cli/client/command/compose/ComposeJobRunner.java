@@ -126,7 +126,8 @@ record ComposeJobRunner(
       code = notStarted(job, failure.get());
     }
     if (code == 0) {
-      // A command may also exit with 0 when the swarm stops it, as in a drain.
+      // Asks for the task's status, because a command may also exit with 0 when the swarm stops it,
+      // as in a drain.
       code = job.exitCode(job.await(TaskState.COMPLETE).getStatus());
     }
     if (flags.on("rm")) {
@@ -162,7 +163,10 @@ record ComposeJobRunner(
     return runLogged(!empty, piped);
   }
 
-  /** With {@code blocksInput}, the command cannot mistake the missing input for an empty one. */
+  /**
+   * Runs the job without attaching, and follows its log. With {@code blocksInput}, its standard
+   * input stays open, so a command that reads it blocks instead of seeing an empty input.
+   */
   private int runLogged(boolean blocksInput, PeekedInput piped) throws IOException {
     JobTask job = create(logged(blocksInput).build());
     try (InterruptHook _ = job.removeOnInterrupt()) {
@@ -211,7 +215,8 @@ record ComposeJobRunner(
     Map<String, String> auth = login.isEmpty() ? Map.of() : Map.of(Credentials.HEADER, login);
     RequestTarget target = RequestTarget.of("services", "create");
     try {
-      // The constraint for the client's node must not separate the job from its service's data.
+      // A job with local mounts is constrained to the client's node. keepData makes the managers
+      // reject it if its service's data is on another node.
       JsonNode created =
           context
               .api()

@@ -137,7 +137,10 @@ public final class ComposeRunCommand {
     return flags.on("detach") ? runner.detach() : runner.run(client);
   }
 
-  /** Only the job writes to standard output. */
+  /**
+   * Returns a context that prints everything to standard error, so that standard output has only
+   * the job's output.
+   */
   private static CommandContext withoutStandardOutput(CommandContext context) {
     CommandContext.ClientEnvironment own = context.clientEnvironment();
     return new CommandContext(
@@ -152,7 +155,10 @@ public final class ComposeRunCommand {
             own.terminal()));
   }
 
-  /** A new deploy supersedes the running one, which must first have done its work. */
+  /**
+   * Waits for the stack's running deploy, if a new deploy would cancel its remaining steps or its
+   * rollback.
+   */
   private static void awaitRunningDeploy(CommandContext context, String stack) throws IOException {
     DaemonPoller poller = new DaemonPoller(context, "the running deploy");
     StackRequests requests = new StackRequests(context, stack);
@@ -179,7 +185,7 @@ public final class ComposeRunCommand {
     String name = new StackNamespace(stack).scope(service);
     context.requireNativeManagers("deploy a Compose project");
     if (!flags.on("no-deps")) {
-      // The plan must keep the images that the running deploy brings.
+      // Waits before planning, so that the plan keeps the images that the running deploy rolls out.
       awaitRunningDeploy(context, stack);
     }
     RemoteProjectCluster cluster = new RemoteProjectCluster(context, stack, flags, false);
@@ -222,7 +228,7 @@ public final class ComposeRunCommand {
         return Optional.empty();
       }
     }
-    // Only now do the new secrets and configs have IDs.
+    // Plans again, because the new secrets and configs have their IDs only after the deploy.
     return cluster.plan(whole).getServicesList().stream()
         .filter(each -> each.getName().equals(name))
         .map(planned -> withLogin(planned.getAfter(), whole))

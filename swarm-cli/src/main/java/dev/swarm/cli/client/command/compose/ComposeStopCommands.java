@@ -86,7 +86,10 @@ public final class ComposeStopCommands {
     return 0;
   }
 
-  /** A container's first process ignores a SIGSTOP from inside the container. */
+  /**
+   * Parses a signal's name. Rejects SIGSTOP, because the signal is sent from inside the container,
+   * where the first process is immune to it.
+   */
   private static String signal(String text) {
     String name = text.toUpperCase(Locale.ROOT).replaceFirst("^SIG", "");
     if (!name.matches("[A-Z1-9][A-Z0-9+-]*") || name.matches("STOP|19")) {
@@ -98,7 +101,7 @@ public final class ComposeStopCommands {
   private static int send(DeployedProject project, List<Service> services, String signal)
       throws IOException {
     for (Service service : services) {
-      // Process 1 is the task's own only in a container.
+      // The signal goes to process 1, which outside a container would be the host's init.
       if (!service.getSpec().getTask().hasContainer()) {
         throw new IOException(
             "cannot send a signal to %s: it has no container; use 'swarm compose restart'"

@@ -91,7 +91,7 @@ public final class DeployWatcher {
     String message =
         "\nThe managers continue the deploy; run 'swarm stack status %1$s' to follow it, or 'swarm stack cancel %1$s' to stop it.\n"
             .formatted(deploy.getStack());
-    // If more than the outcome is outstanding, Ctrl-C must not count as success.
+    // Ctrl-C counts as success only if all services are submitted, and no rollback can follow.
     IntSupplier code = () -> submitted && !deploy.getRollbackOnFailure() ? 0 : INTERRUPTED;
     submitted = first.getSubmitted();
     try (InterruptHook _ = InterruptHook.install(context.out(), () -> message, code)) {
@@ -115,7 +115,8 @@ public final class DeployWatcher {
   int run(Deployment deploy, StackCluster cluster, Function<String, Optional<StackSpec>> parts)
       throws IOException {
     runsHere = true;
-    untilHealthy = false; // only this command can record the outcome
+    // Waits for the deploy's end, because the managers will not record its outcome.
+    untilHealthy = false;
     Source next =
         previous ->
             DeployRun.advance(previous.getDeployment(), cluster, parts, poller.now()).status();
@@ -165,7 +166,8 @@ public final class DeployWatcher {
 
   private void show(DeployStatus status) {
     Deployment deploy = status.getDeployment();
-    // The steps after the last wait, such as a late removal, follow the services' last progress.
+    // Shows the steps up to the last wait, then the services' progress, and then the later steps,
+    // such as a late removal.
     int waited =
         deploy.getDoneList().stream()
             .map(DeployStep::getKind)
@@ -215,7 +217,10 @@ public final class DeployWatcher {
     }
   }
 
-  /** A terminal has a line for each service that is not done. A log gets only the obstacles. */
+  /**
+   * Shows why a service is waiting. A terminal shows every service that is not done. Other output,
+   * such as a CI log, shows only those that are blocked or held.
+   */
   private void showWait(StackNamespace stack, ServiceProgress service) {
     String name = stack.descope(service.getName());
     boolean ready =

@@ -85,7 +85,8 @@ public final class StackRmCommand {
   private static int remove(CommandContext commandContext, StackNamespace stackNamespace, Wait wait)
       throws IOException {
     StackResourceFetcher selection = new StackResourceFetcher(commandContext, stackNamespace);
-    // This also ends a running deploy, which could otherwise create objects after the listing.
+    // Deletes the stack's revisions first. That also ends a running deploy, which could otherwise
+    // create objects after they are listed.
     var _ =
         StackRequests.ifFound(() -> {
           commandContext
@@ -186,7 +187,7 @@ public final class StackRmCommand {
     var _ =
         poller.await(
             () -> {
-              // The tasks of a later deploy of the stack do not stop.
+              // Ignores the tasks of a later deploy of the same stack, which will not stop.
               List<Task> tasks =
                   TaskJsonMappings.TASK.readResponses(Task.class, selection.all("tasks")).stream()
                       .filter(task ->
@@ -202,7 +203,9 @@ public final class StackRmCommand {
                 .formatted(Printable.of(node))));
   }
 
-  /** Adds the names of the omitted tasks' nodes to {@code omitted}. */
+  /**
+   * Returns the tasks that are not on Down nodes, and adds those nodes' names to {@code omitted}.
+   */
   private static List<Task> exceptOnDownNodes(
       CommandContext context, List<Task> tasks, Set<String> omitted) throws IOException {
     if (NodeProgress.stopped(tasks).getState() == Progress.State.DONE) {

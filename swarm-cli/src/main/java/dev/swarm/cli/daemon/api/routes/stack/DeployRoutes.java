@@ -29,13 +29,13 @@ import java.util.Locale;
 
 /** Routes that deploy a stack, plan a deploy, and report the progress of deploys and services. */
 public final class DeployRoutes extends LeaderRoutes<DeploysBlockingStub> {
-  /** JSON has the data of secrets and configs in Base64. */
+  /** Twice the request's limit, because JSON encodes the data of secrets and configs in Base64. */
   private static final int BODY_BYTES_MAX = 2 * DeployRequests.BYTES_MAX;
 
   private static final Duration TIMEOUT_MIN = Duration.ofSeconds(30);
   private static final Duration TIME_PER_OBJECT = Duration.ofMillis(30);
 
-  /** The command line waits two minutes for the daemon's answer. */
+  /** Below the two minutes that the command line waits for the daemon's answer. */
   private static final Duration TIMEOUT_MAX = Duration.ofSeconds(110);
 
   private final NetworkRoutes networks;
@@ -126,14 +126,17 @@ public final class DeployRoutes extends LeaderRoutes<DeploysBlockingStub> {
         DeployJsonMappings.SERVICE_PROGRESS.write(leader().getServiceProgress(request.build())));
   }
 
-  /** The Java client streams a large request, and repeats it after a leader change. */
+  /** Returns a Java client, which streams a large request and repeats it after a leader change. */
   private SwarmClient client() {
     var _ = swarm.channel(); // fails immediately unless this node is a manager
     // Each request says which data to keep, so the Java client's default must not apply.
     return SwarmClient.of(swarm.channels()).withKeepData(KeepData.KEEP_DATA_NONE);
   }
 
-  /** The leader admits each of the stack's objects in a dry run before it answers. */
+  /**
+   * Returns a timeout that grows with the stack, because the leader validates each object in a dry
+   * run before it answers.
+   */
   static Duration timeout(DeployRequest request) {
     Duration dryRun = TIME_PER_OBJECT.multipliedBy(DeployRequests.objects(request.getSpec()));
     return Collections.min(List.of(TIMEOUT_MIN.plus(dryRun), TIMEOUT_MAX));
