@@ -22,7 +22,10 @@ import java.util.stream.Collectors;
 public final class ProjectPlatforms {
   private ProjectPlatforms() {}
 
-  /** Returns the platform of most available nodes, such as {@code linux/arm64}. */
+  /**
+   * Returns the platform that is most common among the available nodes, such as {@code
+   * linux/arm64}.
+   */
   public static Optional<String> ofMost(List<Node> nodes) {
     return of(ServiceSpec.getDefaultInstance(), ServiceSpec.getDefaultInstance(), nodes, Set.of());
   }
@@ -50,7 +53,7 @@ public final class ProjectPlatforms {
       counts.keySet().retainAll(current);
     }
     if (counts.isEmpty()) {
-      // While its only node is down, a service keeps its platform.
+      // No eligible node is available, so the service keeps its deployed platform.
       return current.stream().findFirst();
     }
     return counts.entrySet().stream().max(Map.Entry.comparingByValue()).map(Map.Entry::getKey);

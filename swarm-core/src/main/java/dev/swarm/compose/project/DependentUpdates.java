@@ -25,6 +25,8 @@ final class DependentUpdates {
   private final Map<String, ServiceSpec> replaced = new HashMap<>();
 
   /**
+   * Finds the services whose tasks the plan replaces.
+   *
    * @param recreated the services whose tasks are replaced even if nothing changes
    */
   DependentUpdates(Mapping services, StackNamespace stack, StackPlan plan, Set<String> recreated) {
@@ -60,8 +62,9 @@ final class DependentUpdates {
   }
 
   /**
-   * Whether a service has {@code restart: true} for a dependency whose tasks are replaced. The
-   * managers themselves restart a sidecar with its owner, and every deploy runs a job.
+   * Whether a service must restart, because it has {@code restart: true} for a dependency whose
+   * tasks are replaced. A sidecar's owner does not count, because the managers restart the sidecar
+   * with it. A job needs no restart, because every deploy runs it.
    */
   boolean restarts(ServiceSpec service) {
     Mapping dependencies =

@@ -74,7 +74,8 @@ public final class ServiceChanges {
   public static Set<String> fields(StackPlan.Service service) {
     Set<String> changes = new LinkedHashSet<>();
     if (service.getAction() != DeployStep.Action.UNCHANGED) {
-      // A service of an earlier version gets its defaults without any change in the file.
+      // A service that an earlier release deployed lacks the default update settings. Getting them
+      // is not listed as a change, because the file has not changed.
       ServiceSpec before =
           ProjectDefault.in(service.getBefore()).isEmpty()
               ? ProjectDefault.apply(service.getBefore(), ProjectDefault.in(service.getAfter()))

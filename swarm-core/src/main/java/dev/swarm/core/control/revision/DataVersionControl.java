@@ -92,7 +92,10 @@ public final class DataVersionControl {
         : staged.accept(reply.build());
   }
 
-  /** A declaration does not roll out a value that only an older build has set. */
+  /**
+   * Records the embedding application's version on the current secret or config. With that number,
+   * a declaration avoids rolling out a value that only an older build has set.
+   */
   private void recordBuild(long build, Action action) {
     Payload<?> current = current();
     long recorded = current.dataVersion().getApplicationVersion();

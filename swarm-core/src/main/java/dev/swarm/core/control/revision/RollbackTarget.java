@@ -133,7 +133,7 @@ final class RollbackTarget {
                   + " service rm --force %1$s' first")
               .formatted(service.name()));
     } else {
-      // A service cannot change its mode.
+      // A service cannot change its mode, so it is removed and created again.
       removals.add(service);
       steps.add(new Step(spec, Optional.empty()));
     }
@@ -142,7 +142,8 @@ final class RollbackTarget {
   /** Replaces a reference to a rotated or removed version with the current version. */
   private Reference usable(PayloadType type, Reference reference, Optional<Service> live) {
     Optional<Payload<?>> version = type.find(snapshot, reference.id());
-    // A service can still use a revoked version, for example after its own update was rolled back.
+    // A revoked version is kept only if the service still uses it, for example after its own update
+    // was rolled back.
     boolean inUse =
         live.filter(service -> type.references(service.spec().getTask()).contains(reference))
             .isPresent();

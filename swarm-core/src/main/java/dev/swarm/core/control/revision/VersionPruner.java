@@ -70,7 +70,10 @@ final class VersionPruner {
     }
   }
 
-  /** A revision does not use a revoked version, because a rollback never restores one. */
+  /**
+   * Keeps the versions that stored revisions use, except revoked ones, which a rollback never
+   * restores.
+   */
   private static void keepForRevisions(
       Snapshot snapshot, PayloadType type, Map<String, Payload<?>> unused) {
     snapshot.stackRevisions().stream()

@@ -41,8 +41,8 @@ final class HostPathCheck {
       }
       HostPathRule rule = new HostPathRule(state, service);
       HostPaths paths = HostPaths.of(state, service);
-      // The scheduler waits for a path that a task may yet create, or whose answers are not stored
-      // yet.
+      // Checks only the paths that have a node, or for which the nodes' answers are stored and no
+      // writer may yet create them. For the others, the task waits in the scheduler instead.
       List<Limit> limits =
           rule.forReplica(rule.limits(), new Slot.Replica(1)).limits().stream()
               .filter(limit ->

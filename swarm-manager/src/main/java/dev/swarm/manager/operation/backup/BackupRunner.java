@@ -33,7 +33,10 @@ import org.slf4j.LoggerFactory;
 public final class BackupRunner implements CommitListener {
   private static final Logger LOG = LoggerFactory.getLogger(BackupRunner.class);
 
-  /** Follows a change of the clock, and the end of a pause of orchestration. */
+  /**
+   * The longest time between two checks of the schedule. It bounds the delay after a change of the
+   * clock, or after orchestration has resumed.
+   */
   private static final Duration CHECK_INTERVAL = Duration.ofMinutes(1);
 
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
@@ -53,7 +56,7 @@ public final class BackupRunner implements CommitListener {
     this.clock = clock;
   }
 
-  /** Adds what a running operation does now. */
+  /** Returns the operation with its current progress as the message, if this manager runs it. */
   public BackupOperation withProgress(BackupOperation operation) {
     PhaseRun run = current;
     return run != null && run.steps().equals(BackupSteps.of(operation))
@@ -136,7 +139,10 @@ public final class BackupRunner implements CommitListener {
     }
   }
 
-  /** A step that was not committed is repeated, by this leader or the next. */
+  /**
+   * Records that the operation has failed. Records nothing if the run is outdated, or one of its
+   * steps was rejected: this leader or the next then repeats the phase.
+   */
   private CompletionStage<Snapshot> fail(PhaseRun run, Throwable failure) {
     Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
     if (!leads || current != run || cause instanceof Rejection.RejectedException) {

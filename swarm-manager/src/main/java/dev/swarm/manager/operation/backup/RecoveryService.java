@@ -99,7 +99,8 @@ public final class RecoveryService extends RecoveryGrpc.RecoveryImplBase {
   @Override
   public void describeRestore(
       DescribeRestoreRequest request, StreamObserver<DescribeRestoreResponse> observer) {
-    // The forecast takes too long for the dispatcher's thread, which completes the stage.
+    // Waits here, so that describe() runs on this thread. It takes too long for the dispatcher's
+    // thread, which completes the stage.
     CompletableFuture<List<Returned>> nodes = returned.get().toCompletableFuture();
     nodes.handle((_, error) -> true).join();
     Replies.answer(nodes.thenApply(this::describe), observer);

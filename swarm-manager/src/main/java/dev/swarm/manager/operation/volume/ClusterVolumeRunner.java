@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 public final class ClusterVolumeRunner extends LeaderListener {
   private static final Backoff RETRIES = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(20));
 
-  /** The node gives up first, and reports why. */
+  /** Longer than the node's own limit, so that the node gives up first, and reports why. */
   private static final Duration TIME_LIMIT = DriverCalls.TIME_LIMIT.plusSeconds(15);
 
   private static final Logger LOG = LoggerFactory.getLogger(ClusterVolumeRunner.class);
@@ -128,7 +128,8 @@ public final class ClusterVolumeRunner extends LeaderListener {
     work.calling = true;
     var _ =
         state
-            // A deposed leader must not act on its outdated state.
+            // A linearizable read, so that a leader that has been replaced makes no call from its
+            // outdated state.
             .read()
             .thenCompose(current -> send(current, call, retry.failures))
             .thenCompose(result -> state.submit(DriverCalls.record(call, result)))

@@ -32,7 +32,10 @@ public final class LastWriteProbe implements CommitListener {
   /** The names of the volumes that have conflicts. */
   private final Set<String> disputed = new TreeSet<>();
 
-  /** For each copy, the mark and the node's status at the last request. */
+  /**
+   * For each copy, its mark and its node's status when the node was last asked. The node is asked
+   * again only if one of them changes.
+   */
   private final Map<String, List<Object>> asked = new HashMap<>();
 
   private boolean leads;
@@ -90,7 +93,7 @@ public final class LastWriteProbe implements CommitListener {
     }
     ListVolumesRequest request =
         ListVolumesRequest.newBuilder().setName(copy.name()).setSizes(true).build();
-    // If the node cannot answer, health says that the time is unknown.
+    // A failure is ignored. Health then reports the time of the last write as unknown.
     var _ =
         broker
             .agents()

@@ -27,7 +27,10 @@ import org.slf4j.LoggerFactory;
  * delays no other. Confined to the event loop, unless a method says otherwise.
  */
 public final class NodeClusterVolumes {
-  /** A plugin that hangs must not keep the node from registering. */
+  /**
+   * How long {@link #describe} waits, so that a plugin that hangs cannot keep the node from
+   * registering.
+   */
   private static final Duration DESCRIBE_WITHIN = Duration.ofSeconds(2);
 
   private static final Duration LEAVE_WITHIN = Duration.ofSeconds(20);
@@ -46,7 +49,9 @@ public final class NodeClusterVolumes {
   private volatile List<NodeCSIInfo> plugins = List.of();
 
   /**
-   * @param isInUse whether a container may run with the volume that has an ID
+   * Creates the agent's side of cluster volumes.
+   *
+   * @param isInUse tells, for a volume's ID, whether a container may be running with that volume
    */
   public NodeClusterVolumes(CsiHost host, EventLoop loop, Predicate<String> isInUse) {
     this.host = host;
@@ -85,9 +90,11 @@ public final class NodeClusterVolumes {
   /** Handles the leader's request. */
   public CompletionStage<DriverResult> call(DriverCall call) {
     if (call.getKind() != DriverCall.Kind.RELEASE) {
-      // A slow controller call must not delay this node's own mounts.
+      // Controller calls have their own key, so that a slow one does not delay this node's mounts
+      // of the same volume.
       String key = "controller " + call.getId();
-      // A queued call could take effect after another manager's calls have made it obsolete.
+      // A second controller call fails instead of waiting. By the time it ran, another manager's
+      // calls could have made it obsolete.
       return lastCalls.containsKey(key)
           ? CompletableFuture.completedStage(
               DriverCalls.failure(

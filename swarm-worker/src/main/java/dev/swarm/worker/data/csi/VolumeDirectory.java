@@ -49,13 +49,17 @@ record VolumeDirectory(PropagatedMount root, String id) {
     return root.onHost().resolve(id).resolve(entry);
   }
 
-  /** Creates an entry. Does not create the engine's own directories. */
+  /**
+   * Creates the staging path or a target. The plugin's propagated mount, which belongs to the
+   * engine, must already exist.
+   */
   Path create(String entry) throws IOException {
     for (Path directory : List.of(root.onHost().resolve(id), onHost(entry))) {
       try {
         Files.createDirectory(directory);
       } catch (FileAlreadyExistsException e) {
-        // It may be a mount point, whose status a lost disk would block.
+        // Not checked further: it may be a mount point, where a stat would hang if the disk is
+        // lost.
       }
     }
     return onHost(entry);
@@ -70,7 +74,10 @@ record VolumeDirectory(PropagatedMount root, String id) {
     }
   }
 
-  /** Removes the empty directories. Files in them were not written to the volume, and stay. */
+  /**
+   * Removes the directories after an unmount. A directory with files stays: those files were
+   * written while nothing was mounted, so the volume does not have them.
+   */
   void delete() throws IOException {
     try {
       for (String entry : entries()) {

@@ -59,7 +59,10 @@ final class ParentSnapshots {
     }
   }
 
-  /** A volume's list is removed with the volume. The lists of host paths lie beside the volumes. */
+  /**
+   * Returns the file for a source's list. A volume's list lies beside its data, and so is removed
+   * with the volume. A host path's list lies in the directory that holds the engine's volumes.
+   */
   private static Path fileOf(BackupSource source, Instant now) throws IOException {
     return switch (TaskData.named(source.name())) {
       case TaskData.Volume _ -> source.data().resolveSibling(source.data().getFileName() + SUFFIX);

@@ -26,16 +26,25 @@ final class ResticOutput {
   private static final int ERROR_LINES = 3;
   private static final int ERROR_LINE_BYTES_MAX = 300;
 
-  /** restic leaves a snapshot that it cannot read out of its list, and still exits with 0. */
+  /**
+   * Matches restic's message about a snapshot that it cannot read. restic leaves such a snapshot
+   * out of its list, and still exits with 0.
+   */
   private static final Pattern UNREADABLE =
       Pattern.compile("Ignoring \"(\\p{XDigit}{%d})".formatted(Restic.ID_CHARS));
 
-  /** restic prints its configuration on several lines, even with {@code --json}. */
+  /**
+   * Matches the line with the repository's ID. restic prints its configuration on several lines,
+   * even with {@code --json}, so no single line parses as JSON.
+   */
   private static final Pattern CONFIG_ID = Pattern.compile("\\s*\"id\": \"(\\p{XDigit}{64})\",?");
 
   private static final Pattern RETRY = Pattern.compile("returned error, retrying after \\S+ (.*)");
 
-  /** A check prints these even if it only failed to download a file. */
+  /**
+   * Matches restic's advice to repair the repository. It is not shown, because a check prints it
+   * even if it only failed to download a file.
+   */
   private static final Pattern REPAIR_ADVICE =
       Pattern.compile("^(The repository |restic repair |Damaged pack |Fatal: repository contains)");
 
@@ -96,7 +105,8 @@ final class ResticOutput {
     }
     JsonNode json = parse(line);
     String type = json.path("message_type").asText();
-    // restic counts the bytes that it has read, whether or not the store accepts them.
+    // Shows no percentage during retries, because restic counts the bytes that it has read, whether
+    // or not the store accepts them.
     if (type.equals("status") && !retrying) {
       progress.accept(
           "%d%% of %s"
@@ -117,7 +127,8 @@ final class ResticOutput {
   /**
    * Takes a line of standard error.
    *
-   * @throws CancellationException if restic would retry in vain, for 15 minutes
+   * @throws CancellationException if the store is full or the bucket is missing, which restic would
+   *     retry in vain for 15 minutes
    */
   synchronized void error(String line) {
     JsonNode json = parse(line);
@@ -143,7 +154,8 @@ final class ResticOutput {
       retrying = false;
     }
     if (!errors.contains(shown(text)) && errors.add(shown(text)) && errors.size() > ERROR_LINES) {
-      errors.remove(1); // the first error often causes the others
+      // Keeps the first error, which often causes the others.
+      errors.remove(1);
     }
     if (has(Symptom.STORE_FULL)) {
       throw new CancellationException("the store is full");

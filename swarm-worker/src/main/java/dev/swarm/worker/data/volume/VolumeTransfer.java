@@ -142,7 +142,8 @@ record VolumeTransfer(
   private void send(String name) throws IOException {
     Volume volume = volumes.get(name);
     Path directory = NodeVolumes.directory(volume);
-    // The last pass would fail, but only after the tasks were stopped for it.
+    // Fails now if a container that is no task uses the volume. The last pass would fail for it
+    // too, but only after the tasks were stopped.
     volumes.requireUnused(name, use -> !use.isTask());
     Runnable release = volumes.lock(name);
     try (TreeSender sender = TreeSender.open(directory, NodeVolumes.parent(directory))) {
@@ -203,7 +204,8 @@ record VolumeTransfer(
       boolean complete;
       do {
         complete = receiver.receivePass(leader.input());
-        leader.receive(KindCase.END); // the source withholds it if a container used the volume
+        // After the last pass, the source sends END only if no container has used the volume.
+        leader.receive(KindCase.END);
         leader.send(VolumeProtocol.DONE);
       } while (!complete);
       install(staging, invitation.getLabelsMap(), record);

@@ -19,7 +19,10 @@ interface BlockHash {
   /** Consumes {@code data}, and appends at most {@link Manifest#HASH_BYTES} to {@code record}. */
   void append(ByteBuffer data, ByteBuffer record);
 
-  /** For a move whose receiver has not described its directory, which supplies a key. */
+  /**
+   * Returns the hash that needs no key. It applies unless the receiver has supplied a key with the
+   * description of its directory.
+   */
   static BlockHash sha256() {
     MessageDigest digest = NativeCrypto.sha256();
     return (data, record) -> {
@@ -29,8 +32,8 @@ interface BlockHash {
   }
 
   /**
-   * For a copy within a node, which pauses the writers. A forged collision only spoils the forger's
-   * own copy.
+   * Returns two CRCs, for a copy within one node, which must be fast because the writers are
+   * paused. A task can forge a collision, but that spoils only the copy of its own volume.
    */
   static BlockHash crcs() {
     List<Checksum> checksums = List.of(new CRC32C(), new CRC32());
@@ -62,9 +65,11 @@ interface BlockHash {
     }
     return (data, record) -> {
       int length = data.remaining();
-      data.get(block, 0, length); // the cipher would allocate a copy of a direct buffer
+      // Copies the data, because the cipher would allocate an array for each direct buffer.
+      data.get(block, 0, length);
       try {
-        cipher.init(Cipher.ENCRYPT_MODE, secret, other); // it rejects a nonce twice in a row
+        // The cipher rejects the same nonce twice in a row, so another one goes in between.
+        cipher.init(Cipher.ENCRYPT_MODE, secret, other);
         cipher.init(Cipher.ENCRYPT_MODE, secret, nonce);
         cipher.updateAAD(block, 0, length);
         record.put(cipher.doFinal());

@@ -36,7 +36,7 @@ final class PassFormat {
   /** Like WRITE, but replaces the current record, which has the same range. */
   static final int OVERWRITE = 6;
 
-  /** Followed by the digest of the new manifest. */
+  /** Ends the pass. Followed by the digest of the new manifest. */
   static final int END = 7;
 
   /**
@@ -45,7 +45,10 @@ final class PassFormat {
    */
   static final int SKIP = 8;
 
-  /** Starts a description. Followed by the block hashes' key. */
+  /**
+   * Starts a receiver's {@linkplain TreeReceiver#describe description} of its directory. Followed
+   * by the key for the block hashes.
+   */
   static final int HASH_KEY = -1;
 
   private PassFormat() {}
@@ -81,7 +84,7 @@ final class PassFormat {
     return new DataOutputStream(new BufferedOutputStream(frames, 128 << 10));
   }
 
-  /** The result ends with the pass. */
+  /** Returns a stream of one pass's bytes, which ends at the pass's empty frame. */
   static DataInputStream input(InputStream in) {
     DataInputStream source = new DataInputStream(in);
     InputStream frames =

@@ -19,11 +19,14 @@ final class StatusReader implements AutoCloseable {
   private static final int BATCH_NAMES = 64;
   private static final int BATCHES_AHEAD = 8;
 
-  /** More threads would only wait for the walk. */
+  /** At most 3, because with more the walk itself is the bottleneck. */
   private static final int THREADS = Math.min(3, Runtime.getRuntime().availableProcessors() - 1);
 
   interface Visitor {
-    /** The status is null if it could not be read. It may be older than the previous visit. */
+    /**
+     * Visits one entry. The status is null if it could not be read. It is read ahead, so it may
+     * date from before the previous entry's visit.
+     */
     void visit(String name, @Nullable Status status) throws IOException;
   }
 
@@ -38,7 +41,7 @@ final class StatusReader implements AutoCloseable {
     Deque<Batch> ahead = new ArrayDeque<>();
     try {
       fill(ahead, directory, names);
-      // The walk would only wait if another thread read the first entries.
+      // The walk reads the first batch itself, because it would have to wait for another thread.
       for (String name : first) {
         visitor.visit(name, statusOf(directory, name, directory.linux));
       }
@@ -81,7 +84,10 @@ final class StatusReader implements AutoCloseable {
     return part;
   }
 
-  /** A virtual thread would hold a carrier during its system calls, and delay the node's work. */
+  /**
+   * Starts a platform thread. A virtual thread would block its carrier during the system calls, and
+   * so delay the node's other work.
+   */
   private void startThread() throws IOException {
     Linux linux = new Linux();
     NodeThreads.startPlatform(() -> readQueued(linux));
@@ -111,7 +117,10 @@ final class StatusReader implements AutoCloseable {
     queue.addAll(Collections.nCopies(threads, Optional.empty()));
   }
 
-  /** Adjacent names, which the first thread that claims them reads. */
+  /**
+   * A run of adjacent names. Whichever comes first, a reader thread or the walk, reads their
+   * status.
+   */
   private static final class Batch {
     private final Descriptor directory;
     private final List<String> names;

@@ -31,7 +31,8 @@ public final class TreeCopy implements AutoCloseable {
     sender = new TreeSender(volume, scratchDirectory, clock::now);
     sender.hashWith(BlockHash.crcs());
     try {
-      // Lets the last pass skip unchanged files in constant time.
+      // The copy is empty, but only its description lets the last pass use SKIP, which passes over
+      // an unchanged file in constant time.
       ByteArrayOutputStream description = new ByteArrayOutputStream();
       receiver.describe(description);
       sender.compareWith(new ByteArrayInputStream(description.toByteArray()));
@@ -60,7 +61,8 @@ public final class TreeCopy implements AutoCloseable {
       received = CompletableFuture.supplyAsync(() -> receive(pipe.source()), threads);
       sender.sendPass(Channels.newOutputStream(sink), last);
     } catch (IOException e) {
-      // A receiver that fails closes the pipe, and one whose sender fails only misses the rest.
+      // Reports the original failure. If the receiver failed first, the sender only saw a closed
+      // pipe. If the sender failed first, the receiver only saw an early end of its input.
       throw received
           .join()
           .filter(failure -> !(failure.getCause() instanceof EOFException))

@@ -237,7 +237,8 @@ public final class TreePatcher implements AutoCloseable {
       } else if (after.getKind() == Kind.SYMLINK) {
         parent.makeSymlink(TEMPORARY, after.getContent().toString(ISO_8859_1));
       }
-      // The check follows the slow transfer, so that a task has almost no time to write unnoticed.
+      // Checks for a task's write only after the slow transfer, so that there is almost no time
+      // between the check and the replacement.
       FileState now = state(parent, name);
       Status latest = TreeWriter.statusOf(parent, name);
       boolean unchanged =
@@ -330,7 +331,10 @@ public final class TreePatcher implements AutoCloseable {
     }
   }
 
-  /** An entrypoint may have given the file another owner and mode, which the program needs. */
+  /**
+   * Returns an edited file's mode: its present read and write bits, with the client's execute bits.
+   * An entrypoint may have changed the mode to one that the program needs.
+   */
   private static int mode(FileState now, FileState after) {
     return (now.getMode() & 0666) | (after.getMode() & 0111);
   }

@@ -22,7 +22,10 @@ import java.util.OptionalLong;
  * After a failure, the copy must start again with a new sender and receiver.
  */
 public final class TreeSender implements AutoCloseable {
-  /** Lets the receiver work in parallel, and reveals a closed stream while nothing differs. */
+  /**
+   * After this many unchanged records, the sender sends and flushes their count. The receiver can
+   * then work in parallel, and the sender notices a closed stream even while nothing differs.
+   */
   private static final int KEPT_RECORDS_MAX = 4096;
 
   /**
@@ -47,7 +50,10 @@ public final class TreeSender implements AutoCloseable {
     stamps = new FileStamps(scratchDirectory, clock);
   }
 
-  /** The scratch directory must exist outside the volume. Its files never have lasting names. */
+  /**
+   * Opens a volume for sending. The scratch directory must exist outside the volume. It gets only
+   * temporary files that are unlinked immediately.
+   */
   public static TreeSender open(Path volume, Path scratchDirectory) throws IOException {
     Descriptor.root(volume).close();
     return new TreeSender(volume, scratchDirectory, new SystemClock()::now);
@@ -108,7 +114,10 @@ public final class TreeSender implements AutoCloseable {
     stamps.close();
   }
 
-  /** Merges a walk with the previous manifest. */
+  /**
+   * One pass. It walks the volume and the previous manifest side by side, and sends the
+   * differences.
+   */
   private final class Pass implements TreeWalker.Visitor {
     private final DataOutputStream out;
     private final byte[] block = new byte[Manifest.BLOCK_BYTES];

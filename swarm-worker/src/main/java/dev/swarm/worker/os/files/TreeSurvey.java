@@ -18,8 +18,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Reports a volume's files to a client, while tasks may be writing. The cost follows the client's
- * files, not the tasks' data. Neither the paths nor the volume's files are trusted.
+ * Reports a volume's files to a client, while tasks may be writing. The cost depends on the number
+ * and size of the client's files, not on how much the tasks have written. Neither the paths nor the
+ * volume's files are trusted.
  */
 public final class TreeSurvey {
   private static final int OTHERS_PER_DIRECTORY_MAX = 100;
@@ -29,7 +30,9 @@ public final class TreeSurvey {
   /** Files up to this size are cheap to read, so their modification time is not trusted. */
   private static final int SMALL_FILE_BYTES = 4096;
 
-  /** Limits the reading that can only find further examples of a difference. */
+  /**
+   * Once a difference is known, at most this many bytes are read only to find further differences.
+   */
   private static final long OPTIONAL_BYTES_MAX = 64 << 20;
 
   private final TreePatcher tree;
@@ -86,14 +89,18 @@ public final class TreeSurvey {
     }
   }
 
-  /** A task may remove a file at any time. */
+  /** Rethrows any failure but a missing file, because a task may remove a file at any time. */
   private static void requireRemoved(Linux.Failure failure) throws Linux.Failure {
     if (failure.errno != Linux.ENOENT) {
       throw failure;
     }
   }
 
-  /** Returns nothing if the file must be read. */
+  /**
+   * Returns the digest to report for a file without reading it: the expected one if the file seems
+   * unchanged, or an empty one if its size matches no known version. Returns no value if the file
+   * must be read.
+   */
   private Optional<ByteString> assumedDigest(FileSurvey.Query query, Status status) {
     FileState expected = query.getExpected();
     if (query.getSizesList().contains(status.size())) {

@@ -23,16 +23,18 @@ final class TreeWalker {
 
   /** Which files a walk may omit. */
   enum Tolerance {
-    /** Files that were removed or cannot be opened, because a later walk follows. */
+    /** May omit files that were removed or cannot be opened, because a later walk follows. */
     UNREADABLE,
-    /** Files that were removed during the walk. */
+    /** May omit files that were removed during the walk. */
     REMOVED,
     /**
-     * Files that were removed, for a directory that programs on the host may write. A file that
-     * changes is an error, unless the part that was read has stayed the same.
+     * May omit files that were removed, for a directory that programs on the host may write. A file
+     * that changes is an error, unless the part that was read has stayed the same.
      */
     HOST_WRITES,
-    /** None, for a volume that no container uses. A file that changes is also an error. */
+    /**
+     * May omit no file, for a volume that no container uses. A file that changes is also an error.
+     */
     NONE
   }
 
@@ -125,7 +127,10 @@ final class TreeWalker {
     private final Descriptor file;
     private final Status status;
 
-    /** Covers the latest {@link #readBlocks}, if the walk must detect torn files. */
+    /**
+     * The checksum of the data from the latest {@link #readBlocks}. Null unless the walk allows
+     * host writes, and so needs {@link #isTorn}.
+     */
     private @Nullable CRC32C checksum;
 
     private Source(Descriptor file, Status status) {
@@ -170,8 +175,9 @@ final class TreeWalker {
     }
 
     /**
-     * Whether the blocks that were read may mix two versions of the file. If a second read finds
-     * the same blocks, the file had them all at one instant: it has only grown, or lost its name.
+     * Whether the blocks that were read may mix two versions of the file. A changed file is read
+     * again. If that finds the same blocks, the file had them all at one instant, and the change
+     * was harmless, such as an append to a log.
      */
     private boolean isTorn() throws IOException {
       CRC32C first = checksum;
@@ -206,13 +212,16 @@ final class TreeWalker {
     /** Returns the end of the data that starts at {@code offset}. */
     @Override
     public long nextHole(long offset) throws IOException {
-      // The lower limit guarantees progress if the container has just made a hole here.
+      // At least one byte, so that the walk advances even if a writer has just made a hole here.
       return isDense()
           ? status.size()
           : Math.max(offset + 1, file.seek(offset, false, status.size()));
     }
 
-    /** Saves two calls for most small files. In a large file, metadata blocks can hide a hole. */
+    /**
+     * Whether the file is known to have no holes, which saves two seeks for most small files. The
+     * allocated size proves nothing for a large file, whose metadata blocks can make up for a hole.
+     */
     private boolean isDense() {
       return status.size() <= READ_BYTES && status.allocated() >= status.size();
     }
@@ -309,11 +318,11 @@ final class TreeWalker {
   }
 
   /**
-   * Visits a regular file without pinning it, which shortens a pause and the outage of a move.
-   * Opening it so is safe only while nothing writes the volume: a writer could swap in a device
-   * first.
+   * Visits a regular file without first {@linkplain Descriptor#pin pinning} it. That saves system
+   * calls while the tasks are paused or stopped. Opening a file by its name is safe only while
+   * nothing writes the volume, because a writer could replace it with a device.
    *
-   * @return false if the name needs the general treatment
+   * @return false if the caller must pin and visit the entry
    */
   private boolean visitPlainFile(
       Descriptor parent, Status parentStatus, String name, Status status, int depth)

@@ -71,7 +71,10 @@ public final class BackupEnableCommand {
         (context, flags, _) -> runUpdate(context, flags));
   }
 
-  /** {@code remark} formats what holds only for {@code enable}. */
+  /**
+   * Returns the flags that {@code enable} and {@code update} share. {@code remark} formats a note
+   * that holds only for {@code enable}, such as a default.
+   */
   private static Stream<Flag> flags(UnaryOperator<String> remark) {
     return Stream.of(
         Flag.value("ca-file", "file", "CA certificates of an S3 server with a private CA")
@@ -177,7 +180,8 @@ public final class BackupEnableCommand {
   private static int store(CommandContext context, EnableBackupsRequest.Builder request, Path file)
       throws IOException {
     String present = Files.exists(file) ? read(file) : "";
-    // An interrupted command leaves the keys in this file.
+    // The new keys go to this file before the operation ends, so that they survive an interrupted
+    // command.
     Path unfinished = file.resolveSibling(file.getFileName() + DurableFiles.UNFINISHED);
     String earlier = Files.exists(unfinished) ? read(unfinished) : "";
     write(unfinished, earlier);

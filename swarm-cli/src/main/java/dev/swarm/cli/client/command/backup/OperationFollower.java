@@ -48,7 +48,8 @@ final class OperationFollower {
     for (String note : operation.getNotesList()) {
       if (printed.add(note)) {
         context.line(Printable.of(note));
-        display = ProgressDisplay.of(context, false); // the old one would draw over the note
+        // Starts a new display, because the old one would draw over the note.
+        display = ProgressDisplay.of(context, false);
       }
     }
     Progress progress = BackupProgress.of(operation);

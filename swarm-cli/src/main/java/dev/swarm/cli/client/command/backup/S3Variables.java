@@ -36,8 +36,8 @@ final class S3Variables {
   }
 
   /**
-   * Sends a request with a recovery file. The variables may be for another store, so they replace
-   * the file's keys only after those have failed.
+   * Sends a request with a recovery file. If the file's S3 keys fail, tries again with those in the
+   * {@code AWS_*} variables. The variables come second, because they may be for another store.
    */
   static <R> R withFallback(CommandContext context, ParsedFlags flags, Request<R> request)
       throws IOException {

@@ -97,7 +97,8 @@ final class ComposeJobOverrides {
   private void setCommand(ContainerSpec.Builder container) {
     if (entrypoint.isPresent()) {
       List<String> words = entrypoint.get();
-      // A spec cannot clear the image's entrypoint, but can replace it.
+      // A spec cannot clear the image's entrypoint. For an empty --entrypoint, the command
+      // therefore takes the entrypoint's place.
       container
           .clearArgs()
           .clearCommand()
@@ -110,7 +111,8 @@ final class ComposeJobOverrides {
 
   private void setCapabilities(ContainerSpec.Builder container) {
     List<String> dropped = flags.values("cap-drop", ComposeJobOverrides::capability);
-    // The engine grants a capability that is in both lists.
+    // Removes the dropped capabilities from the service's added ones, because the engine grants a
+    // capability that is in both lists.
     List<String> kept =
         container.getCapabilityAddList().stream()
             .filter(name -> !dropped.contains(capability(name)))

@@ -167,7 +167,10 @@ public final class ComposeStartCommands {
       return Optional.of(unchanged(service));
     }
 
-    /** Waits for the present spec, even if a rollback has restored it. */
+    /**
+     * Returns a wait for the service's present spec. That spec may come from a rollback, which then
+     * does not count as a failure.
+     */
     @Override
     public ServiceWaiter.Watched unchanged(Service service) {
       return new ServiceWaiter.Watched(

@@ -97,7 +97,10 @@ public final class StackDeployCommand {
     return code;
   }
 
-  /** The client's own dry run misses what only the managers know, such as a full network. */
+  /**
+   * Has the managers plan a stack that the client will deploy. The client's own dry run misses what
+   * only the managers know, such as a network without free addresses.
+   */
   private static void validate(StackRequests requests, DeployRequest request, DataPrompt prompt)
       throws IOException, RejectedException {
     Optional<StackPlan> plan =
