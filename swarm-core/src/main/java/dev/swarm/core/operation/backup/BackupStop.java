@@ -1,13 +1,11 @@
 package dev.swarm.core.operation.backup;
 
-import dev.swarm.core.data.volume.MoveObstacles;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.VolumeOperation;
 import dev.swarm.core.orchestration.move.VolumeControl;
 import dev.swarm.core.orchestration.move.VolumeOperations;
 import dev.swarm.core.store.Change;
-import dev.swarm.core.store.OrchestrationPause;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.core.store.plan.Decision;
@@ -47,16 +45,7 @@ public final class BackupStop {
 
   /** Returns why the tasks cannot be stopped now. */
   public Optional<String> obstacle(Snapshot state) {
-    Optional<String> ofNode = MoveObstacles.ofNode(state, node);
-    if (ofNode.isPresent()) {
-      return ofNode;
-    }
-    Optional<String> paused =
-        OrchestrationPause.of(state).map(pause -> pause.refusal("stop tasks"));
-    if (paused.isPresent()) {
-      return paused;
-    }
-    return VolumeControl.busy(state, names, node);
+    return VolumeControl.obstacleToFreeze(state, names, node);
   }
 
   /** Changes nothing if there is an obstacle, such as an earlier leader's freeze. */

@@ -13,7 +13,6 @@ import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.spec.TaskData;
 import dev.swarm.core.orchestration.move.VolumeControl;
 import dev.swarm.core.orchestration.move.VolumeGroup;
-import dev.swarm.core.store.OrchestrationPause;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.plan.Rejection.RejectedException;
 import dev.swarm.v1.RestoreVolumeRequest;
@@ -112,14 +111,8 @@ final class RestoreDestinations {
               PathRestores.obstacle(state, path, home, node.id());
           case TaskData.Volume _ -> RestoreFreeze.drained(state, restore);
         };
-    if (ofNode.isPresent()) {
-      return ofNode;
-    }
-    Optional<String> paused =
-        OrchestrationPause.of(state).map(pause -> pause.refusal("stop tasks"));
-    if (paused.isPresent()) {
-      return paused;
-    }
-    return VolumeControl.busy(state, List.of(name), home, node.id());
+    return ofNode.isPresent()
+        ? ofNode
+        : VolumeControl.pausedOrBusy(state, List.of(name), home, node.id());
   }
 }

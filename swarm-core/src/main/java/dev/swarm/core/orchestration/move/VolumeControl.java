@@ -176,7 +176,7 @@ public record VolumeControl(String name, NodeId node) {
   /** Stops this copy's tasks for the export {@code id}, until {@link MoveSteps#fail} ends it. */
   public Decision<VolumeOperation> freezeForExport(String id) {
     return (draft, context) -> {
-      Optional<String> obstacle = obstacleToFreeze(draft);
+      Optional<String> obstacle = obstacleToFreeze(draft, List.of(name), node);
       if (obstacle.isPresent()) {
         return Verdict.reject(refusal(draft, "export", obstacle.get()));
       }
@@ -186,16 +186,19 @@ public record VolumeControl(String name, NodeId node) {
     };
   }
 
-  private Optional<String> obstacleToFreeze(Snapshot snapshot) {
+  /** Returns why the tasks of a node's volumes cannot be stopped for an export or a backup. */
+  public static Optional<String> obstacleToFreeze(
+      Snapshot snapshot, List<String> volumes, NodeId node) {
     Optional<String> ofNode = MoveObstacles.ofNode(snapshot, node);
-    if (ofNode.isPresent()) {
-      return ofNode;
-    }
-    Optional<String> busy = busy(snapshot, List.of(name), node);
-    if (busy.isPresent()) {
-      return busy;
-    }
-    return OrchestrationPause.of(snapshot).map(pause -> pause.refusal("stop tasks"));
+    return ofNode.isPresent() ? ofNode : pausedOrBusy(snapshot, volumes, node);
+  }
+
+  /** Like {@link #busy}, for a transfer that must stop the volumes' tasks. */
+  public static Optional<String> pausedOrBusy(
+      Snapshot snapshot, List<String> volumes, NodeId... nodes) {
+    Optional<String> paused =
+        OrchestrationPause.of(snapshot).map(pause -> pause.refusal("stop tasks"));
+    return paused.isPresent() ? paused : busy(snapshot, volumes, nodes);
   }
 
   /** Returns why this copy's files may not be exported, to an archive or to another volume. */
