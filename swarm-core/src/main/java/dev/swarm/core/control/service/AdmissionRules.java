@@ -44,6 +44,7 @@ final class AdmissionRules {
           HostPathAdmission::checkBackupLabel,
           amendment(JobLogin::inherit),
           amendment(ProjectControl::keepLeftTag),
+          amendment(AddedVolumeAdmission::apply),
           VolumeDriverAdmission::check,
           SecondWriterAdmission::check,
           RenamedWriterAdmission::check,

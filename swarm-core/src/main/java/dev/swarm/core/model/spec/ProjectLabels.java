@@ -61,7 +61,7 @@ public final class ProjectLabels {
   /** On the mount of a single file, which is the mount's subpath. */
   public static final String FILE = "swarm.compose.file";
 
-  /** On a one-off job's volume that the project does not declare, and that is not external. */
+  /** On a volume of a one-off job or of a service update that is neither declared nor external. */
   public static final String UNDECLARED = "swarm.compose.undeclared";
 
   /** Advertised by nodes that mount single files, take over anonymous volumes and receive edits. */

@@ -10,6 +10,7 @@ import dev.swarm.core.base.level.FeatureLevel;
 import dev.swarm.core.control.volume.InventoryControl;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.spec.ProjectLabels;
 import dev.swarm.core.model.spec.StackLabel;
@@ -148,6 +149,26 @@ class ExternalVolumesTest extends VolumeScenario {
     ServiceSpec project = label(replicated("app", 1), ProjectLabels.PROJECT, "shop");
     cluster.submit(ofKind(external(project), "single"));
     assertWaits("app", "lacks external volume nfs");
+  }
+
+  @Test
+  void volumeThatAnUpdateAddsToAProjectIsExternalOnlyIfAServiceHasItAsSuch() {
+    ServiceSpec project = label(WEB, ProjectLabels.PROJECT, "shop");
+    cluster.submit(project);
+    ServiceSpec added = ofKind(writing(project, "added"), "single");
+    cluster.submit(added);
+    pass(Duration.ofMinutes(1));
+    Task first = task("web");
+    assertEquals(TaskState.RUNNING, first.state());
+
+    cluster.submit(added);
+    pass(Duration.ofMinutes(1));
+    assertEquals(first.id(), task("web").id());
+
+    cluster.submit(external(replicated("app", 1)));
+    cluster.submit(ofKind(writing(project, "nfs"), "single"));
+    pass(Duration.ofMinutes(1));
+    assertContains("lacks external volume nfs", task("web").status().err());
   }
 
   @Test
