@@ -254,8 +254,6 @@ class ConfirmedDataCallsTest {
   }
 
   private NodeVolume stored() {
-    return state().table(StoredKinds.VOLUMES).stream()
-        .findFirst()
-        .orElseThrow();
+    return state().table(StoredKinds.VOLUMES).stream().findFirst().orElseThrow();
   }
 }

@@ -13,45 +13,114 @@ import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.StoredKinds;
 import dev.swarm.v1.BackupData;
 import dev.swarm.v1.BackupPlan;
+import dev.swarm.v1.HeldPath;
 import dev.swarm.v1.StoredBackup;
 import dev.swarm.v1.VolumeBackup;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Records the snapshots of the copies that the operator rejects with {@code volume resolve}, so
  * that a restore does not choose them by default. They are listed by ID, because the chosen copy
- * and the rejected ones have the same data ID.
+ * and the rejected ones have the same data ID, and a host path has none.
  */
 public final class RejectedBackups {
   /** Lets the tasks restart on the chosen copy before a backup saves it. */
   private static final Duration BACKUP_DELAY = Duration.ofMinutes(1);
 
+  /** A snapshot, and the Raft index of the backup that took it. */
+  private record Taken(VolumeBackup saved, long index) {
+    String id() {
+      return saved.getSnapshot().getId();
+    }
+
+    boolean isOf(String name, NodeId node) {
+      return saved.getName().equals(name) && saved.getNodeId().equals(node.value());
+    }
+  }
+
   private RejectedBackups() {}
 
-  /**
-   * Returns the change to the backup plan if the tasks return to {@code kept}. It also schedules a
-   * backup, because a restore of the whole swarm knows only the last saved state.
-   */
+  /** Returns the change to the backup plan if the tasks return to {@code kept}. */
   public static Optional<Change> afterKeeping(Snapshot state, NodeVolume kept, Instant now) {
+    if (!isUnused(kept)) {
+      return Optional.empty();
+    }
+    return reject(
+        state, taken -> isOfKept(state, taken, kept), taken -> isOfRival(state, taken, kept), now);
+  }
+
+  /**
+   * Like {@link #afterKeeping}, if the tasks return to a held host path from its successor. A path
+   * has no mark, so the kept node's last snapshot shows where the two histories part.
+   */
+  public static Optional<Change> afterKeepingPath(Snapshot state, HeldPath kept, Instant now) {
+    Predicate<Taken> isOfKept = taken -> taken.isOf(kept.getPath(), new NodeId(kept.getNodeId()));
+    long partedAt =
+        snapshots(state).stream()
+            .filter(isOfKept)
+            .mapToLong(Taken::index)
+            .max()
+            .orElse(Generations.restoredAt(state));
+    NodeId successor = new NodeId(kept.getSuccessorNodeId());
+    return reject(
+        state,
+        isOfKept,
+        taken -> taken.isOf(kept.getPath(), successor) && taken.index() > partedAt,
+        now);
+  }
+
+  /** Returns the nodes with an unused copy that a resolve could choose instead of the saved one. */
+  public static List<NodeId> rivalNodes(Snapshot state, VolumeBackup saved) {
+    Stream<NodeId> ofVolume =
+        Volumes.named(state, saved.getName()).stream()
+            .filter(copy -> isUnused(copy) && UniqueWrites.mayBeIn(state, copy))
+            .filter(copy -> competes(state, saved, copy))
+            .map(NodeVolume::node);
+    Stream<NodeId> ofPath =
+        HeldPaths.all(state)
+            .filter(held -> held.getPath().equals(saved.getName()))
+            .filter(held -> held.getSuccessorNodeId().equals(saved.getNodeId()))
+            .map(held -> new NodeId(held.getNodeId()));
+    return Stream.concat(ofVolume, ofPath).filter(state.nodes()::contains).toList();
+  }
+
+  private static boolean isUnused(NodeVolume copy) {
+    return copy.state() == State.LEFT_BEHIND || copy.state() == State.FOUND;
+  }
+
+  /**
+   * Updates the list, and drops the snapshots that have expired. It also schedules a backup,
+   * because a restore of the whole swarm knows only the last saved state.
+   */
+  private static Optional<Change> reject(
+      Snapshot state, Predicate<Taken> isOfKept, Predicate<Taken> isOfRival, Instant now) {
     BackupPlan plan =
         state
             .table(StoredKinds.BACKUPS)
             .find(BackupObject.PLAN_ID)
             .map(object -> object.data().getPlan())
             .orElse(BackupPlan.getDefaultInstance());
-    boolean wasUnused = kept.state() == State.LEFT_BEHIND || kept.state() == State.FOUND;
-    if (!wasUnused || !plan.getEnabled() || !state.has(ClusterFeature.DATA_SAFETY)) {
+    if (!plan.getEnabled() || !state.has(ClusterFeature.DATA_SAFETY)) {
       return Optional.empty();
     }
     Set<String> before = Set.copyOf(plan.getRejectedSnapshotsList());
-    Set<String> rejected = rejected(state, kept, before);
+    Set<String> rejected = new TreeSet<>();
+    for (Taken taken : snapshots(state)) {
+      boolean staysRejected = before.contains(taken.id()) && !isOfKept.test(taken);
+      if (staysRejected || isOfRival.test(taken)) {
+        rejected.add(taken.id());
+      }
+    }
     if (rejected.equals(before)) {
       return Optional.empty();
     }
@@ -71,7 +140,8 @@ public final class RejectedBackups {
       return;
     }
     for (VolumeBackup saved : results) {
-      if (saved.hasSnapshot() && saved.getError().isEmpty() && isOfRejectedCopy(state, saved)) {
+      boolean isNew = saved.hasSnapshot() && saved.getError().isEmpty();
+      if (isNew && (isOfRejectedCopy(state, saved) || isOfRejectedPath(state, saved))) {
         plan.addRejectedSnapshots(saved.getSnapshot().getId())
             .setExtraRunAt(Durations.toWire(now.plus(BACKUP_DELAY)));
       }
@@ -91,8 +161,13 @@ public final class RejectedBackups {
         && Volumes.named(state, copy.name()).stream().noneMatch(NodeVolume::isUnresolved);
   }
 
-  /** Returns the IDs of all rejected snapshots, without those that have expired. */
-  private static Set<String> rejected(Snapshot state, NodeVolume kept, Set<String> before) {
+  private static boolean isOfRejectedPath(Snapshot state, VolumeBackup saved) {
+    return HeldPaths.on(state, new NodeId(saved.getNodeId()))
+        .filter(held -> held.getPath().equals(saved.getName()))
+        .anyMatch(held -> held.getReason() == HeldPath.Reason.LEFT_BEHIND);
+  }
+
+  private static List<Taken> snapshots(Snapshot state) {
     List<StoredBackup> oldestFirst =
         state.table(StoredKinds.BACKUPS).stream()
             .filter(object -> object.data().hasBackup())
@@ -100,44 +175,41 @@ public final class RejectedBackups {
             .sorted(Comparator.comparingLong(StoredBackup::getIndex))
             .toList();
     Set<String> seen = new HashSet<>();
-    Set<String> rejected = new TreeSet<>();
+    List<Taken> snapshots = new ArrayList<>();
     for (StoredBackup backup : oldestFirst) {
-      long savedAt = Generations.absolute(state, backup.getIndex());
       for (VolumeBackup saved : backup.getVolumesList()) {
-        String id = saved.getSnapshot().getId();
         // A later backup that fails for the volume lists the same snapshot again.
-        if (!saved.hasSnapshot() || !seen.add(id)) {
-          continue;
-        }
-        boolean staysRejected = before.contains(id) && !isOfKept(saved, savedAt, kept);
-        if (staysRejected || isOfRival(state, saved, savedAt, kept)) {
-          rejected.add(id);
+        if (saved.hasSnapshot() && seen.add(saved.getSnapshot().getId())) {
+          snapshots.add(new Taken(saved, backup.getIndex()));
         }
       }
     }
-    return rejected;
+    return snapshots;
   }
 
-  private static boolean isOfKept(VolumeBackup saved, long savedAt, NodeVolume kept) {
-    return saved.getName().equals(kept.name())
-        && saved.getNodeId().equals(kept.node().value())
-        && savedAt >= kept.mark().getBranch();
+  private static boolean isOfKept(Snapshot state, Taken taken, NodeVolume kept) {
+    return taken.isOf(kept.name(), kept.node())
+        && Generations.absolute(state, taken.index()) >= kept.mark().getBranch();
   }
 
   /**
    * Whether the snapshot is of a competing copy on another node. A snapshot from before the kept
    * copy's last writer started does not count, because it belongs to the kept copy's own history.
    */
-  private static boolean isOfRival(
-      Snapshot state, VolumeBackup saved, long savedAt, NodeVolume kept) {
+  private static boolean isOfRival(Snapshot state, Taken taken, NodeVolume kept) {
+    return competes(state, taken.saved(), kept)
+        && Generations.absolute(state, taken.index()) > kept.mark().getGeneration();
+  }
+
+  /** Whether the snapshot is of another node's copy, which tasks use in place of {@code copy}. */
+  private static boolean competes(Snapshot state, VolumeBackup saved, NodeVolume copy) {
     NodeId node = new NodeId(saved.getNodeId());
-    if (!saved.getName().equals(kept.name())
-        || node.equals(kept.node())
-        || Volumes.find(state, kept.name(), node).isEmpty()) {
+    if (!saved.getName().equals(copy.name())
+        || node.equals(copy.node())
+        || Volumes.find(state, copy.name(), node).isEmpty()) {
       return false;
     }
-    boolean sameData = saved.getDataId() != 0 && saved.getDataId() == kept.mark().getDataId();
-    return (sameData || Volumes.isSingle(state, kept.name()))
-        && savedAt > kept.mark().getGeneration();
+    boolean sameData = saved.getDataId() != 0 && saved.getDataId() == copy.mark().getDataId();
+    return sameData || Volumes.isSingle(state, copy.name());
   }
 }

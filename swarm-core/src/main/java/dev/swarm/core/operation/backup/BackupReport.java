@@ -170,6 +170,7 @@ public final class BackupReport {
   static Optional<VolumeBackup> beforeRestore(
       Snapshot state, VolumeBackup now, Map<String, List<VolumeBackup>> snapshots) {
     return snapshots.getOrDefault(now.getName(), List.of()).stream()
+        .filter(saved -> !saved.getRejected())
         .findFirst()
         .filter(saved ->
             TaskData.named(saved.getName()) instanceof TaskData.HostPath

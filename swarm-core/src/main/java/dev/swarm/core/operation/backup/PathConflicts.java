@@ -3,6 +3,7 @@ package dev.swarm.core.operation.backup;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.data.volume.HeldPaths;
 import dev.swarm.core.data.volume.PathHomes;
+import dev.swarm.core.data.volume.RejectedBackups;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.spec.HostPathMount;
@@ -17,6 +18,7 @@ import dev.swarm.v1.HeldPath;
 import dev.swarm.v1.HeldPath.Reason;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -53,10 +55,11 @@ public final class PathConflicts {
    *     present one
    */
   public static Decision<String> resolve(String name, NodeId keep) {
-    return switch (TaskData.named(name)) {
-      case TaskData.HostPath(String path) -> resolvePath(HostPathMount.normalize(path), keep);
-      case TaskData.Volume(String volume) -> VolumeControl.resolve(volume, keep);
-    };
+    return UnsavedChoices.announcing(
+        switch (TaskData.named(name)) {
+          case TaskData.HostPath(String path) -> resolvePath(HostPathMount.normalize(path), keep);
+          case TaskData.Volume(String volume) -> VolumeControl.resolve(volume, keep);
+        });
   }
 
   /** Whether the cluster state has anything that {@link #resolve} would change for a host path. */
@@ -96,7 +99,14 @@ public final class PathConflicts {
                 "host path %s has nothing to resolve %s; see 'swarm health'"
                     .formatted(path, where)));
       }
-      return Verdict.accept(changes, after -> describeResolution(draft, path, keep));
+      Optional<Change> rejection =
+          HeldPaths.on(draft, keep)
+              .filter(held -> held.getPath().equals(path) && !successor(held).isNone())
+              .findFirst()
+              .flatMap(kept -> RejectedBackups.afterKeepingPath(draft, kept, context.now()));
+      return Verdict.accept(
+          Stream.concat(changes.stream(), rejection.stream()).toList(),
+          after -> describeResolution(draft, path, keep));
     };
   }
 

@@ -57,6 +57,7 @@ import docker.swarmkit.v1.NodeSpec.Availability;
 import docker.swarmkit.v1.ServiceSpec;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -487,6 +488,65 @@ class HostPathBackupTest extends BackupScenario {
     accept(PathConflicts.resolve(PATH, a));
     assertRunOn(a, "pg");
     assertFalse(problems().contains("VolumeConflict"), problems());
+  }
+
+  /** Saves the path on node a, restores it on node c, and saves it there. Node a then returns. */
+  private void backUpBothCopies(Way way) {
+    start(way.saved());
+    enable();
+    lose(a);
+    beginRestore(PATH);
+    install();
+    assertRunOn(c, "pg");
+    pass(Duration.ofHours(1));
+    backUp();
+    cluster.state(a, Node.State.READY);
+  }
+
+  private void assertRestoreIsFrom(NodeId node, RestoreVolumeRequest.Builder request) {
+    accept(CONTROL.restoreVolume(request.setName(PATH).build()));
+    assertEquals(node.value(), operation().getWork().getRestores(0).getBackup().getNodeId());
+    accept(steps().fail("cancelled"));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void restoreSkipsTheBackupOfARejectedPathUntilItIsChosenAgain(Way way) {
+    backUpBothCopies(way);
+    assertContains("would undo this choice", cluster.accept(PathConflicts.resolve(PATH, a)));
+    assertEquals(cluster.now().plusSeconds(60), Durations.toJava(status().getNextAt()));
+    assertRunOn(a, "pg");
+    assertRestoreIsFrom(a, RestoreVolumeRequest.newBuilder());
+
+    accept(PathConflicts.resolve(PATH, c));
+    assertRestoreIsFrom(c, RestoreVolumeRequest.newBuilder());
+  }
+
+  @Test
+  void resolveDuringABackupRejectsItsSnapshotOfThePath() {
+    backUpBothCopies(Way.BIND_MOUNT);
+    VolumeBackup.Builder saved =
+        BackupReport.status(cluster.snapshot(), PATH).getVolumes(0).toBuilder();
+    saved.getSnapshotBuilder().setId("overtaken");
+    accept(CONTROL.run(RunBackupRequest.getDefaultInstance()));
+    accept(steps().volumesSaved(List.of(saved.build())));
+    accept(PathConflicts.resolve(PATH, a));
+    accept(steps().stateSaved(cluster.now(), contents.setId("state").build(), List.of()));
+    assertRestoreIsFrom(a, RestoreVolumeRequest.newBuilder());
+  }
+
+  @Test
+  void restoreOfTheSwarmNamesTheBackupOfAPathThatMayHaveBeenChosenSince() throws RejectedException {
+    backUpBothCopies(Way.BIND_MOUNT);
+    Instant at =
+        Durations.toJava(status().getBackupsList().getLast().getTakenAt())
+            .truncatedTo(ChronoUnit.SECONDS);
+    accept(PathConflicts.resolve(PATH, a));
+    loseAllForThreeNodes();
+    assertContains("restore --at %s --from %s %s'".formatted(at, a.value(), PATH), allNotes());
+    installAndResume();
+    assertRestoreIsFrom(
+        a, RestoreVolumeRequest.newBuilder().setAt(Durations.toWire(at)).setFromNode(a.value()));
   }
 
   @Test

@@ -370,9 +370,30 @@ class RestoredBackupTest extends BackupScenario {
   }
 
   @Test
+  void resolveSaysWhenTheRepositoryLacksItsChoice() {
+    NodeId replacement = rejectASavedReplacement();
+    String unsaved = "would undo this choice";
+    assertFalse(cluster.accept(PathConflicts.resolve("data", a)).contains(unsaved));
+    assertContains(unsaved, cluster.accept(PathConflicts.resolve("data", replacement)));
+  }
+
+  @Test
+  void restoreOfTheSwarmNamesTheBackupOfACopyThatMayHaveBeenChosenSince() throws RejectedException {
+    rejectASavedReplacement();
+    restoreSwarm();
+    String notes = String.join(" ", operation().getNotesList());
+    assertContains("node a had another copy", notes);
+    Instant at = good.truncatedTo(ChronoUnit.SECONDS);
+    assertContains("'swarm volume restore --at %s --from %s data'".formatted(at, a.value()), notes);
+    installAndResume();
+    assertRestores(named("data").setAt(Durations.toWire(at)).setFromNode(a.value()), good, "data");
+  }
+
+  @Test
   void restoreOfTheSwarmSkipsAReplacementThatStartedEmpty() throws RejectedException {
     backUpAReplacement();
     restoreSwarm();
+    assertFalse(operation().getNotesList().toString().contains("another copy"));
     assertPlanned(good, "data");
     installAndResume();
     assertFalse(problems().contains("Volume"), problems());
