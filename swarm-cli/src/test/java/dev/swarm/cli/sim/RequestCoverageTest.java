@@ -7,8 +7,11 @@ import dev.swarm.cli.sim.outcome.ScriptLine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -21,6 +24,10 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(QuietLog.class)
 class RequestCoverageTest {
   private static final int SEEDS_MAX = 300;
+
+  /** How many turns are drawn for each turn that runs. Drawing one costs far less. */
+  private static final int CANDIDATES = 30;
+
   private static final Pattern DECLARATION =
       Pattern.compile("^\\s*(package|service|rpc) ([\\w.]+)", Pattern.MULTILINE);
 
@@ -54,6 +61,9 @@ class RequestCoverageTest {
               + " Users/RenewUser"
               + " Invitations/CreateInvitation Invitations/RemoveInvitation Recovery/ReadmitNode");
 
+  /** How often each kind of command has been sent in the current run. */
+  private final Map<String, Integer> timesSent = new HashMap<>();
+
   @Test
   void everyRequestSucceedsInAGeneratedRunOrHasAReason() throws IOException {
     Set<String> missing = declaredMethods();
@@ -66,19 +76,69 @@ class RequestCoverageTest {
                 name + " does not exist"));
     String reference = Files.readString(Path.of("../docs/reference/cli.md"));
     for (long seed = 1; seed <= SEEDS_MAX && !missing.isEmpty(); seed++) {
-      ScriptGenerator generator = new ScriptGenerator(seed, featuresFor(missing.iterator().next()));
-      Simulation simulation = new Simulation(generator.setup());
-      simulation.simulate(generator);
+      Set<Feature> features = featuresFor(missing.iterator().next());
+      List<String> wanted =
+          missing.stream().filter(method -> featuresFor(method).equals(features)).toList();
+      Simulation simulation = searchFor(wanted, new ScriptGenerator(seed, features));
       missing.removeAll(simulation.acknowledged().methods());
       simulation.script().steps().forEach(line -> checkIsRealCommand(line, reference));
     }
     assertEquals(Set.of(), missing, "generate these requests, or give the reason in this test");
   }
 
+  /** Runs a simulation that prefers rare commands, and ends once the wanted methods succeed. */
+  private Simulation searchFor(List<String> wanted, ScriptGenerator generator) {
+    Simulation simulation = new Simulation(generator.setup());
+    Set<String> succeeded = simulation.acknowledged().methods();
+    timesSent.clear();
+    simulation.simulate(() -> {
+      simulation.runLines(generator.opening());
+      for (int turn = 0; turn < generator.turns() && !succeeded.containsAll(wanted); turn++) {
+        List<ScriptLine> lines = rarestTurn(simulation, generator);
+        kindsOfCommands(lines).forEach(kind -> timesSent.merge(kind, 1, Integer::sum));
+        simulation.runLines(lines);
+      }
+      simulation.runLines(generator.ending());
+    });
+    return simulation;
+  }
+
+  private List<ScriptLine> rarestTurn(Simulation simulation, ScriptGenerator generator) {
+    return Stream.generate(() -> simulation.drawTurn(generator))
+        .limit(CANDIDATES)
+        .min(Comparator.comparingInt(this::timesRarestKindWasSent))
+        .orElseThrow();
+  }
+
+  private int timesRarestKindWasSent(List<ScriptLine> lines) {
+    return kindsOfCommands(lines).stream()
+        .mapToInt(kind -> timesSent.getOrDefault(kind, 0))
+        .min()
+        .orElseThrow();
+  }
+
+  /** A switch such as {@code --abort}, or a confirmation, can make a command call other methods. */
+  private static Set<String> kindsOfCommands(List<ScriptLine> lines) {
+    Set<String> kinds = new HashSet<>();
+    for (ScriptLine line : lines) {
+      kinds.add(line.name());
+      line.words().stream()
+          .filter(word -> word.startsWith("CONFIRM=") || word.matches("--[\\w-]+"))
+          .forEach(word -> kinds.add(line.name() + " " + word));
+    }
+    return kinds;
+  }
+
   /** Enables the features that make the method likely, which shortens the search. */
   private static Set<Feature> featuresFor(String method) {
     if (method.endsWith("/UpdateProject")) {
       return Set.of(Feature.STACKS, Feature.HOST_PATHS);
+    }
+    if (method.matches(".*/(Record|Finish)Revision")) {
+      return Set.of(Feature.DOCKER_STACKS, Feature.STACK_ROLLBACKS);
+    }
+    if (method.matches(".*Control/Update(Secret|Config)")) {
+      return Set.of(Feature.DOCKER_STACKS, Feature.SECRETS, Feature.VOLUMES);
     }
     if (method.matches(".*Control/.*Volume")) {
       return Set.of(Feature.MANAGER_MACHINES, Feature.CLUSTER_VOLUMES);

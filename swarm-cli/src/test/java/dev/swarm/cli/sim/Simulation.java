@@ -385,10 +385,18 @@ final class Simulation {
   }
 
   void takeTurn(ScriptGenerator generator) {
+    runLines(drawTurn(generator));
+  }
+
+  /** Returns lines that suit the current state, without running them. */
+  List<ScriptLine> drawTurn(ScriptGenerator generator) {
+    return generator.next(
+        invariants.newest(), raft.leaderId().isEmpty() ? "manager-0" : raft.leaderId());
+  }
+
+  void runLines(List<ScriptLine> lines) {
     resetEventCount();
-    generator
-        .next(invariants.newest(), raft.leaderId().isEmpty() ? "manager-0" : raft.leaderId())
-        .forEach(user::run);
+    lines.forEach(user::run);
   }
 
   /**
