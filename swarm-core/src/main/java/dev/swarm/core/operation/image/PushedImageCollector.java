@@ -14,11 +14,11 @@ import dev.swarm.core.store.plan.Key;
 import dev.swarm.core.store.plan.Plan;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -84,24 +84,25 @@ public final class PushedImageCollector implements Controller<PushedImageCollect
             ? NeededImages.ofCluster(snapshot)
             : Map.of();
     Plan.Builder plan = Plan.builder().wakeAt(now.plus(INTERVAL));
-    List<Change> changes = new ArrayList<>();
-    for (PushedImage image :
-        PushControl.all(snapshot).sorted(Comparator.comparing(PushedImage::id)).toList()) {
+    // Only the changes are sorted, because an image's ID takes a hash to compute.
+    SortedMap<String, Change> changesById = new TreeMap<>();
+    for (PushedImage image : PushControl.all(snapshot).toList()) {
       boolean isNeeded = needed.containsKey(image.digest());
       boolean expired = !expiry(image).isAfter(now);
       if (isNeeded != (image.unusedSinceMillis() == 0)
           || (expired && running.containsKey(image.digest()))) {
-        changes.add(
+        changesById.put(
+            image.id(),
             new Change.Put<>(
                 StoredKinds.PUSHED_IMAGES,
                 image.withUse(image.current(), isNeeded ? 0 : now.toEpochMilli())));
       } else if (expired) {
-        changes.add(new Change.Remove(StoredKinds.PUSHED_IMAGES, image.id()));
+        changesById.put(image.id(), new Change.Remove(StoredKinds.PUSHED_IMAGES, image.id()));
       } else {
         plan.wakeAt(expiry(image));
       }
     }
-    changes.stream()
+    changesById.values().stream()
         .limit(CHANGES_MAX)
         .forEach(change -> plan.add(new Command.Make(change, Cause.Plain.DUE)));
     return plan.build();
