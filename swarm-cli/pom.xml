@@ -14,6 +14,7 @@
 
   <properties>
     <module.name>swarm.cli</module.name>
+    <module.test.options>-Djava.security.properties=../swarm-manager/src/test/native-crypto.security</module.test.options>
     <failsafe.failIfNoSpecifiedTests>true</failsafe.failIfNoSpecifiedTests>
     <!-- Only the libraries are published. -->
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -671,6 +672,7 @@
         <e2e.full>true</e2e.full>
         <e2e.alone.compiler.level>4</e2e.alone.compiler.level>
         <e2e.excluded.tag>nothing</e2e.excluded.tag>
+        <module.test.options/>
       </properties>
     </profile>
     <profile>

@@ -21,6 +21,8 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import dev.swarm.compose.ComposeError;
 import dev.swarm.core.model.Service;
 import dev.swarm.host.DurableFiles;
@@ -33,6 +35,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -218,7 +222,11 @@ class ArchitectureTest {
   @ParameterizedTest
   @ValueSource(strings = {"core", "worker", "manager"})
   void subjectsHaveNoCycles(String root) {
-    slices().matching("dev.swarm." + root + ".(*)..").should().beFreeOfCycles().check(imported);
+    slices()
+        .assignedFrom(new PackageSlices("dev[.]swarm[.]" + root + "[.](\\w+).*"))
+        .should()
+        .beFreeOfCycles()
+        .check(imported);
   }
 
   @Test
@@ -468,7 +476,7 @@ class ArchitectureTest {
   @Test
   void packagesHaveNoCycles() {
     slices()
-        .matching("dev.swarm.(**)")
+        .assignedFrom(new PackageSlices("dev[.]swarm[.](.+)"))
         .should()
         .beFreeOfCycles()
         // The manual shows this error in the topmost package, and all Compose packages throw it.
@@ -519,6 +527,29 @@ class ArchitectureTest {
   @Test
   void everyClassExemptFromTheClockAndThreadRuleExists() {
     EXEMPT_CLASSES.forEach(imported::get);
+  }
+
+  /**
+   * Names a class's slice after the first group of a pattern for its package. ArchUnit's own {@code
+   * matching} compiles its pattern again for every dependency, which is slow.
+   */
+  private static final class PackageSlices implements SliceAssignment {
+    private final Pattern packages;
+
+    PackageSlices(String packages) {
+      this.packages = Pattern.compile(packages);
+    }
+
+    @Override
+    public SliceIdentifier getIdentifierOf(JavaClass type) {
+      Matcher name = packages.matcher(type.getPackageName());
+      return name.matches() ? SliceIdentifier.of(name.group(1)) : SliceIdentifier.ignore();
+    }
+
+    @Override
+    public String getDescription() {
+      return packages.pattern();
+    }
   }
 
   private static final class NoDirectClockRandomOrThreadUse extends ArchCondition<JavaClass> {

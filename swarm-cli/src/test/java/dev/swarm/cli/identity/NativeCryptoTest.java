@@ -10,10 +10,15 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.security.Provider;
+import java.security.Security;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -55,6 +60,20 @@ class NativeCryptoTest {
       45YAAjZM50HmAiBUO4cRmjfEXo0BFgB+rWrBTEM5AclqJsWzgBmK8SawWw==
       -----END CERTIFICATE-----
       """;
+
+  private static final Optional<Provider> REGISTERED =
+      Optional.ofNullable(Security.getProvider("AmazonCorrettoCryptoProvider"));
+
+  /** The default suite registers the native provider, which the JDK's side must not find. */
+  @BeforeAll
+  static void unregisterNativeProvider() {
+    REGISTERED.map(Provider::getName).ifPresent(Security::removeProvider);
+  }
+
+  @AfterAll
+  static void registerNativeProviderAgain() {
+    REGISTERED.ifPresent(provider -> Security.insertProviderAt(provider, 1));
+  }
 
   /** Loads a second copy of this project's classes that cannot see the native provider. */
   private static final class WithoutProvider extends ClassLoader {

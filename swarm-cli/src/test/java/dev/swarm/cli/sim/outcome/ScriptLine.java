@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 public record ScriptLine(List<String> words) {
   private static final Pattern WORD = Pattern.compile("(?:[^\\s']+|'[^']*')+");
   private static final Pattern PLAIN = Pattern.compile("[\\w=:,./&-]+");
+  private static final Set<String> REPOSITORY_VERBS = Set.of("enable", "update", "run", "disable");
   private static final Set<String> GROUPS =
       Set.of(
           "proxy",
@@ -55,8 +56,8 @@ public record ScriptLine(List<String> words) {
     }
     boolean ofRepository =
         required.size() > 2
-            && (required.get(1) + " " + required.get(2))
-                .matches("backup (enable|update|run|disable)");
+            && required.get(1).equals("backup")
+            && REPOSITORY_VERBS.contains(required.get(2));
     return ofRepository || GROUPS.contains(required.get(1)) ? 3 : 2;
   }
 

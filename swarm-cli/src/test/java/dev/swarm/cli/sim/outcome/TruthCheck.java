@@ -81,6 +81,7 @@ record TruthCheck(RunHistory history) {
   /** Returns the containers that the managers could count as running or completed in a report. */
   List<Container> serving(String name, Operation report) {
     Duration at = report.ended();
+    Duration unreportedSince = at.minus(reportDelay());
     return history
         .containers(name)
         .filter(one -> one.healthy().compareTo(at) <= 0)
@@ -89,7 +90,7 @@ record TruthCheck(RunHistory history) {
                 || one.ended(End.COMPLETED, Duration.ZERO, at)
                 || endedUnreported(one, report)
                 || wasJustMoved(one, at)
-                || one.ended(End.CRASHED, at.minus(reportDelay()), at))
+                || one.ended(End.CRASHED, unreportedSince, at))
         .toList();
   }
 
