@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.cli.connection.DaemonErrorException;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.CommandDispatcher;
 import dev.swarm.cli.client.command.framework.CommandContext.ClientEnvironment;
@@ -249,6 +250,9 @@ class UserAccessTest {
             "service inspect shop_web")) {
       assertFalse(succeeds(viewer + read).out().contains("hunter2"), read);
     }
+    for (String list : List.of("service ls", "stack ls", "node ls")) {
+      assertTrue(succeeds(viewer + list).out().contains("STATE"), list);
+    }
     assertEquals("", swarm(viewer + "health").err());
     fails(viewer + "join-token worker", "requires the admin role");
     fails(viewer + "join-token -q manager", "requires the admin role");
@@ -258,6 +262,36 @@ class UserAccessTest {
     fails(deployer + "service logs bank_web", "Error response from daemon: user ci");
     fails(deployer + "user ls", "requires the admin role");
     succeeds(deployer + "stack rm shop");
+  }
+
+  @Test
+  void viewerCannotConfirmAHeadersValueWithALabelFilter() throws IOException {
+    String header = "dev.swarm.domain.header.X-Key";
+    succeeds(
+        "service create -d --name site --label %s=k3y nginx"
+            .formatted(header));
+    create("guesser", "--role viewer");
+    Endpoint endpoint = ClientContext.ofCredential(file("guesser")).endpoint();
+
+    try (ApiClient viewer = new ApiClient(endpoint);
+        ApiClient admin = new ApiClient(new Endpoint.Unix(socket))) {
+      assertEquals(1, viewer.get(withLabel("services", header)).size());
+      assertEquals(1, admin.get(withLabel("services", header + "=k3y")).size());
+      for (String list : List.of("services", "tasks", "events")) {
+        for (String guess : List.of("k3y", "wrong")) {
+          RequestTarget target = withLabel(list, header + "=" + guess);
+          DaemonErrorException denial =
+              assertThrows(DaemonErrorException.class, () -> viewer.stream(target).close(), list);
+          assertEquals(403, denial.status(), denial::toString);
+        }
+      }
+    } finally {
+      succeeds("service rm site");
+    }
+  }
+
+  private static RequestTarget withLabel(String list, String label) {
+    return RequestTarget.of(list).with("filters", "{\"label\":[\"%s\"]}".formatted(label));
   }
 
   @Test

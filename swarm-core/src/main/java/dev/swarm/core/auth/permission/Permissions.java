@@ -1,5 +1,6 @@
 package dev.swarm.core.auth.permission;
 
+import java.util.Map;
 import com.google.protobuf.Message;
 import dev.swarm.core.auth.Principal;
 import dev.swarm.core.auth.Role;
@@ -95,6 +96,17 @@ public record Permissions(Optional<Principal> user) {
               .orElse(update);
     }
     return request;
+  }
+
+  /** Checks a label filter that is applied outside the leader, to objects with all their values. */
+  public void requireLabelFilter(Map<String, String> labels) throws RejectedException {
+    if (!isRestricted()) {
+      return;
+    }
+    LabelFilterRules rules = new LabelFilterRules(user.orElseThrow());
+    for (Map.Entry<String, String> label : labels.entrySet()) {
+      rules.require(label.getKey(), label.getValue());
+    }
   }
 
   /** Checks that the caller may run commands in a task and read its logs. */

@@ -138,8 +138,10 @@ record RequestRules(Scope scope) {
     }
   }
 
-  /** A prediction shows whether a proposed spec equals the stored one. */
+  /** Checks a request of a method for viewers. */
   void requireRead(Message request) throws RejectedException {
+    new LabelFilterRules(scope.user()).require(request);
+    // A prediction shows whether a proposed spec equals the stored one.
     if (request instanceof WhatIfRequest whatIf) {
       for (ServiceSpec spec : whatIf.getServicesList()) {
         Optional<Service> stored = scope.state().serviceNamed(spec.getAnnotations().getName());

@@ -24,6 +24,10 @@ record Scope(Principal user, Snapshot state) {
 
   /** Returns a denial; {@code action} completes "may not". */
   RejectedException denial(String action) {
+    return denial(user, action);
+  }
+
+  static RejectedException denial(Principal user, String action) {
     return new RejectedException(
         Refuse.denied(
             "user %s has the role %s and may not %s"

@@ -7,6 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import docker.swarmkit.v1.ListNodesRequest;
+import docker.swarmkit.v1.ListTasksRequest;
+import docker.swarmkit.v1.ListServicesRequest;
+import dev.swarm.core.store.plan.Rejection;
+import com.google.protobuf.Message;
 import com.google.protobuf.ByteString;
 import dev.swarm.core.auth.Grant;
 import dev.swarm.core.auth.Principal;
@@ -69,6 +74,44 @@ class RouteOptionPermissionTest {
             ((Task) filter.apply(Role.VIEWER, task)).getServiceAnnotations())) {
       assertEquals(expected, shown.getLabelsOrThrow(header));
       assertEquals("a", shown.getLabelsOrThrow("team"));
+    }
+  }
+
+  private static List<Message> listsWithLabel(String key, String value) {
+    Map<String, String> label = Map.of(key, value);
+    return List.of(
+        ListServicesRequest.newBuilder()
+            .setFilters(ListServicesRequest.Filters.newBuilder().putAllLabels(label))
+            .build(),
+        ListTasksRequest.newBuilder()
+            .setFilters(ListTasksRequest.Filters.newBuilder().putAllLabels(label))
+            .build(),
+        ListNodesRequest.newBuilder()
+            .setFilters(ListNodesRequest.Filters.newBuilder().putAllNodeLabels(label))
+            .build());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "VIEWER,   header.X-Key,        k3y,  false",
+    "DEPLOYER, header.X-Key@a.test, k3y,  false",
+    "VIEWER,   header.X-Key,        '',   true",
+    "VIEWER,   sticky,              true, true",
+    "ADMIN,    header.X-Key,        k3y,  true",
+  })
+  void onlyAnAdministratorFiltersByAHeadersValue(
+      Role role, String option, String value, boolean allowed) throws RejectedException {
+    Permissions caller = Permissions.of(new Principal("u", role, List.of(), List.of()));
+
+    for (Message list : listsWithLabel(RouteOption.PREFIX + option, value)) {
+      if (allowed) {
+        assertEquals(list, caller.admit(Role.VIEWER, list, shop.api.snapshot));
+      } else {
+        RejectedException denial =
+            assertThrows(
+                RejectedException.class, () -> caller.admit(Role.VIEWER, list, shop.api.snapshot));
+        assertEquals(Rejection.Kind.PERMISSION_DENIED, denial.rejection().kind());
+      }
     }
   }
 

@@ -1,5 +1,8 @@
 package dev.swarm.cli.daemon.api.routes.event;
 
+import dev.swarm.manager.rpc.tls.CallingUser;
+import dev.swarm.core.store.plan.Rejection.RejectedException;
+import dev.swarm.core.auth.permission.Permissions;
 import dev.swarm.cli.daemon.api.http.ApiErrorException;
 import dev.swarm.cli.daemon.api.http.ApiExchange;
 import dev.swarm.cli.daemon.api.http.ClientDisconnectDetector;
@@ -111,6 +114,7 @@ public final class EventRoutes {
 
   public void stream(ApiExchange apiExchange) throws IOException {
     QueryFilters filters = QueryFilters.of(apiExchange);
+    requireAllowed(filters);
     EventQuery eventQuery =
         new EventQuery(
             apiExchange,
@@ -141,6 +145,15 @@ public final class EventRoutes {
       }
     } finally {
       events.unsubscribe(follower);
+    }
+  }
+
+  /** All clients share the daemon's own watch, so its events have the labels that are hidden. */
+  private static void requireAllowed(QueryFilters filters) {
+    try {
+      new Permissions(CallingUser.current()).requireLabelFilter(filters.pairs("label"));
+    } catch (RejectedException e) {
+      throw new ApiErrorException(403, e.rejection().message());
     }
   }
 
