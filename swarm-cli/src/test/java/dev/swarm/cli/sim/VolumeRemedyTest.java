@@ -90,11 +90,30 @@ class VolumeRemedyTest extends SimRemedyScenario {
     simulate(
         "",
         () -> {
-          run(DATABASE.formatted(""));
-          simulation.moveFails = _ -> true;
-          run("swarm node drain --move-volumes " + dataHost());
+          failToMoveTheDatabase();
           simulation.moveFails = _ -> false;
-          repair(Remedy::run);
+          repair(remedy -> remedy.before("; to stop the tasks").run());
+        });
+  }
+
+  private void failToMoveTheDatabase() {
+    run(DATABASE.formatted(""));
+    simulation.moveFails = _ -> true;
+    run("swarm node drain --move-volumes " + dataHost());
+  }
+
+  @Test
+  @Repairs(ProblemKind.VOLUME_MOVE_FAILED)
+  void drainThatStopsTheTasksKeepsThemUntilTheNodeIsActive() {
+    simulate(
+        "",
+        () -> {
+          failToMoveTheDatabase();
+          SimWorkerHost host = dataHost();
+          repair(remedy -> {
+            remedy.from("to stop the tasks").run();
+            run("swarm node update --availability=active " + host);
+          });
         });
   }
 

@@ -128,7 +128,7 @@ final class VolumeHealthRules {
                     copy.name(),
                     "volume %s and its tasks stay on drained node %s, because the move failed (%s)"
                         .formatted(copy.name(), node.name(), move.message()),
-                    "to try again, run 'swarm node drain --move-volumes %s'; to stop the tasks, use --stop-pinned instead"
+                    "to try again, run 'swarm node drain --move-volumes %1$s'; to stop the tasks instead, run 'swarm node drain --stop-pinned %1$s'"
                         .formatted(NodeNames.argument(state, node.id()))))
             .ifPresent(finding -> offerRetry(finding, node.id()));
       }
