@@ -1,10 +1,8 @@
 package dev.swarm.core.report.preview;
 
 import com.google.protobuf.Message;
-import dev.swarm.core.auth.Role;
 import dev.swarm.core.auth.permission.Permissions;
 import dev.swarm.core.auth.permission.ResponseFilter;
-import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.node.NodeControl;
 import dev.swarm.core.control.node.Voters;
@@ -26,7 +24,6 @@ import dev.swarm.core.operation.proxy.ProxyServiceGuard;
 import dev.swarm.core.orchestration.canary.UpdateControl;
 import dev.swarm.core.orchestration.drain.DrainControl;
 import dev.swarm.core.orchestration.drain.DrainRisks;
-import dev.swarm.core.orchestration.rebalance.ServiceRestarter;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.plan.Decision;
 import dev.swarm.core.store.plan.Rejection.RejectedException;
@@ -67,11 +64,10 @@ import java.util.stream.Stream;
  * copy of the state. That can take seconds, so a preview must not run on the control loop.
  */
 public final class RequestPreview {
-  private static final int OPERATIONS_MAX = 1_000;
-
   private final Backlog backlog;
   private final Snapshot before;
   private final StagedChanges staged;
+  private final StagedOperations operations;
   private final Permissions caller;
   private final Voters voters;
   private final Map<NodeId, Boolean> managers;
@@ -106,24 +102,18 @@ public final class RequestPreview {
         new StagedChanges(
             state,
             new Decision.Context(now, state.index() + 1, () -> "planned%018d".formatted(++ids)));
+    operations = new StagedOperations(staged, caller);
   }
 
   /** Throws the rejection of the first operation that the leader would reject. */
   public Preview of(PreviewRequest request) throws RejectedException {
-    Refuse.ifPresent(
-        Checks.range(
-            request.getOperationsCount(),
-            0,
-            OPERATIONS_MAX,
-            "the number of operations in a preview"));
+    StagedOperations.requireCount(request.getOperationsCount(), "the number of operations in a preview");
     for (PreviewedOperation operation : request.getOperationsList()) {
       if (operation.getRequestCase() == RequestCase.REQUEST_NOT_SET) {
         throw new RejectedException(
             Refuse.invalid("cannot preview an unknown operation: upgrade all managers"));
       }
-      Message inner = (Message) operation.getAllFields().values().iterator().next();
-      // A deployer is denied the requests that only administrators may send.
-      run(operation.getRequestCase(), caller.admit(Role.DEPLOYER, inner, staged.snapshot()));
+      run(operation.getRequestCase(), operations.admit(operation));
     }
     if (NoChange.isOutcomeOf(request, before, staged.changes())) {
       return preview
@@ -153,11 +143,11 @@ public final class RequestPreview {
     VolumePreview volumes = new VolumePreview(staged, preview);
     switch (request) {
       case UpdateServiceRequest it ->
-          preview.addAllWarnings(submit(ProxyServiceGuard.update(it)).getWarningsList());
+          preview.addAllWarnings(operations.update(it));
       case RemoveServiceRequest it ->
           preview.addAllWarnings(submit(ProxyServiceGuard.remove(it)).getWarningsList());
       case RestartServiceRequest it ->
-          submit(ServiceRestarter.restart(it))
+          operations.restart(it)
               .getMovesList()
               .forEach(move -> preview.addRestarts(move.getName()));
       case RollBackStackRequest it -> {
@@ -239,7 +229,7 @@ public final class RequestPreview {
   }
 
   private <R> R submit(Decision<R> decision) throws RejectedException {
-    return staged.submit(caller.guard(decision));
+    return operations.submit(decision);
   }
 
   private List<ServiceOutcome> changedServices() {

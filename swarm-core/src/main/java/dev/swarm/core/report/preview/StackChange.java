@@ -1,15 +1,10 @@
 package dev.swarm.core.report.preview;
 
-import dev.swarm.core.auth.Role;
 import dev.swarm.core.auth.permission.Permissions;
-import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
-import dev.swarm.core.control.UnchangedWrites;
 import dev.swarm.core.control.revision.StagedChanges;
 import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.spec.StackLabel;
-import dev.swarm.core.operation.proxy.ProxyServiceGuard;
-import dev.swarm.core.orchestration.rebalance.ServiceRestarter;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.plan.Decision;
 import dev.swarm.core.store.plan.Rejection.RejectedException;
@@ -24,16 +19,12 @@ import java.util.List;
 /** Applies the previewed operations of a stack's stop, start or restart in one Raft entry. */
 public record StackChange(ChangeStackRequest request, Permissions caller)
     implements Decision<ChangeStackResponse> {
-  private static final int OPERATIONS_MAX = 1_000;
-
   @Override
   public Verdict<ChangeStackResponse> decide(Snapshot draft, Context context) {
     StagedChanges staged = new StagedChanges(draft, context);
     ChangeStackResponse.Builder response = ChangeStackResponse.newBuilder();
     try {
-      Refuse.ifPresent(
-          Checks.range(
-              request.getOperationsCount(), 0, OPERATIONS_MAX, "the number of operations"));
+      StagedOperations.requireCount(request.getOperationsCount(), "the number of operations");
       for (PreviewedOperation operation : request.getOperationsList()) {
         response.addAllWarnings(apply(operation, staged));
       }
@@ -46,19 +37,16 @@ public record StackChange(ChangeStackRequest request, Permissions caller)
   /** Returns the operation's warnings. */
   private List<String> apply(PreviewedOperation operation, StagedChanges staged)
       throws RejectedException {
-    Snapshot state = staged.snapshot();
+    StagedOperations operations = new StagedOperations(staged, caller);
     if (operation.hasUpdateService()) {
-      UpdateServiceRequest update =
-          caller.admit(Role.DEPLOYER, operation.getUpdateService(), state);
-      requireInStack(update.getServiceId(), state);
-      var decision = UnchangedWrites.skip(caller.guard(ProxyServiceGuard.update(update)));
-      return staged.submit(decision).getWarningsList();
+      var update = (UpdateServiceRequest) operations.admit(operation);
+      requireInStack(update.getServiceId(), staged.snapshot());
+      return operations.update(update);
     }
     if (operation.hasRestartService()) {
-      RestartServiceRequest restart =
-          caller.admit(Role.DEPLOYER, operation.getRestartService(), state);
-      requireInStack(restart.getServiceId(), state);
-      var _ = staged.submit(caller.guard(ServiceRestarter.restart(restart)));
+      var restart = (RestartServiceRequest) operations.admit(operation);
+      requireInStack(restart.getServiceId(), staged.snapshot());
+      var _ = operations.restart(restart);
       return List.of();
     }
     throw new RejectedException(

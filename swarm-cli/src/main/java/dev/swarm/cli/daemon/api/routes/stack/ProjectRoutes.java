@@ -65,6 +65,10 @@ public final class ProjectRoutes extends LeaderRoutes<TaskMovesBlockingStub> {
         .getWarningsList();
   }
 
+  /**
+   * Sends a request for each service. Unlike {@link #runTogether}, this works with a leader of
+   * release 0.4.0 and with any number of services, and retries an update after a concurrent change.
+   */
   private List<String> runOneByOne(List<Step> steps) {
     Services services = SwarmClient.of(swarm.channels()).services();
     List<String> warnings = new ArrayList<>();
