@@ -93,7 +93,7 @@ class BadRequestsTest {
       POST /swarm/volumes/{name}/import | /swarm/volumes/%20/import | | 400 | volume
       POST /swarm/volumes/{name}/sync | /swarm/volumes/pg/sync?create=maybe | | 400 | invalid value for create
       POST /services/{id}/stop-timeout | /services/taken/stop-timeout?t=-1 | | 400 | t must be
-      GET /swarm/states | /v1.9/swarm/states | | 400 | client version 1.9 is too old
+      GET /swarm/states | /swarm/states?kind=tasks | | 400 | invalid value for kind
       GET /swarm/whoami | /v1.9/swarm/whoami | | 400 | client version 1.9 is too old
       GET /swarm/user-access | /v1.9/swarm/user-access | | 400 | client version 1.9 is too old
       POST /swarm/user-access | /swarm/user-access | {"Port":"x"} | 400 | Port

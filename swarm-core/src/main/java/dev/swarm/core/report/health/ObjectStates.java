@@ -67,7 +67,12 @@ public final class ObjectStates {
     return report.build();
   }
 
-  private record Member(boolean job, ObjectState service) {}
+  private record Member(boolean job, ObjectState service) {
+    /** The failure of a job without a schedule is no problem in the health report. */
+    boolean isTroubled() {
+      return service.getProblemsCount() > 0 && service.getState() != State.STOPPED;
+    }
+  }
 
   private void addServicesAndStacks(HealthFacts facts, StateReport.Builder report) {
     Map<String, List<Member>> stacks = new TreeMap<>();
@@ -89,13 +94,17 @@ public final class ObjectStates {
   private ObjectState ofStack(String name, List<Member> members) {
     ObjectState.Builder stack = ObjectState.newBuilder().setId(name).setName(name);
     Set<Integer> all = new TreeSet<>(problems.ofStack(name));
-    Set<State> jobs = EnumSet.noneOf(State.class);
     Set<State> services = EnumSet.noneOf(State.class);
     boolean anyRuns = false;
+    boolean anyJobIsTroubled = false;
     for (Member member : members) {
       stack.addAllReasons(member.service().getReasonsList());
       all.addAll(member.service().getProblemsList());
-      (member.job() ? jobs : services).add(member.service().getState());
+      if (member.job()) {
+        anyJobIsTroubled |= member.isTroubled();
+      } else {
+        services.add(member.service().getState());
+      }
       anyRuns |= member.service().getRunningTasks() > 0;
     }
     stack.addAllProblems(all);
@@ -103,8 +112,7 @@ public final class ObjectStates {
     if (services.contains(State.DOWN) && !anyRuns) {
       return stack.setState(State.DOWN).build();
     }
-    boolean jobsFail = jobs.contains(State.FAILED) || jobs.contains(State.DEGRADED);
-    if (services.equals(Set.of(State.STOPPED)) && !jobsFail) {
+    if (services.equals(Set.of(State.STOPPED)) && !anyJobIsTroubled) {
       return stack.setState(State.STOPPED).build();
     }
     if (!all.isEmpty() || stack.getReasonsCount() > 0) {

@@ -51,11 +51,7 @@ final class ServiceState {
 
   private State ofJob() {
     boolean scheduled = JobRuns.isScheduled(service);
-    if (health.failedRun().isPresent()) {
-      return State.FAILED;
-    }
-    if (!scheduled && hasFailedRun()) {
-      result.addReasons("job %s has failed".formatted(service.name()));
+    if (health.failedRun().isPresent() || (!scheduled && hasFailedRun())) {
       return State.FAILED;
     }
     if (result.getProblemsCount() > 0) {

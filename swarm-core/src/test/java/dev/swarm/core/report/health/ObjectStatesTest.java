@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.v1.GetStatesRequest.Kind;
 import dev.swarm.core.auth.Principal;
 import dev.swarm.core.auth.Role;
 import dev.swarm.core.auth.permission.ResponseFilter;
@@ -130,7 +131,7 @@ class ObjectStatesTest {
 
   @Test
   void failedScheduledRunDegradesItsProjectAndOffersAnotherRun() {
-    cluster.running(WEB);
+    ServiceId web = cluster.running(WEB);
     ServiceSpec spec = restart(job("shop_report", 1, 1), RestartCondition.NONE, Duration.ZERO);
     cluster.submit(inShop(label(spec, Schedule.LABEL, "0 * * * *")));
     cluster.run();
@@ -145,10 +146,15 @@ class ObjectStatesTest {
     assertEquals(State.FAILED, of(job).getState());
     assertEquals(State.DEGRADED, shop().getState());
     assertEquals(List.of(RemedyAction.Kind.RUN_JOB), actions(shop()));
+
+    cluster.update(web, replicas(WEB, 0));
+    cluster.run();
+    assertEquals(State.DEGRADED, shop().getState());
   }
 
   @Test
-  void jobWithoutAScheduleEndsAsCompletedOrFailed() {
+  void failedJobWithoutAScheduleIsNoProblemOfItsProject() {
+    ServiceId web = cluster.running(WEB);
     ServiceId good = cluster.job(inShop(job("shop_good", 1, 1)));
     ServiceId bad =
         cluster.job(inShop(restart(job("shop_bad", 1, 1), RestartCondition.NONE, Duration.ZERO)));
@@ -158,7 +164,12 @@ class ObjectStatesTest {
     assertEquals(State.RUNNING, of(bad).getState());
     end(cluster.liveTasks(bad).getLast(), TaskState.FAILED);
     assertEquals(State.FAILED, of(bad).getState());
-    assertEquals(State.DEGRADED, shop().getState());
+    assertEquals(List.of(), report().getProblemsList());
+    assertEquals(State.RUNNING, shop().getState());
+
+    cluster.update(web, replicas(WEB, 0));
+    cluster.run();
+    assertEquals(State.STOPPED, shop().getState());
   }
 
   @Test
@@ -193,6 +204,9 @@ class ObjectStatesTest {
     assertEquals(2, of(web).getRunningTasks());
     assertEquals(State.DEGRADED, of(web).getState());
     assertEquals(List.of("web:1"), of(web).getRunningImagesList());
+    assertEquals(
+        List.of("web:1"),
+        ListedStates.of(report(), Kind.SERVICES).getServices(0).getRunningImagesList());
     assertEquals(List.of(RemedyAction.Kind.ROLL_BACK_SERVICE), actions(of(web)));
   }
 
@@ -261,6 +275,28 @@ class ObjectStatesTest {
         (StateReport) new ResponseFilter(viewer, cluster.snapshot()).apply(Role.VIEWER, report());
     assertEquals(report().getServicesList(), seen.getServicesList());
     assertFalse(seen.toString().contains("hunter2"));
+  }
+
+  @Test
+  void listGetsOnlyTheStatesOfItsKind() {
+    NodeId b = cluster.node("b");
+    ServiceId db = cluster.running(DB);
+    cluster.state(b, Node.State.DOWN);
+    cluster.settle();
+    ObjectState.Builder down = ObjectState.newBuilder().setState(State.DOWN);
+    ObjectState.Builder ready = ObjectState.newBuilder().setState(State.READY).setId(a.value());
+    StateReport empty = StateReport.newBuilder().setIncomplete(true).build();
+
+    assertEquals(
+        empty.toBuilder().addServices(down.setId(db.value())).build(),
+        ListedStates.of(report(), Kind.SERVICES));
+    assertEquals(
+        empty.toBuilder().addStacks(down.setId("shop")).build(),
+        ListedStates.of(report(), Kind.STACKS));
+    assertEquals(
+        empty.toBuilder().addNodes(ready).addNodes(down.setId(b.value())).build(),
+        ListedStates.of(report(), Kind.NODES));
+    assertEquals(report(), ListedStates.of(report(), Kind.ALL));
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.swarm.manager.rpc.api;
 
+import dev.swarm.core.report.health.ListedStates;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.plan.Requests;
 import dev.swarm.v1.GetStatesRequest;
@@ -38,6 +39,6 @@ public final class StatesService extends StatesGrpc.StatesImplBase {
     if (request.getPolling()) {
       refreshProbes.run();
     }
-    new LinearizableReader(requests, executor).list(states, observer);
+    new LinearizableReader(requests, executor).list(state -> ListedStates.of(states.apply(state), request.getKind()), observer);
   }
 }

@@ -1,5 +1,7 @@
 package dev.swarm.cli.client.command.framework;
 
+import java.util.Locale;
+import dev.swarm.core.base.io.Reason;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.render.ListFormatter;
 import dev.swarm.cli.client.render.StateColumn;
@@ -12,25 +14,37 @@ import java.util.List;
 /** The response to a list request, with the states of its objects. */
 public record ListWithStates(JsonNode objects, StateColumn states) {
   private static final RequestTarget STATES = RequestTarget.of("swarm", "states");
+  private static final int FORBIDDEN = 403;
 
   /**
-   * Reads a list, and also the states if {@code format} prints them.
+   * Reads a list, and also the states if {@code format} prints them. If only the states fail, it
+   * warns and returns the list without them.
    *
    * @param kind "Services", "Stacks" or "Nodes"
    */
-  public static ListWithStates read(ApiClient api, RequestTarget list, String kind, String format)
+  public static ListWithStates read(CommandContext context, RequestTarget list, String kind, String format)
       throws IOException {
+    ApiClient api = context.api();
     if (!printsState(format)) {
       return new ListWithStates(api.get(list), StateColumn.NONE);
     }
-    api.prefetch(List.of(list, STATES));
+    RequestTarget states = STATES.with("kind", kind.toLowerCase(Locale.ROOT));
+    api.prefetch(List.of(list, states));
     JsonNode objects = api.get(list);
     try {
-      return new ListWithStates(objects, new StateColumn(api.get(STATES).path(kind)));
-    } catch (DaemonErrorException e) {
-      // Docker Engine and earlier releases report no states, and the list is useful without them.
+      return new ListWithStates(objects, new StateColumn(api.get(states).path(kind)));
+    } catch (IOException e) {
+      if (!offersNoStates(e)) {
+        context.warn("WARNING: the list lacks the states: " + Reason.of(e));
+      }
       return new ListWithStates(objects, StateColumn.NONE);
     }
+  }
+
+  /** Docker Engine and earlier releases have no states, and a restricted socket may deny them. */
+  private static boolean offersNoStates(IOException failure) {
+    return failure instanceof DaemonErrorException error
+        && (error.isUnsupported() || error.status() == FORBIDDEN);
   }
 
   private static boolean printsState(String format) {

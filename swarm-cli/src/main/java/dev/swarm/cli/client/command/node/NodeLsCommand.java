@@ -27,7 +27,7 @@ public final class NodeLsCommand {
     RequestTarget target =
         CommandContext.filtered(RequestTarget.of("nodes"), CommandContext.filters(parsedFlags));
     String format = ListCommandFlags.format(parsedFlags);
-    ListWithStates nodes = ListWithStates.read(commandContext.api(), target, "Nodes", format);
+    ListWithStates nodes = ListWithStates.read(commandContext, target, "Nodes", format);
     JsonNode info =
         nodes.objects().isEmpty() || parsedFlags.on("quiet")
             ? MissingNode.getInstance()

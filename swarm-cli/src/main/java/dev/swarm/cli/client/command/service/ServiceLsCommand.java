@@ -27,7 +27,7 @@ public final class ServiceLsCommand {
     String format = ListCommandFlags.format(parsedFlags);
     ListWithStates services =
         ListWithStates.read(
-            commandContext.api(),
+            commandContext,
             parsedFlags.on("quiet") ? requestTarget : requestTarget.with("status", "true"),
             "Services",
             format);

@@ -40,7 +40,7 @@ public final class StackLsCommand {
     CommandContext.filter(filters, "label", StackNamespace.LABEL);
     RequestTarget target = CommandContext.filtered(RequestTarget.of("services"), filters);
     String format = parsedFlags.text("format");
-    ListWithStates services = ListWithStates.read(commandContext.api(), target, "Stacks", format);
+    ListWithStates services = ListWithStates.read(commandContext, target, "Stacks", format);
     Map<String, Integer> stacks = new TreeMap<>();
     for (JsonNode service : services.objects()) {
       String name = Named.of(service).spec().labels().getOrDefault(StackNamespace.LABEL, "");

@@ -36,7 +36,7 @@ public final class StackServicesCommand {
     String format = ListCommandFlags.format(parsedFlags);
     ListWithStates services =
         ListWithStates.read(
-            commandContext.api(),
+            commandContext,
             parsedFlags.on("quiet") ? requestTarget : requestTarget.with("status", "true"),
             "Services",
             format);
