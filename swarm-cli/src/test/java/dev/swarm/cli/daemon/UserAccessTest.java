@@ -7,11 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.cli.connection.DaemonErrorException;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.swarm.cli.client.command.CommandDispatcher;
 import dev.swarm.cli.client.command.framework.CommandContext.ClientEnvironment;
 import dev.swarm.cli.connection.ApiClient;
+import dev.swarm.cli.connection.DaemonErrorException;
 import dev.swarm.cli.connection.Endpoint;
 import dev.swarm.cli.connection.ExecFrame;
 import dev.swarm.cli.connection.Json;
@@ -267,9 +267,7 @@ class UserAccessTest {
   @Test
   void viewerCannotConfirmAHeadersValueWithALabelFilter() throws IOException {
     String header = "dev.swarm.domain.header.X-Key";
-    succeeds(
-        "service create -d --name site --label %s=k3y nginx"
-            .formatted(header));
+    succeeds("service create -d --name site --label %s=k3y nginx".formatted(header));
     create("guesser", "--role viewer");
     Endpoint endpoint = ClientContext.ofCredential(file("guesser")).endpoint();
 

@@ -22,7 +22,10 @@ final class ListStatesTest {
     Outcome outcome =
         new CommandRunner(
                 folder,
-                request -> request.path().equals("/swarm/states?kind=services") ? statesResponse : services)
+                request ->
+                    request.path().equals("/swarm/states?kind=services")
+                        ? statesResponse
+                        : services)
             .run("service", "ls");
     assertEquals(0, outcome.code(), outcome.err());
     assertTrue(outcome.out().contains("web"), outcome.out());

@@ -129,7 +129,9 @@ final class StatesCostBenchmark {
   private static Service service(int number) {
     String stack = "stack" + number / SERVICES_PER_STACK;
     ServiceSpec.Builder spec = ServiceSpec.newBuilder();
-    spec.getAnnotationsBuilder().setName(stack + "_service" + number).putLabels(StackLabel.KEY, stack);
+    spec.getAnnotationsBuilder()
+        .setName(stack + "_service" + number)
+        .putLabels(StackLabel.KEY, stack);
     spec.getTaskBuilder().getContainerBuilder().setImage("busybox");
     spec.getReplicatedBuilder().setReplicas(REPLICAS);
     return Service.create(

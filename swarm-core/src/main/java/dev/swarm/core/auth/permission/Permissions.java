@@ -1,6 +1,5 @@
 package dev.swarm.core.auth.permission;
 
-import java.util.Map;
 import com.google.protobuf.Message;
 import dev.swarm.core.auth.Principal;
 import dev.swarm.core.auth.Role;
@@ -19,6 +18,7 @@ import docker.swarmkit.v1.Annotations;
 import docker.swarmkit.v1.UpdateServiceRequest;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**

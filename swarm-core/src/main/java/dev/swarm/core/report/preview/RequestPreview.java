@@ -107,7 +107,8 @@ public final class RequestPreview {
 
   /** Throws the rejection of the first operation that the leader would reject. */
   public Preview of(PreviewRequest request) throws RejectedException {
-    StagedOperations.requireCount(request.getOperationsCount(), "the number of operations in a preview");
+    StagedOperations.requireCount(
+        request.getOperationsCount(), "the number of operations in a preview");
     for (PreviewedOperation operation : request.getOperationsList()) {
       if (operation.getRequestCase() == RequestCase.REQUEST_NOT_SET) {
         throw new RejectedException(
@@ -142,12 +143,12 @@ public final class RequestPreview {
     BackupControl backups = new BackupControl("");
     VolumePreview volumes = new VolumePreview(staged, preview);
     switch (request) {
-      case UpdateServiceRequest it ->
-          preview.addAllWarnings(operations.update(it));
+      case UpdateServiceRequest it -> preview.addAllWarnings(operations.update(it));
       case RemoveServiceRequest it ->
           preview.addAllWarnings(submit(ProxyServiceGuard.remove(it)).getWarningsList());
       case RestartServiceRequest it ->
-          operations.restart(it)
+          operations
+              .restart(it)
               .getMovesList()
               .forEach(move -> preview.addRestarts(move.getName()));
       case RollBackStackRequest it -> {

@@ -11,10 +11,10 @@ import dev.swarm.core.operation.proxy.ProxyServiceGuard;
 import dev.swarm.core.orchestration.rebalance.ServiceRestarter;
 import dev.swarm.core.store.plan.Decision;
 import dev.swarm.core.store.plan.Rejection.RejectedException;
+import dev.swarm.v1.MovePlan;
 import dev.swarm.v1.PreviewedOperation;
 import dev.swarm.v1.RestartServiceRequest;
 import docker.swarmkit.v1.UpdateServiceRequest;
-import dev.swarm.v1.MovePlan;
 import java.util.List;
 
 /**
@@ -30,8 +30,8 @@ record StagedOperations(StagedChanges staged, Permissions caller) {
   }
 
   /**
-   * Checks an operation of a known kind, and returns the request to run for it. A deployer is denied
-   * the requests that only administrators may send.
+   * Checks an operation of a known kind, and returns the request to run for it. A deployer is
+   * denied the requests that only administrators may send.
    */
   Message admit(PreviewedOperation operation) throws RejectedException {
     Message request = (Message) operation.getAllFields().values().iterator().next();

@@ -12,7 +12,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.v1.GetStatesRequest.Kind;
 import dev.swarm.core.auth.Principal;
 import dev.swarm.core.auth.Role;
 import dev.swarm.core.auth.permission.ResponseFilter;
@@ -29,6 +28,7 @@ import dev.swarm.core.operation.image.ImageCopies;
 import dev.swarm.core.stage.ClusterFixture;
 import dev.swarm.core.stage.ServiceSpecFixtures;
 import dev.swarm.core.store.Change;
+import dev.swarm.v1.GetStatesRequest.Kind;
 import dev.swarm.v1.ObjectState;
 import dev.swarm.v1.ObjectState.State;
 import dev.swarm.v1.RemedyAction;

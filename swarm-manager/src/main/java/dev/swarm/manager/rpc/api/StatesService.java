@@ -39,6 +39,7 @@ public final class StatesService extends StatesGrpc.StatesImplBase {
     if (request.getPolling()) {
       refreshProbes.run();
     }
-    new LinearizableReader(requests, executor).list(state -> ListedStates.of(states.apply(state), request.getKind()), observer);
+    new LinearizableReader(requests, executor)
+        .list(state -> ListedStates.of(states.apply(state), request.getKind()), observer);
   }
 }

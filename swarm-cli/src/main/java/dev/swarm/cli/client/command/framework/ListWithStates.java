@@ -1,15 +1,15 @@
 package dev.swarm.cli.client.command.framework;
 
-import java.util.Locale;
-import dev.swarm.core.base.io.Reason;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.cli.client.render.ListFormatter;
 import dev.swarm.cli.client.render.StateColumn;
 import dev.swarm.cli.connection.ApiClient;
 import dev.swarm.cli.connection.DaemonErrorException;
 import dev.swarm.cli.connection.RequestTarget;
+import dev.swarm.core.base.io.Reason;
 import java.io.IOException;
 import java.util.List;
+import java.util.Locale;
 
 /** The response to a list request, with the states of its objects. */
 public record ListWithStates(JsonNode objects, StateColumn states) {
@@ -22,8 +22,8 @@ public record ListWithStates(JsonNode objects, StateColumn states) {
    *
    * @param kind "Services", "Stacks" or "Nodes"
    */
-  public static ListWithStates read(CommandContext context, RequestTarget list, String kind, String format)
-      throws IOException {
+  public static ListWithStates read(
+      CommandContext context, RequestTarget list, String kind, String format) throws IOException {
     ApiClient api = context.api();
     if (!printsState(format)) {
       return new ListWithStates(api.get(list), StateColumn.NONE);

@@ -1,8 +1,5 @@
 package dev.swarm.cli.daemon.api.routes.event;
 
-import dev.swarm.manager.rpc.tls.CallingUser;
-import dev.swarm.core.store.plan.Rejection.RejectedException;
-import dev.swarm.core.auth.permission.Permissions;
 import dev.swarm.cli.daemon.api.http.ApiErrorException;
 import dev.swarm.cli.daemon.api.http.ApiExchange;
 import dev.swarm.cli.daemon.api.http.ClientDisconnectDetector;
@@ -13,6 +10,9 @@ import dev.swarm.cli.daemon.api.proxy.LocalEngineClient;
 import dev.swarm.cli.daemon.api.routes.network.EngineNetworkLookup;
 import dev.swarm.cli.daemon.api.routes.network.NetworkIdTranslator;
 import dev.swarm.core.api.Clock;
+import dev.swarm.core.auth.permission.Permissions;
+import dev.swarm.core.store.plan.Rejection.RejectedException;
+import dev.swarm.manager.rpc.tls.CallingUser;
 import io.grpc.Context;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -1,12 +1,12 @@
 package dev.swarm.cli.daemon.api.routes.monitoring;
 
 import dev.swarm.cli.daemon.api.http.ApiErrorException;
-import dev.swarm.v1.GetStatesRequest.Kind;
 import dev.swarm.cli.daemon.api.http.ApiExchange;
 import dev.swarm.cli.daemon.api.routes.backend.LeaderGrpcClient;
 import dev.swarm.cli.daemon.api.routes.backend.LeaderRoutes;
 import dev.swarm.cli.json.StateJsonMappings;
 import dev.swarm.v1.GetStatesRequest;
+import dev.swarm.v1.GetStatesRequest.Kind;
 import dev.swarm.v1.StatesGrpc;
 import dev.swarm.v1.StatesGrpc.StatesBlockingStub;
 import java.io.IOException;
@@ -19,7 +19,10 @@ public final class StateRoutes extends LeaderRoutes<StatesBlockingStub> {
 
   public void report(ApiExchange exchange) throws IOException {
     GetStatesRequest request =
-        GetStatesRequest.newBuilder().setPolling(exchange.flag("polling")).setKind(kind(exchange)).build();
+        GetStatesRequest.newBuilder()
+            .setPolling(exchange.flag("polling"))
+            .setKind(kind(exchange))
+            .build();
     exchange.reply(200, StateJsonMappings.REPORT.write(leader().getStates(request)));
   }
 
