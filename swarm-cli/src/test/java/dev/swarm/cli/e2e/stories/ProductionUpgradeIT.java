@@ -28,7 +28,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Upgrades three managers that the previous version gave a project, a domain and backups. */
+/**
+ * Upgrades three managers that the previous version gave a project, a plain stack with a volume, a
+ * domain and backups.
+ */
 @NeedsHosts
 @NeedsRealPrograms
 @FullSuiteOnly
@@ -73,6 +76,23 @@ final class ProductionUpgradeIT {
       swarm compose up -d --wait
       """;
 
+  private static final String STACK =
+      """
+      cat >/root/notes.yml <<END
+      services:
+        db:
+          image: 127.0.0.1:5000/base
+          command: [busybox, sleep, '9999']
+          init: true
+          volumes: ['data:/data']
+      volumes: {data: {}}
+      END
+      swarm stack deploy --detach=false -c /root/notes.yml notes
+      """;
+
+  /** The services that write a volume, in the project and in the stack. */
+  private static final List<String> DATABASES = List.of("shop_db", "notes_db");
+
   private static final String SITE =
       "timeout 20 busybox wget -q --no-check-certificate -O - https://shop.example.com/";
 
@@ -100,7 +120,7 @@ final class ProductionUpgradeIT {
   @Test
   void noFileIsLostNoTaskRestartsAndAnEarlierBackupRestores() {
     machines.onLaptop(SETUP).ok();
-    machines.onLaptop(WITH_OLD_CLIENT + PROJECT).ok();
+    machines.onLaptop(WITH_OLD_CLIENT + PROJECT + STACK).ok();
     awaitSite();
     writeFiles("saved");
     String saved = files();
@@ -108,8 +128,8 @@ final class ProductionUpgradeIT {
     Instant afterBackup = Instant.now();
     writeFiles("later");
     String all = files();
-    List<String> containers = projectContainers();
-    assertEquals(4, containers.size(), containers::toString);
+    List<String> containers = containers();
+    assertEquals(5, containers.size(), containers::toString);
 
     log.step("upgrade and finish");
     machines.onLaptop("swarm upgrade --timeout 2m --archive " + RentedMachines.ARCHIVE).ok();
@@ -122,17 +142,20 @@ final class ProductionUpgradeIT {
         "the swarm is healthy", LIMIT, () -> machines.onLaptop("swarm health").succeeded());
     awaitSite();
 
-    log.step("the new version deploys the unchanged project, and backs it up");
-    machines.onLaptop("cd /shop; swarm compose up -d --wait; swarm backup run").ok();
+    log.step("the new version deploys the unchanged files, and makes a backup");
+    machines.onLaptop(STACK + "cd /shop; swarm compose up -d --wait; swarm backup run").ok();
     assertEquals(all, files());
-    assertEquals(containers, projectContainers());
+    assertEquals(containers, containers());
 
     log.step("restore the previous version's backup");
     machines.onLaptop("swarm volume restore shop_data --at " + afterBackup).ok();
-    Poller.await(
-        "the database runs",
-        LIMIT,
-        () -> machines.onLaptop("swarm exec shop_db busybox true").succeeded());
+    machines.onLaptop("swarm volume restore notes_data --at " + afterBackup).ok();
+    for (String database : DATABASES) {
+      Poller.await(
+          database + " runs",
+          LIMIT,
+          () -> machines.onLaptop("swarm exec " + database + " busybox true").succeeded());
+    }
     assertEquals(saved, files());
   }
 
@@ -158,24 +181,31 @@ final class ProductionUpgradeIT {
   }
 
   private void writeFiles(String prefix) {
-    inDatabase(
-        "for n in $(busybox seq 50); do busybox head -c 9999 /dev/urandom >/data/%s$n; done"
-            .formatted(prefix));
+    String script =
+        "for n in $(busybox seq 50); do busybox head -c 9999 /dev/urandom >/data/%s$n; done".formatted(prefix);
+    for (String database : DATABASES) {
+      exec(database, script);
+    }
   }
 
   private String files() {
-    String sums = inDatabase("busybox sha256sum /data/* /run/secrets/password");
-    assertTrue(sums.contains("/data/saved50"), sums);
-    return sums;
+    StringBuilder all = new StringBuilder(exec("shop_db", "busybox cat /run/secrets/password"));
+    for (String database : DATABASES) {
+      String sums = exec(database, "busybox sha256sum /data/*");
+      assertTrue(sums.contains("/data/saved50"), sums);
+      all.append(sums);
+    }
+    return all.toString();
   }
 
-  private String inDatabase(String script) {
-    return machines.onLaptop("swarm exec shop_db busybox sh -ec '" + script + "'").ok();
+  private String exec(String service, String script) {
+    return machines.onLaptop("swarm exec " + service + " busybox sh -ec '" + script + "'").ok();
   }
 
-  private List<String> projectContainers() {
+  private List<String> containers() {
     String list =
-        "docker ps -q -f name=shop_ | xargs -r docker inspect -f '{{.Name}} {{.State.StartedAt}}'";
+        "docker ps -q -f name=^shop_ -f name=^notes_"
+            + " | xargs -r docker inspect -f '{{.Name}} {{.State.StartedAt}}'";
     return IntStream.of(1, 2, 3)
         .boxed()
         .flatMap(number -> machines.on(number, list).ok().lines())
