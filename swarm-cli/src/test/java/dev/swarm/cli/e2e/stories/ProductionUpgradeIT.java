@@ -182,7 +182,8 @@ final class ProductionUpgradeIT {
 
   private void writeFiles(String prefix) {
     String script =
-        "for n in $(busybox seq 50); do busybox head -c 9999 /dev/urandom >/data/%s$n; done".formatted(prefix);
+        "for n in $(busybox seq 50); do busybox head -c 9999 /dev/urandom >/data/%s$n; done"
+            .formatted(prefix);
     for (String database : DATABASES) {
       exec(database, script);
     }

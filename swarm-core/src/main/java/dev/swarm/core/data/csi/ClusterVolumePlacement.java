@@ -281,10 +281,21 @@ public record ClusterVolumePlacement(Snapshot state) {
     if (!volume.state().hasInfo() && !volume.state().getError().isEmpty()) {
       return Optional.of(TaskPhrase.DRIVER_ERROR.text(volume.name(), volume.state().getError()));
     }
-    return unavailable(volume, mount)
-        .or(() -> inUse(volume, task, mount, node))
-        .or(() -> unreachable(volume, node, chosen))
+    return whyUnusable(volume, task, mount, node, chosen)
         .map(why -> TaskPhrase.CLUSTER_VOLUME.text(volume.name() + " " + why));
+  }
+
+  private Optional<String> whyUnusable(
+      ClusterVolume volume, Task task, Mount mount, Node node, Collection<ClusterVolume> chosen) {
+    Optional<String> unavailable = unavailable(volume, mount);
+    if (unavailable.isPresent()) {
+      return unavailable;
+    }
+    Optional<String> inUse = inUse(volume, task, mount, node);
+    if (inUse.isPresent()) {
+      return inUse;
+    }
+    return unreachable(volume, node, chosen);
   }
 
   private static Optional<String> unavailable(ClusterVolume volume, Mount mount) {

@@ -20,7 +20,10 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Reports the volumes that need the operator, with one message of each kind per name. */
+/**
+ * Reports the volumes that need the operator. Several copies with the same kind of problem give one
+ * message for their volume.
+ */
 final class VolumeHealthRules {
   private VolumeHealthRules() {}
 
@@ -102,7 +105,10 @@ final class VolumeHealthRules {
         .formatted(problems.nameOf(copy.node(), state.nodeName(copy.node())), written);
   }
 
-  /** The tasks of a volume that cannot move keep running on the drained node. */
+  /**
+   * Reports the volumes that a drain has failed to move, whose tasks therefore stay on the drained
+   * node.
+   */
   static void checkDrains(Snapshot state, ProblemList problems) {
     if (state.table(StoredKinds.VOLUME_OPERATIONS).isEmpty()) {
       return;
@@ -135,7 +141,10 @@ final class VolumeHealthRules {
     }
   }
 
-  /** Links pending tasks to the drained node that their volume has failed to leave. */
+  /**
+   * If a service's tasks are pending and its volume has failed to leave a drained node, adds that
+   * node to the finding, and offers to retry the drain.
+   */
   private static void linkFailedDrains(Finding waiting, Snapshot state) {
     state.table(StoredKinds.VOLUME_OPERATIONS).stream()
         .filter(move -> move.isUnsuccessful() && !move.isExport())
