@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.history.ClientCall.Answer;
+import dev.swarm.testing.TestSuite;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -15,12 +16,15 @@ class LinearizabilityProperties {
   private static final VersionedObjectModel NOTHING = new VersionedObjectModel.Absent();
   private static final int LONGEST = 12;
 
+  /** The time of the search grows exponentially with this number. */
+  private static final int CALLS = TestSuite.FULL ? 60 : 40;
+
   @Property
   void historyOfSequentialExecutionIsAccepted(@ForAll long seed) {
     Random random = new Random(seed);
     assertTrue(
         LinearizabilityChecker.holds(
-            VersionedObjectModel::after, NOTHING, validHistory(random, 60)));
+            VersionedObjectModel::after, NOTHING, validHistory(random, CALLS)));
   }
 
   @Property(tries = 2000)

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Message;
+import dev.swarm.testing.TestSuite;
 import docker.swarmkit.v1.ClusterSpec;
 import docker.swarmkit.v1.ConfigSpec;
 import docker.swarmkit.v1.NetworkSpec;
@@ -25,7 +26,7 @@ import org.junit.jupiter.api.Test;
  * absent, an empty object means defaults, and a value of the wrong type is rejected.
  */
 class NullAndEmptyJsonFieldsTest {
-  private static final int SEEDS = 12;
+  private static final int SEEDS = TestSuite.FULL ? 12 : 4;
   private static final JsonNodeFactory MAKE = JsonNodeFactory.instance;
 
   private static final Set<String> MAPS =

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  */
 @ExtendWith(QuietLog.class)
 class DataSimulationTest {
-  private static final int SEEDS = TestSuite.FULL ? 200 : 10;
+  private static final int SEEDS = TestSuite.FULL ? 200 : 6;
 
   @Test
   @Timeout(value = 4, unit = TimeUnit.HOURS) // for -Dsim.seeds; each run limits its own events

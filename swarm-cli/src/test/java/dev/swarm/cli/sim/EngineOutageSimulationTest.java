@@ -12,7 +12,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** Runs the generated simulations, each with engines that stop and hang. */
 @ExtendWith(QuietLog.class)
 class EngineOutageSimulationTest {
-  private static final int SEEDS = TestSuite.FULL ? 100 : 5;
+  private static final int SEEDS = TestSuite.FULL ? 100 : 3;
 
   @Test
   @Timeout(value = 4, unit = TimeUnit.HOURS) // for -Dsim.seeds; each run limits its own events

@@ -12,6 +12,7 @@ import dev.swarm.core.network.view.NetworkEndpoint;
 import dev.swarm.core.network.view.NetworkState;
 import dev.swarm.core.network.view.NetworkStates;
 import dev.swarm.core.store.Snapshot;
+import dev.swarm.testing.TestSuite;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @ExtendWith(QuietLog.class)
 class ReleaseSimulationTest {
   static LongStream seeds() {
-    return LongStream.rangeClosed(1, Integer.getInteger("sim.seeds", 12));
+    return LongStream.rangeClosed(1, Integer.getInteger("sim.seeds", TestSuite.FULL ? 12 : 5));
   }
 
   @ParameterizedTest

@@ -148,6 +148,7 @@ class RequestCoverageTest {
       case "Applications" -> Set.of(Feature.APPLICATIONS);
       case "Backups" -> Set.of(Feature.STACKS, Feature.VOLUMES, Feature.BACKUPS, Feature.RESTORES);
       case "Confirmations" -> Set.of(Feature.STACKS, Feature.TASK_MOVES, Feature.PREDICTIONS);
+      case "Jobs" -> Set.of(Feature.SERVICES, Feature.JOBS, Feature.SCHEDULES);
       case "Proxy" -> Set.of(Feature.SERVICES, Feature.NETWORKS, Feature.PROXY);
       case "Maintenance" -> Set.of(Feature.MAINTENANCE);
       case "Volumes" -> Set.of(Feature.STACKS, Feature.VOLUMES, Feature.VOLUME_COMMANDS);
