@@ -74,6 +74,15 @@ public final class ClusterVolumeControl {
             });
   }
 
+  /**
+   * Whether {@link #create} should wait for a manager to report the spec's plugin. An invalid spec
+   * has nothing to wait for.
+   */
+  public static boolean awaitsPlugin(Snapshot state, VolumeSpec spec) {
+    return ClusterVolumes.controllers(state, spec).isEmpty()
+        && ClusterVolumeSpecValidator.check(spec).isEmpty();
+  }
+
   private static Optional<Rejection> admit(Snapshot state, VolumeSpec spec) {
     String name = spec.getAnnotations().getName();
     if (state.holdsStill()) {

@@ -10,7 +10,6 @@ import dev.swarm.core.control.secret.ConfigControl;
 import dev.swarm.core.control.secret.SecretControl;
 import dev.swarm.core.control.service.ServiceQueries;
 import dev.swarm.core.control.task.TaskControl;
-import dev.swarm.core.data.csi.ClusterVolumes;
 import dev.swarm.core.operation.proxy.ProxyDeployment;
 import dev.swarm.core.operation.proxy.ProxyServiceGuard;
 import dev.swarm.core.store.Snapshot;
@@ -351,7 +350,7 @@ public final class ControlService extends UnsupportedControlMethods {
       CreateVolumeRequest request, StreamObserver<CreateVolumeResponse> observer) {
     // Scripts create a volume right after they have installed its plugin.
     submitWhen(
-        state -> !ClusterVolumes.controllers(state, request.getSpec()).isEmpty(),
+        state -> !ClusterVolumeControl.awaitsPlugin(state, request.getSpec()),
         PLUGIN_SECONDS_MAX,
         ClusterVolumeControl.create(request),
         observer);
