@@ -152,8 +152,16 @@ public final class VolumeUsers {
     return VolumeNames.of(user.mount, user.service.template(), new Slot.Replica(replica), null);
   }
 
+  /** Returns the name without its digits. */
   private static String pattern(String name) {
-    return NUMBER.matcher(name).replaceAll("");
+    StringBuilder rest = new StringBuilder();
+    for (int i = 0; i < name.length(); i++) {
+      char next = name.charAt(i);
+      if (next < '0' || next > '9') {
+        rest.append(next);
+      }
+    }
+    return rest.toString();
   }
 
   /** Returns the mounts of a volume, also those of replicas that do not exist now. */

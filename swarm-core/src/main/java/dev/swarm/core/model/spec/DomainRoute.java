@@ -72,7 +72,8 @@ public record DomainRoute(String domain, String path, int port) {
 
   /** Whether {@code other} is this route's path, or is below it. */
   public boolean coversPath(String other) {
-    return (other + "/").startsWith(path + "/");
+    return other.startsWith(path)
+        && (other.length() == path.length() || other.charAt(path.length()) == '/');
   }
 
   /** Whether an option whose key has {@code scope} after its {@code @} applies to this route. */

@@ -32,9 +32,10 @@ public record OpenWay(String service, String entrance, String page) {
     List<OpenWay> ways = new ArrayList<>();
     for (Site site : sites) {
       SiteRoutes application = withTwins(declared, site);
+      List<DomainRoute> pages = application.protectedRoutes().toList();
       ways.addAll(throughPorts(site.spec(), application));
       for (DomainRoute route : site.routes().all().filter(site.routes()::forwards).toList()) {
-        Stream.concat(ownPages(application, route), othersPages(declared, site, route))
+        Stream.concat(ownPages(application, pages, route), othersPages(declared, site, route))
             .forEach(page -> ways.add(new OpenWay(site.name(), route.address(), page.address())));
       }
     }
@@ -49,9 +50,9 @@ public record OpenWay(String service, String entrance, String page) {
         .distinct()
         .flatMap(declared::on)
         .map(DeclaredRoutes.Entry::site)
+        .distinct()
         .filter(other -> !other.name().equals(site.name()) && other.runsLike(site))
         .map(Site::routes)
-        .distinct()
         .reduce(site.routes(), SiteRoutes::and);
   }
 
@@ -92,10 +93,10 @@ public record OpenWay(String service, String entrance, String page) {
   }
 
   /** A second domain or a stripped prefix leads to the same port under another address. */
-  private static Stream<DomainRoute> ownPages(SiteRoutes routes, DomainRoute entrance) {
+  private static Stream<DomainRoute> ownPages(
+      SiteRoutes routes, List<DomainRoute> protectedRoutes, DomainRoute entrance) {
     List<String> checks = routes.options(entrance).checks();
-    return routes
-        .protectedRoutes()
+    return protectedRoutes.stream()
         .filter(page -> page.port() == entrance.port())
         .filter(page -> !checks.containsAll(routes.options(page).checks()))
         .filter(page -> shareAPage(routes, entrance, page))

@@ -74,6 +74,17 @@ public record Ipv4(int bits) implements IpAddress, Comparable<Ipv4> {
   }
 
   @Override
+  public int hashCode() {
+    return bits;
+  }
+
+  /** A record's generated method is many times slower without the optimizing compiler. */
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof Ipv4 address && address.bits == bits;
+  }
+
+  @Override
   public String toString() {
     return part(0) + "." + part(1) + "." + part(2) + "." + part(3);
   }

@@ -41,8 +41,9 @@ public final class PeerSurvey {
     lists =
         members()
             .filter(PeerSurvey::manages)
-            .flatMap(manager -> Stream.concat(Stream.of(manager), reached(listOf(manager))))
             .map(PeerSurvey::listOf)
+            .distinct()
+            .flatMap(list -> Stream.concat(Stream.of(list), reached(list).map(PeerSurvey::listOf)))
             .collect(Collectors.toSet());
   }
 
