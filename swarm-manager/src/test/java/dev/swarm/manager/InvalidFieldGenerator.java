@@ -8,6 +8,7 @@ import com.google.protobuf.Message;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 
 /**
  * Generates invalid variants of a protobuf message: each nested field in turn is oversized,
@@ -19,18 +20,24 @@ final class InvalidFieldGenerator {
   private static final String TOO_LONG = "x".repeat(3 << 20);
 
   private final Message base;
+  private final Predicate<FieldDescriptor> oversize;
   private final BiConsumer<String, Message> attack;
 
-  private InvalidFieldGenerator(Message base, BiConsumer<String, Message> attack) {
+  private InvalidFieldGenerator(
+      Message base, Predicate<FieldDescriptor> oversize, BiConsumer<String, Message> attack) {
     this.base = base;
+    this.oversize = oversize;
     this.attack = attack;
   }
 
   /**
+   * @param oversize asked at each occurrence of a field, whether to exceed its size limits there
    * @param attack receives a description of each variant, and the variant
    */
-  static void on(Message base, BiConsumer<String, Message> attack) {
-    new InvalidFieldGenerator(base, attack).descend(List.of(), base.getDescriptorForType());
+  static void on(
+      Message base, Predicate<FieldDescriptor> oversize, BiConsumer<String, Message> attack) {
+    new InvalidFieldGenerator(base, oversize, attack)
+        .descend(List.of(), base.getDescriptorForType());
   }
 
   private void descend(List<FieldDescriptor> path, Descriptor type) {
@@ -38,23 +45,39 @@ final class InvalidFieldGenerator {
       List<FieldDescriptor> deeper = new ArrayList<>(path);
       deeper.add(field);
       for (Object value : values(field)) {
-        if (field.isRepeated()) {
-          attack(deeper, "one odd element", at -> at.addRepeatedField(field, value));
-        } else {
-          attack(deeper, "an odd value", at -> at.setField(field, value));
-        }
+        attack(deeper, "an odd value", at -> put(at, field, value));
       }
-      if (field.isMapField()) {
-        attack(deeper, "too many", at -> many(at, field));
-      } else if (field.isRepeated()) {
-        attack(deeper, "too many", at -> fill(at, field));
-      } else if (field.hasPresence()) {
+      if (oversize.test(field)) {
+        exceedLimits(deeper, field);
+      }
+      if (field.hasPresence()) {
         attack(deeper, "none", at -> at.clearField(field));
       }
       boolean nested = field.getJavaType() == JavaType.MESSAGE && !field.isMapField();
       if (nested && path.size() < DEPTH_MAX) {
         descend(deeper, field.getMessageType());
       }
+    }
+  }
+
+  private void exceedLimits(List<FieldDescriptor> path, FieldDescriptor field) {
+    if (field.getJavaType() == JavaType.STRING) {
+      attack(path, "too long", at -> put(at, field, TOO_LONG));
+    } else if (field.getJavaType() == JavaType.BYTE_STRING) {
+      attack(path, "too long", at -> put(at, field, ByteString.copyFrom(new byte[3 << 20])));
+    }
+    if (field.isMapField()) {
+      attack(path, "too many", at -> many(at, field));
+    } else if (field.isRepeated()) {
+      attack(path, "too many", at -> fill(at, field));
+    }
+  }
+
+  private static void put(Message.Builder at, FieldDescriptor field, Object value) {
+    if (field.isRepeated()) {
+      at.addRepeatedField(field, value);
+    } else {
+      at.setField(field, value);
     }
   }
 
@@ -112,12 +135,8 @@ final class InvalidFieldGenerator {
       case FLOAT -> List.of(Float.NaN, Float.NEGATIVE_INFINITY, -1f, Float.MAX_VALUE);
       case DOUBLE -> List.of(Double.NaN, Double.NEGATIVE_INFINITY, -1.0, Double.MAX_VALUE);
       case BOOLEAN -> List.of(true, false);
-      case STRING -> List.of(TOO_LONG, "\u0000\u001b[2J\n'\"{{", "é".repeat(100_000), "", "a/../b");
-      case BYTE_STRING ->
-          List.of(
-              ByteString.copyFrom(new byte[3 << 20]),
-              ByteString.EMPTY,
-              ByteString.copyFromUtf8("-----BEGIN"));
+      case STRING -> List.of("\u0000\u001b[2J\n'\"{{", "é".repeat(100_000), "", "a/../b");
+      case BYTE_STRING -> List.of(ByteString.EMPTY, ByteString.copyFromUtf8("-----BEGIN"));
       case ENUM -> List.of(field.getEnumType().findValueByNumberCreatingIfUnknown(9999));
       case MESSAGE -> List.of();
     };

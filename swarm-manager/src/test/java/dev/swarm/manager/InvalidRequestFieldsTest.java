@@ -4,9 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import dev.swarm.testing.TestSuite;
 import io.grpc.MethodDescriptor;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,10 +36,14 @@ class InvalidRequestFieldsTest {
     try (FuzzedManagerFixture manager = new FuzzedManagerFixture()) {
       List<MethodDescriptor<?, ?>> methods =
           RawGrpcClient.methods().filter(each -> service.equals(each.getServiceName())).toList();
+      // Oversized values take most of the time, and a field has the same limits in every request.
+      Set<FieldDescriptor> oversized = new HashSet<>();
+      Predicate<FieldDescriptor> oversize = field -> TestSuite.FULL || oversized.add(field);
       for (MethodDescriptor<?, ?> method : methods) {
         Message base = manager.base(method);
         attack(manager, method, "as it should be", base);
-        InvalidFieldGenerator.on(base, (what, message) -> attack(manager, method, what, message));
+        InvalidFieldGenerator.on(
+            base, oversize, (what, message) -> attack(manager, method, what, message));
       }
       assertTrue(manager.attacks() >= methods.size());
       assertEquals(0, manager.faults(), "mistakes of ours, contained");

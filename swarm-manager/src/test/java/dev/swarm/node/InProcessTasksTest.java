@@ -139,18 +139,10 @@ class InProcessTasksTest {
   static final class Occupied {
     public static void main(String[] args) throws IOException {
       System.setProperty("jdk.virtualThreadScheduler.parallelism", "1");
-      Thread.startVirtualThread(() -> {
-        while (true) {
-          Thread.onSpinWait();
-        }
-      });
+      Thread.startVirtualThread(PinnedCarrier::new);
+      Thread starved = Thread.startVirtualThread(() -> {});
       for (int i = 0; i < Runtime.getRuntime().availableProcessors() + 2; i++) {
-        ForkJoinPool.commonPool()
-            .execute(() -> {
-              while (true) {
-                LockSupport.park();
-              }
-            });
+        ForkJoinPool.commonPool().execute(InProcessTasksTest::parkForever);
       }
       try (var nodes = new EmbeddedNodes(Path.of(args[0]))) {
         SwarmNode leader = nodes.initialized("a");
@@ -165,6 +157,20 @@ class InProcessTasksTest {
             .create(Specs.container("web", "nginx").replicas(2))
             .awaitRunning(EmbeddedNodes.TIMEOUT);
       }
+      assertTrue(starved.isAlive(), "a virtual thread has run");
+    }
+  }
+
+  /** A virtual thread that parks in a class initializer keeps its carrier, and uses no CPU. */
+  private static final class PinnedCarrier {
+    static {
+      parkForever();
+    }
+  }
+
+  private static void parkForever() {
+    while (true) {
+      LockSupport.park();
     }
   }
 }

@@ -21,6 +21,7 @@ import dev.swarm.core.stage.ServiceSpecFixtures;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.plan.Key;
 import dev.swarm.core.store.plan.Plan;
+import dev.swarm.testing.SlowProperties;
 import docker.swarmkit.v1.ListServiceStatusesRequest;
 import docker.swarmkit.v1.NodeSpec.Availability;
 import docker.swarmkit.v1.RestartPolicy.RestartCondition;
@@ -39,6 +40,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 
+@SlowProperties
 class ReconcileProperties {
 
   private static ServiceSpec randomSpec(Random dice, String name) {

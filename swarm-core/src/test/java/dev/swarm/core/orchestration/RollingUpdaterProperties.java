@@ -20,6 +20,7 @@ import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.plan.Key;
 import dev.swarm.core.store.plan.Plan;
+import dev.swarm.testing.SlowProperties;
 import docker.swarmkit.v1.NodeSpec.Availability;
 import docker.swarmkit.v1.RestartPolicy.RestartCondition;
 import docker.swarmkit.v1.ServiceSpec;
@@ -35,6 +36,7 @@ import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
+@SlowProperties
 class RollingUpdaterProperties {
   private static final List<TaskState> ENDS =
       List.of(TaskState.FAILED, TaskState.REJECTED, TaskState.COMPLETE);

@@ -81,6 +81,8 @@ public final class ClusterFixture {
 
   private Snapshot snapshot = Snapshot.EMPTY;
   private Instant now = Instant.parse("2026-01-01T00:00:00Z");
+  private Snapshot sweptState = Snapshot.EMPTY;
+  private Instant sweptAt = Instant.MIN;
   private int drawn;
   private final IdSource ids = () -> nextId("t");
   private final Rules rules;
@@ -455,6 +457,11 @@ public final class ClusterFixture {
   }
 
   private void mustBeSettled() {
+    if (snapshot == sweptState && now.equals(sweptAt)) {
+      return; // the controllers are pure functions of both
+    }
+    sweptState = snapshot;
+    sweptAt = now;
     for (Key key : rules.all(snapshot).toList()) {
       Plan plan = reconcileKey(key);
       if (!plan.commands().stream().allMatch(this::isExplanation)) {

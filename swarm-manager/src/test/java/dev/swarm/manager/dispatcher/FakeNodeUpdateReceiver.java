@@ -12,6 +12,7 @@ import dev.swarm.core.network.view.NetworkEndpoint;
 import dev.swarm.core.network.view.NetworkView;
 import dev.swarm.core.network.view.UpdateReader;
 import dev.swarm.core.network.view.ViewChange;
+import dev.swarm.testing.TestSuite;
 import dev.swarm.v1.AppliedRequest;
 import dev.swarm.v1.FollowRequest;
 import dev.swarm.v1.NodeUpdate;
@@ -48,6 +49,8 @@ final class FakeNodeUpdateReceiver implements StreamReceiver<NodeUpdate> {
 
   String closed = "";
 
+  private boolean checksEachUpdate = true;
+
   private static final Dispatcher.Following NONE =
       new Dispatcher.Following() {
         @Override
@@ -61,6 +64,17 @@ final class FakeNodeUpdateReceiver implements StreamReceiver<NodeUpdate> {
     this.fixture = fixture;
     this.node = node;
     this.addr = addr;
+  }
+
+  /**
+   * Connects one node of a large cluster. A comparison of its view takes time in proportion to the
+   * cluster's size, so by default only every tenth node compares after each update.
+   */
+  static FakeNodeUpdateReceiver oneOfMany(DispatcherFixture fixture, int number) {
+    var receiver =
+        new FakeNodeUpdateReceiver(fixture, fixture.node("n" + number), "192.0.2." + number);
+    receiver.checksEachUpdate = TestSuite.FULL || number % 10 == 1;
+    return receiver.connect();
   }
 
   static NodeDescription description() {
@@ -182,7 +196,9 @@ final class FakeNodeUpdateReceiver implements StreamReceiver<NodeUpdate> {
   private void apply(ViewChange change) {
     assertTrue(change.index() >= view.index(), "it went back");
     view = view.apply(change);
-    assertIs(fixture.view(node, change.index()));
+    if (checksEachUpdate) {
+      assertIs(fixture.view(node, change.index()));
+    }
     if (follows) {
       apply(change.index());
     }

@@ -28,10 +28,7 @@ class NewNodeAnnouncementTest {
 
   private void join(int count) {
     for (int i = 0; i < count; i++) {
-      int number = nodes.size() + 1;
-      nodes.add(
-          new FakeNodeUpdateReceiver(cluster, cluster.node("n" + number), "192.0.2." + number)
-              .connect());
+      nodes.add(FakeNodeUpdateReceiver.oneOfMany(cluster, nodes.size() + 1));
     }
   }
 

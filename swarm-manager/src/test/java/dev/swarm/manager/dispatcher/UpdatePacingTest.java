@@ -69,8 +69,7 @@ class UpdatePacingTest {
     List<FakeNodeUpdateReceiver> nodes = new ArrayList<>();
     sendHeartbeats(cluster, nodes);
     for (int i = 1; i <= 250; i++) {
-      nodes.add(
-          new FakeNodeUpdateReceiver(cluster, cluster.node("n" + i), "192.0.2." + i).connect());
+      nodes.add(FakeNodeUpdateReceiver.oneOfMany(cluster, i));
     }
     ServiceId web = cluster.service("web", 20, 8080);
     cluster.time.pass(UpdatePacer.PAUSE_MAX);

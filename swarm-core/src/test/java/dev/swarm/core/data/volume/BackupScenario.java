@@ -112,8 +112,8 @@ abstract class BackupScenario extends VolumeScenario {
   }
 
   BackupOperation operation() {
-    return BackupCatalog.operation(cluster.snapshot(), status().getOperation().getId())
-        .orElseThrow();
+    String newest = BackupCatalog.plan(cluster.snapshot()).getOperationIdsList().getLast();
+    return BackupCatalog.operation(cluster.snapshot(), newest).orElseThrow();
   }
 
   BackupSteps steps() {

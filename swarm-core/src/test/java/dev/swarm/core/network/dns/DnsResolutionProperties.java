@@ -9,6 +9,7 @@ import dev.swarm.core.network.view.NetworkEndpoint;
 import dev.swarm.core.network.view.NetworkState;
 import dev.swarm.core.network.view.NetworkView;
 import dev.swarm.core.network.view.RandomNetworkGenerator;
+import dev.swarm.testing.SlowProperties;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -17,6 +18,7 @@ import java.util.stream.Stream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
+@SlowProperties
 class DnsResolutionProperties {
   private static final NodeId SELF = RandomNetworkGenerator.node(0);
 

@@ -12,11 +12,13 @@ import dev.swarm.core.store.Change;
 import dev.swarm.v1.BootstrapMember;
 import docker.swarmkit.v1.NodeRole;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -149,24 +151,34 @@ final class ModelCopies implements Voters {
   /** Asks the copy's own list, and then the names that the answers report. */
   private PeerSurvey survey(String asker) {
     BootstrapMember self = member(asker);
+    Set<String> unasked = new HashSet<>(running.keySet());
     Map<String, BootstrapMember> byName = new HashMap<>();
     Stream<String> callers =
         self.getLeads() ? running.keySet().stream().flatMap(this::namesReportedBy) : Stream.empty();
-    List<String> names = Stream.concat(PeerSurvey.namesKnownTo(self), callers).toList();
-    while (!names.isEmpty()) {
-      names.stream().filter(running::containsKey).forEach(name -> byName.put(name, member(name)));
-      names =
-          byName.values().stream()
-              .flatMap(PeerSurvey::namesKnownTo)
-              .filter(name -> running.containsKey(name) && !byName.containsKey(name))
-              .toList();
+    Queue<String> names = new ArrayDeque<>();
+    Stream.concat(PeerSurvey.namesKnownTo(self), callers).forEach(names::add);
+    while (!names.isEmpty() && !unasked.isEmpty()) {
+      String name = names.remove();
+      if (unasked.remove(name)) {
+        BootstrapMember answer = member(name);
+        byName.put(name, answer);
+        PeerSurvey.namesKnownTo(answer).forEach(names::add);
+      }
     }
     return new PeerSurvey(self, byName);
   }
 
   private Stream<String> namesReportedBy(String name) {
-    BootstrapMember member = member(name);
-    return Stream.concat(member.getPeersList().stream(), member.getAddressesList().stream());
+    return Stream.concat(peersOf(name).stream(), addressesOf(name).stream());
+  }
+
+  private List<String> peersOf(String name) {
+    return Objects.requireNonNull(running.get(name));
+  }
+
+  /** A copy's letter is also its address. */
+  private Set<String> addressesOf(String name) {
+    return SharedName.hasSeats(peersOf(name)) ? running.keySet() : Set.of();
   }
 
   private BootstrapMember member(String name) {
@@ -175,10 +187,8 @@ final class ModelCopies implements Voters {
         BootstrapMember.newBuilder()
             .setNodeId(id.value())
             .setCandidate(candidates.contains(id))
-            .addAllPeers(Objects.requireNonNull(running.get(name)));
-    if (SharedName.hasSeats(member.getPeersList())) {
-      member.addAllAddresses(running.keySet()); // a copy's letter is also its address
-    }
+            .addAllPeers(peersOf(name))
+            .addAllAddresses(addressesOf(name));
     if (manages(name)) {
       member
           .setManagerAddress(name)

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.swarm.testing.SlowProperties;
 import docker.swarmkit.v1.NodeRole;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -17,6 +18,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 
 /** Changes of the peer list, with restarts in any order, lost disks and slow role changes. */
+@SlowProperties
 class VoterChangeProperties {
   private static final List<String> NAMES = names("abcdefg");
 
