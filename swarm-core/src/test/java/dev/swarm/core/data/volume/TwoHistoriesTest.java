@@ -140,9 +140,10 @@ class TwoHistoriesTest extends BackupScenario {
     }
 
     private OtherHistories otherHistories() {
+      boolean mayExist = OtherHistories.mayExist(state, listing());
       List<StoredBackup> states =
           store.values().stream()
-              .filter(saved -> OtherHistories.mayExist(state, listing()))
+              .filter(_ -> mayExist)
               .map(saved ->
                   StoredBackup.newBuilder()
                       .setState(saved.listed.snapshot())
