@@ -1,5 +1,7 @@
 package dev.swarm.cli.sim;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import dev.swarm.testing.TestSuite;
 import java.util.EnumSet;
 import java.util.Set;
@@ -17,6 +19,23 @@ class ClusterVolumeSimulationTest {
   @Timeout(value = 4, unit = TimeUnit.HOURS) // for -Dsim.seeds; each run limits its own events
   void generatedRunsKeepInvariantsAndConverge() {
     new SeedRange(SEEDS).assertAllPass(ClusterVolumeSimulationTest::features);
+  }
+
+  /** Half of the seeds give this secret to every service with a cluster volume. */
+  @Test
+  void taskStartsWithTheSecretThatTheGeneratorCreatesWithADriver() {
+    ScriptGenerator generator =
+        new ScriptGenerator(2, Set.of(Feature.MANAGER_MACHINES, Feature.CLUSTER_VOLUMES));
+    String create =
+        "swarm service create --name=db --secret=" + SimSecretDriver.SECRET + " db:0 serve";
+    Simulation simulation = new Simulation(generator.setup());
+
+    simulation.simulate(() -> {
+      simulation.runLines(generator.opening());
+      simulation.runLines(Script.of(create).lines());
+    });
+
+    assertTrue(simulation.history().startedTasks().findAny().isPresent());
   }
 
   static Set<Feature> features(long seed) {

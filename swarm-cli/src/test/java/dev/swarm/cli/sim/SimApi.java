@@ -11,7 +11,6 @@ import dev.swarm.core.report.health.NodeHealth;
 import dev.swarm.core.report.health.ObjectStates;
 import dev.swarm.core.report.maintenance.MaintenanceFacts;
 import dev.swarm.core.store.Snapshot;
-import dev.swarm.host.ManagedPlugins;
 import dev.swarm.manager.loop.ControlLoop;
 import dev.swarm.manager.operation.backup.BackupRunner;
 import dev.swarm.manager.operation.backup.BackupsService;
@@ -91,7 +90,7 @@ final class SimApi {
                     control::setAside,
                     direct),
                 _ -> CompletableFuture.completedStage(control.snapshot()),
-                ManagedPlugins.NONE,
+                SimSecretDriver.PLUGINS,
                 new SimHostPaths(simulation).agents()::ask),
             whatIf,
             previews,
@@ -102,7 +101,7 @@ final class SimApi {
                 (_, _) -> CompletableFuture.completedStage(List.of()),
                 (plan, _, _) -> CompletableFuture.completedStage(plan),
                 new SimHostPaths(simulation).agents()::ask,
-                ManagedPlugins.NONE,
+                SimSecretDriver.PLUGINS,
                 state -> ObjectStates.of(state, clock.now()),
                 clock,
                 simulation.ids(),

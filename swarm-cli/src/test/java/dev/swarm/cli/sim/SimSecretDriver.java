@@ -2,11 +2,16 @@ package dev.swarm.cli.sim;
 
 import com.google.protobuf.ByteString;
 import dev.swarm.core.model.Secret;
+import dev.swarm.host.ManagedPlugin;
+import dev.swarm.host.ManagedPlugins;
 import dev.swarm.manager.dispatcher.secret.SecretProvider;
 import docker.swarmkit.v1.Task;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -16,6 +21,17 @@ import java.util.concurrent.CompletionStage;
 final class SimSecretDriver implements SecretProvider {
   /** The name of the generated secret with this driver, and of its file. */
   static final String SECRET = "from-vault";
+
+  /** The managers' plugins. Without this one, the leader would refuse the generated secret. */
+  static final ManagedPlugins PLUGINS =
+      () ->
+          List.of(
+              new ManagedPlugin(
+                  "vault:latest",
+                  true,
+                  List.of(ManagedPlugin.SECRET_PROVIDER),
+                  Path.of("unused.sock"),
+                  Optional.empty()));
 
   private final Simulation simulation;
   private int calls;
