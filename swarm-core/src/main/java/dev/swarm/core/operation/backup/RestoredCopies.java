@@ -35,6 +35,21 @@ final class RestoredCopies {
         .isEmpty();
   }
 
+  /**
+   * Forgets a removed node's volumes whose backups are switched off, so that their tasks start
+   * empty. The removal records a copy for each volume that a task on the node may have written,
+   * even if the restore has just given that copy up.
+   */
+  static List<Change> giveUpUnsaved(Snapshot state, NodeId removed) {
+    List<Change> changes = new ArrayList<>();
+    for (NodeVolume copy : Volumes.on(state, removed)) {
+      if (BackupCoverage.mode(state, copy) == Mode.OFF) {
+        changes.addAll(VolumeChanges.removed(state, copy.name(), removed));
+      }
+    }
+    return changes;
+  }
+
   static List<Change> installed(Snapshot state, VolumeRestore restore, BackupOperation.Kind kind) {
     // A whole restore also installs unused copies, which must not succeed the used one.
     if (kind == BackupOperation.Kind.RESTORE_SWARM) {

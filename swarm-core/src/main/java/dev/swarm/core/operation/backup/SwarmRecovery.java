@@ -223,8 +223,12 @@ public final class SwarmRecovery {
       String successor = operation.getWork().getSuccessorsOrThrow(old.id().value());
       Node next = draft.nodes().find(new NodeId(successor)).orElseThrow();
       List<Change> changes = new NodeDataPlanner(draft, context, operation).handOver(old, next);
+      List<Change> replaced =
+          BackupSteps.concat(
+              changes,
+              NodeControl.removal(old, BackupCatalog.after(draft, changes), context.now()));
       return BackupSteps.concat(
-          changes, NodeControl.removal(old, BackupCatalog.after(draft, changes), context.now()));
+          replaced, RestoredCopies.giveUpUnsaved(BackupCatalog.after(draft, replaced), old.id()));
     });
   }
 

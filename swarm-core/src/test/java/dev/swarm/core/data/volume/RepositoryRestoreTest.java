@@ -543,6 +543,21 @@ class RepositoryRestoreTest extends BackupScenario {
   }
 
   @Test
+  void taskStartsAfterAWholeRestoreWithoutTheVolumeThatIsNotBackedUp() throws RejectedException {
+    cluster.submit(labelled(writing(DB, "cache"), "off"));
+    cluster.run();
+    enable();
+    loseAll(ContinueRestoreRequest.newBuilder().setNodes(1));
+    NodeId successor = node("x");
+    replaceNodes();
+    installAndResume();
+    cluster.run();
+
+    assertContains("Volume cache is not backed up, so it starts empty", notes());
+    assertRunOn(successor, "db");
+  }
+
+  @Test
   void newNodesMoveAsideEveryMountedVolumeThatGetsNoBackup() throws RejectedException {
     cluster.submit(labelled(writing(DB, "cache"), "off"));
     cluster.submit(volume(replicated("late", 0), "late-{{.Task.Slot}}"));
