@@ -130,6 +130,8 @@ final class DnsResolverKernelIT {
     Table.Builder<TaskId, NetworkEndpoint> endpoints =
         Table.<TaskId, NetworkEndpoint>empty().edit();
     put(endpoints, endpoint("one", "10.30.2.5", WEB, List.of()));
+    // As a service's only task, "one" would resolve the service's name to its own address.
+    put(endpoints, endpoint("four", "10.30.2.8", WEB, List.of()));
     put(endpoints, endpoint("three", "10.30.2.7", ServiceId.NONE, List.of()));
     return network(2, QUIET, endpoints.build(), true, Optional.empty());
   }
@@ -230,7 +232,7 @@ final class DnsResolverKernelIT {
   @Test
   void containerResolvesNamesOnlyOnItsNetworks() {
     assertEquals(
-        "NOERROR 10.30.2.7\nNOERROR 10.30.2.5\nSERVFAIL\nSERVFAIL",
+        "NOERROR 10.30.2.7\nNOERROR 10.30.2.5 10.30.2.8\nSERVFAIL\nSERVFAIL",
         ask("three", "10.30.2.200", "udp", 10_000, "A three", "A web", "A two", "A example.org"));
   }
 
