@@ -3,11 +3,15 @@ package dev.swarm.cli.sim;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.Task;
+import dev.swarm.core.model.TaskState;
 import docker.swarmkit.v1.UpdateConfig.UpdateOrder;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Checks the containers of each node: none starts while a stopping container writes the same
@@ -25,6 +29,12 @@ final class ContainerOverlapInvariant implements InvariantChecker.Invariant {
   /** A task that its node restarts without a manager has already run beside the other writers. */
   private final Set<String> haveRun = new HashSet<>();
 
+  /**
+   * For each task that has begun to mount cluster volumes, the tasks that were meant to run then. It
+   * may write beside them, even if one is told to stop before the mounts are ready.
+   */
+  private final Map<String, Set<String>> peers = new HashMap<>();
+
   ContainerOverlapInvariant(Simulation simulation) {
     this.simulation = simulation;
   }
@@ -32,6 +42,7 @@ final class ContainerOverlapInvariant implements InvariantChecker.Invariant {
   void continueAfter(ContainerOverlapInvariant earlier) {
     startFirst.addAll(earlier.startFirst);
     haveRun.addAll(earlier.haveRun);
+    peers.putAll(earlier.peers);
   }
 
   void started(Task task) {
@@ -46,6 +57,19 @@ final class ContainerOverlapInvariant implements InvariantChecker.Invariant {
         startFirst.add(service.id().value());
       }
     }
+    for (var task : after.tasks().values()) {
+      if (task.state() == TaskState.STARTING
+          && Mounts.clusterVolumes(task.template().spec()).findAny().isPresent()) {
+        peers.computeIfAbsent(task.id().value(), _ -> runnable(after));
+      }
+    }
+  }
+
+  private static Set<String> runnable(Snapshot state) {
+    return state.tasks().values().stream()
+        .filter(task -> task.isRunnable())
+        .map(task -> task.id().value())
+        .collect(Collectors.toSet());
   }
 
   /**
@@ -56,6 +80,7 @@ final class ContainerOverlapInvariant implements InvariantChecker.Invariant {
   void starting(Task task, SimWorkerHost host, List<Task> stopping) {
     stopping.stream()
         .filter(_ -> !haveRun.contains(task.getId()))
+        .filter(other -> !peers.getOrDefault(task.getId(), Set.of()).contains(other.getId()))
         .filter(other -> !Collections.disjoint(written(task), written(other)))
         .forEach(other -> broken(task, host, other, SAME_VOLUME));
     if (!startFirst.contains(task.getServiceId())) {
