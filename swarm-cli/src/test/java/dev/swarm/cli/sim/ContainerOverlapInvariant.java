@@ -1,9 +1,9 @@
 package dev.swarm.cli.sim;
 
 import dev.swarm.core.model.Service;
+import dev.swarm.core.model.TaskState;
 import dev.swarm.core.store.Snapshot;
 import docker.swarmkit.v1.Task;
-import dev.swarm.core.model.TaskState;
 import docker.swarmkit.v1.UpdateConfig.UpdateOrder;
 import java.util.Collections;
 import java.util.HashMap;
@@ -30,8 +30,8 @@ final class ContainerOverlapInvariant implements InvariantChecker.Invariant {
   private final Set<String> haveRun = new HashSet<>();
 
   /**
-   * For each task that has begun to mount cluster volumes, the tasks that were meant to run then. It
-   * may write beside them, even if one is told to stop before the mounts are ready.
+   * For each task that has begun to mount cluster volumes, the tasks that were meant to run then.
+   * It may write beside them, even if one is told to stop before the mounts are ready.
    */
   private final Map<String, Set<String>> peers = new HashMap<>();
 

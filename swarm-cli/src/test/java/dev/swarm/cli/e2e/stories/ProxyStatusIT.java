@@ -94,7 +94,7 @@ final class ProxyStatusIT {
         "the domain is served",
         Duration.ofMinutes(2),
         () -> leader.swarm("proxy", "ls").ok().contains("Serving"));
-    assertEquals("own page", ca.get(cdn, SHOP, "--insecure").line());
+    assertEquals("own page", ca.get(cdn, SHOP, "--insecure", "--location").line());
     assertEquals("own page", ca.get(worker, SHOP, "-H", "Swarm-Check: wrong").line());
   }
 

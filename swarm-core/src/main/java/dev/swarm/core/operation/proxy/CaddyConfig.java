@@ -115,6 +115,7 @@ final class CaddyConfig {
     if (counted) {
       CaddyMetrics.configure(root);
     }
+    CaddyShutdown.redirectUnknownSites(secure.addObject());
     // A CDN's next request for a new site should reach a new task.
     respond(plain.addObject(), 404).put("close", true);
     respond(secure.addObject(), 404).put("close", true);

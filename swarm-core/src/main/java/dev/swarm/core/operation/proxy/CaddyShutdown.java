@@ -57,13 +57,30 @@ final class CaddyShutdown {
     http.put("shutdown_delay", "3s");
     for (String server : List.of("http", "https")) {
       ObjectNode route = http.withArray("/servers/" + server + "/routes").insertObject(0);
-      ObjectNode match = route.putArray("match").addObject();
-      match.putObject("vars").putArray("{http.shutting_down}").add("true");
-      match.putObject("header").putNull("Upgrade");
+      matchShutdown(route).putObject("header").putNull("Upgrade");
       CaddyHandlers.set(route, "headers")
           .withObject("/response/set")
           .putArray("Connection")
           .add("close");
     }
+  }
+
+  /**
+   * Makes a stopping Caddy answer a request for an unknown site with a redirect to the same URL.
+   * The site may be new, and a CDN may have kept a connection from the CA's validation. The
+   * response ends that connection, so the repeated request reaches the new task.
+   */
+  static void redirectUnknownSites(ObjectNode route) {
+    matchShutdown(route);
+    CaddyHandlers.respond(route.put("terminal", true), 307)
+        .put("close", true)
+        .withArray("/headers/Location")
+        .add("https://{http.request.hostport}{http.request.uri}");
+  }
+
+  private static ObjectNode matchShutdown(ObjectNode route) {
+    ObjectNode match = route.putArray("match").addObject();
+    match.putObject("vars").putArray("{http.shutting_down}").add("true");
+    return match;
   }
 }

@@ -129,6 +129,23 @@ class CaddyUnavailablePageTest {
   }
 
   @Test
+  void replacedProxySendsTheVisitorOfANewSiteToAnotherConnection() throws IOException {
+    shop.serve("web", "a.test:8001");
+    caddy.start(shop, APP);
+    String format = "-w%{http_code} %header{location} %header{connection}";
+    assertEquals("404  close", caddy.get("b.test/x?y", "--http1.1", format));
+
+    caddy.beginShutdown();
+    String response;
+    do {
+      response = caddy.get("b.test/x?y", "--http1.1", format);
+    } while (response.startsWith("404"));
+
+    assertEquals("307 https://b.test/x?y close", response);
+    assertEquals("app body", caddy.get("a.test/", "-dbody"));
+  }
+
+  @Test
   void stoppedAuthServiceAdmitsNobody() throws IOException {
     shop.serve("auth", "b.test:9091");
     shop.serve("web", "a.test:8001", "forward-auth=auth:9091/verify");

@@ -53,6 +53,7 @@ final class RealCaddy {
     ObjectMapper json = new ObjectMapper();
     JsonNode config = json.readTree(swarm.config().replaceAll("/run/secrets/[\\w.]+", "site.pem"));
     config.withObject("/storage").put("root", directory.toString());
+    config.withObject("/apps/http").put("shutdown_delay", "2m");
     ObjectNode servers = config.withObject("/apps/http/servers");
     for (String backend : backends) {
       servers.set("backend" + servers.size(), json.readTree(backend));
@@ -120,6 +121,11 @@ final class RealCaddy {
 
   static String output(Process process) throws IOException {
     return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+  }
+
+  /** Tells Caddy to stop. It serves until the test ends. */
+  void beginShutdown() {
+    caddy.orElseThrow().toHandle().destroy();
   }
 
   void stop() {
