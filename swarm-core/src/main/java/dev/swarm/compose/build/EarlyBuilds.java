@@ -44,8 +44,8 @@ public final class EarlyBuilds implements AutoCloseable {
               try {
                 startAll(project, project.namespace(), json);
               } catch (IOException | ComposeError e) {
-                // No early builds then. Either an image has never been built, or the deploy will
-                // meet and report the same error.
+                // The deploy builds the images itself. This happens if an image has never been
+                // built, or for an error that the deploy will meet and report too.
               }
             },
             NodeThreads::start);

@@ -375,8 +375,9 @@ public final class ProjectImages {
       if (embeddedIn(name).isEmpty()) {
         return localName(name);
       }
-      // Tags the base, for a later replaceFiles(). That fails if the engine lacks the image,
-      // because BuildKit does not store a base that it pulls. An outdated tag must then not remain.
+      // Tags the base image, for a later replaceFiles(). BuildKit does not store a base that it
+      // pulls, so the engine may lack the image. The tag is then removed, because it would still
+      // point to an earlier base.
       if (!succeeds("tag", localName(name), pushedName(name) + WITHOUT_FILES)) {
         untag(pushedName(name) + WITHOUT_FILES);
       }

@@ -61,7 +61,8 @@ public final class Checkout {
 
   /**
    * Returns when the enclosing git checkout was created, or an empty string if there is none. Git
-   * writes the two files only when it creates a repository or a linked working tree.
+   * writes {@code .git/description} only when it creates a repository, and a file {@code .git} only
+   * when it creates a linked working tree or a submodule.
    */
   private static String cloneTime(Path directory) throws IOException {
     for (Path at = directory; at != null; at = at.getParent()) {

@@ -76,8 +76,8 @@ public final class DirectoryPermissions {
   }
 
   /**
-   * Plans to send only the attribute that has changed locally, the owner or the mode. The other one
-   * may come from another checkout, and stays.
+   * Plans to send only the attributes that have changed locally: the owner, the mode or both. An
+   * unchanged attribute keeps its value in the volume, which may come from another checkout.
    */
   private void change(DirectoryAccess before, DirectoryAccess now) {
     DirectoryAccess expected = given.getOrDefault(now.getPath(), before);

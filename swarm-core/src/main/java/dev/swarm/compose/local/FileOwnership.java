@@ -67,8 +67,9 @@ final class FileOwnership {
     if (sent.getGit() == GitStatus.TRACKED) {
       return local.git(path) != GitStatus.IGNORED || (isOwn(sent) && !deletes);
     }
-    // Git was absent both when the file was sent and now, so nothing marks the file as data. Any
-    // checkout may change it, because each release may be unpacked in a new directory.
+    // The file had no git status when it was sent, and has none now, as outside a repository.
+    // Nothing marks it as data, so any checkout may change it: each release may be unpacked in a
+    // new directory.
     if (!deletes && sent.getGit() == GitStatus.UNKNOWN && local.git(path) == GitStatus.UNKNOWN) {
       return true;
     }

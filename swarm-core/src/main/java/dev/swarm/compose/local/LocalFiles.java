@@ -120,7 +120,8 @@ public final class LocalFiles implements LocalTree.Visitor {
     bytes += entry.size();
     newest = Math.max(newest, entry.seconds() * 1_000_000_000 + entry.nanos());
     if (++count > FILES_MAX) {
-      // Only read() continues, because a first copy needs the total size and every failure.
+      // Beyond the limit, list() enters no further directories. read() still does, because a first
+      // copy needs the total size and every failure.
       return digests;
     }
     FileState.Builder state =

@@ -39,7 +39,7 @@ import java.util.regex.Pattern;
 
 /** Derives the job of {@code swarm compose run} from a project's service. */
 public final class ProjectJob {
-  /** Docker's rule for a container's name, except that a single character is allowed too. */
+  /** Docker's rule for a container's name, except that a name may have 1 to 253 characters. */
   private static final Pattern NAME = Pattern.compile("\\p{Alnum}[\\w.-]{0,252}");
 
   private static final Pattern OLD_ENGINE = Pattern.compile("(1\\d?|20)\\..*");

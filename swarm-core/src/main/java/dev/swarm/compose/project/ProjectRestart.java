@@ -57,8 +57,9 @@ public final class ProjectRestart {
   private final ComposeProject project;
 
   /**
-   * The project with its stored directory on a node, if it has one. Only the comparison of
-   * checkouts uses it. The deployed specs decide which files a start sends.
+   * The project with its stored directory on a node, if it has one. It serves only to compare
+   * checkouts, and to warn about their differences. The deployed specs decide which files a start
+   * sends.
    */
   private final ComposeProject placed;
 

@@ -247,8 +247,9 @@ final class StackDraft {
               "the managers reject %s %s: %s"
                   .formatted(error.getKind(), error.getName(), error.getMessage()));
     }
-    // The managers drop a container option that the nodes do not allow, and only warn. A project
-    // must get all its options, so a dropped one is an error here.
+    // The managers drop a container option that the nodes do not allow, and only warn, because
+    // 'docker stack deploy' ignores all these options. A project must get all its options, so a
+    // dropped one is an error here.
     for (StackPlan.Service service : plan.getServicesList()) {
       String name = stack.descope(service.getName());
       project

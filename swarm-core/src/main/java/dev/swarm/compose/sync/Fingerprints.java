@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /**
  * Computes the fingerprints by which a checkout's record recognizes a version of a file, an image
- * or a service.
+ * or a service. The fingerprint of a text or of a file's content never equals {@link #NONE}.
  */
 public final class Fingerprints {
   /** Stands for a file that is missing or unreadable. */

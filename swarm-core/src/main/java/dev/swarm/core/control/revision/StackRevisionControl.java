@@ -78,7 +78,8 @@ public final class StackRevisionControl {
   /**
    * Returns the spec to record for a service in the baseline, the revision that a failed deploy
    * returns to. A service with canaries gets its last completed spec, so that a rollback does not
-   * promote them. With {@code completedOnly}, so does a service whose update has not completed.
+   * promote them. With {@code completedOnly}, so does a service other than a job whose update is
+   * unfinished or has failed, so that a rollback does not spread that version.
    */
   private static ServiceSpec baseline(
       StagedChanges staged, Service service, boolean completedOnly) {

@@ -118,8 +118,8 @@ public final class DriverCalls {
 
   /**
    * Chooses the node for a call, and adds the secrets. A release goes to the node with the mount,
-   * without secrets. Any other call first goes to the leader's own plugin, and its retries go to
-   * the managers in turn.
+   * without secrets. Any other call goes to a manager that has the plugin: first to the leader if
+   * it has one, and on each retry to the next manager.
    *
    * @throws RejectedException if no node may get the call
    */

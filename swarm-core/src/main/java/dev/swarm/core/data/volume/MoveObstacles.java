@@ -69,7 +69,8 @@ public final class MoveObstacles {
       return Optional.of("volume %s is shared, so its data is not on the node".formatted(name));
     }
     // Options in a mount do not prove that the volume has them, because the engine ignores them for
-    // an existing volume. A data ID disproves it: nodes mark only volumes without options.
+    // an existing volume. A copy with a data ID has none, because nodes mark only volumes without
+    // options.
     if (copy.mark().getDataId() == 0
         && Volumes.users(snapshot, name).stream()
             .anyMatch(

@@ -65,8 +65,9 @@ record PreparedVolumes(Snapshot snapshot, Service service) {
   }
 
   /**
-   * Whether the replica has written the volume on a node that it may still use, and has a finite
-   * {@code --reschedule-after}. That setting lets it start elsewhere without the data.
+   * Whether the replica has written the volume on a node that it may still use, and waits only a
+   * limited time for that node. A finite {@code --reschedule-after}, from the service or from the
+   * swarm's default, lets it start elsewhere without the data.
    */
   private boolean mayLeaveData(Slot slot, String source) {
     if (!(slot instanceof Slot.Replica(int replica))

@@ -121,8 +121,8 @@ public final class VolumeMarks {
                     : mark);
       }
       if (mark.getGeneration() == 0 && Volumes.isSingle(snapshot, data.name())) {
-        // No task has written this copy: the operator may have chosen an import over the written
-        // copy. It takes over that copy's data ID, with a higher generation.
+        // No task has written this copy, so the operator may have chosen an import over a written
+        // copy. This copy takes the data ID of the newest left-behind one, and a higher generation.
         Volumes.named(snapshot, data.name()).stream()
             .filter(old -> old.state() == NodeVolume.State.LEFT_BEHIND)
             .map(NodeVolume::mark)

@@ -48,8 +48,9 @@ public final class VolumeRule {
   /**
    * The node that has a task's data in one volume. The node may have been removed.
    *
-   * @param inherited whether the replica only takes over or is assumed to have this copy, and no
-   *     record says that it has written it
+   * @param inherited whether the node is only inferred, as for a copy that the replica takes over
+   *     from another service. False for a copy that the replica has written or is about to write,
+   *     and for the only copy of a single volume.
    */
   public record Home(String volume, NodeId node, boolean inherited) {
     /**

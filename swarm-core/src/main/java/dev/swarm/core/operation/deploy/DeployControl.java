@@ -158,8 +158,8 @@ public final class DeployControl {
         var _ = cluster.submit((snapshot, _) -> Verdict.accept(List.of(detach), next -> true));
       }
     }
-    // If all the changes fit in this Raft entry, the first steps run now. Otherwise
-    // DeployController runs them, over several entries.
+    // If the request is small and all its changes fit in this Raft entry, the first steps run now.
+    // Otherwise DeployController runs them, over several entries.
     if (!isLarge(request) && !trial.isFull()) {
       deploy =
           DeployRun.advance(deploy, cluster, run::part, context.now()).status().getDeployment();

@@ -23,8 +23,9 @@ import java.util.Set;
  * starts the new task before it stops the old one if the service gets requests from outside, and
  * two of its tasks can safely run together.
  *
- * <p>A sidecar that gets requests through its owner's network only gets the automatic rollback. Its
- * old and new tasks would share that network, and compete for the same ports.
+ * <p>For a sidecar that gets requests through its owner's network, the only default is the
+ * automatic rollback. Its old and new tasks would share that network, and compete for the same
+ * ports.
  */
 record StartFirstDefault(StackCluster cluster) {
   /** Returns the spec to store, which keeps the label only if the defaults apply. */

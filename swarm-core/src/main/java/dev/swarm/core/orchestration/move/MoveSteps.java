@@ -48,9 +48,9 @@ public record MoveSteps(String id, int attempt) {
   }
 
   /**
-   * Records the destination's copies as incomplete. This must precede the install of the data under
-   * the volumes' names. If the move then fails, the source is written again, and no task may
-   * mistake the destination's data for the current copy.
+   * Records the destination's copies as incomplete, before the destination installs the data under
+   * the volumes' names. If the move then fails, the tasks resume on the source, and no task may
+   * mistake the destination's outdated data for the current copy.
    */
   public Decision<Snapshot> beginInstall() {
     return step(

@@ -208,8 +208,8 @@ public final class VolumeGroup {
   }
 
   /**
-   * Returns the node to which a lost node's volumes are restored: one that can run their tasks, or
-   * else any active one.
+   * Returns another node to which the volumes can be restored, as when their own node is lost: one
+   * that can run their tasks, or else any active one.
    */
   public Optional<NodeId> refuge(Instant now) {
     List<Node> usable =

@@ -86,8 +86,9 @@ final class VolumeTies {
   }
 
   /**
-   * Returns the replicas that use the volume on the source. On a drained node, merely running tasks
-   * do not count, because the drain itself moves the readers of a per-node volume.
+   * Returns the replicas that use the volume on the source: those that have a task with it there,
+   * and those that must stay with a single volume's data. On a drained node only the second kind
+   * counts, because the drain itself moves the readers of a per-node volume.
    */
   Stream<Replica> users(String name) {
     Stream<Replica> running =

@@ -32,8 +32,8 @@ public final class BackupCopy implements AutoCloseable {
   private static final long FEW_BYTES = 16 << 20;
 
   /**
-   * The least cost of a file in {@link #copiedMuch}. Copying even an empty file takes about as long
-   * as copying this many bytes.
+   * The least cost of a file in {@link #copiedMuch}. Copying even an empty file takes at least as
+   * long as copying this many bytes.
    */
   private static final long FILE_COST_BYTES = 16 << 10;
 

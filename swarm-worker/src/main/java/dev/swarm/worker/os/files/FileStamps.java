@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class FileStamps implements AutoCloseable {
   /**
-   * ext4 and XFS, on which a write to a flushed, mapped page was shown to change the ctime. That
-   * does not hold for tmpfs, which never flushes a page.
+   * ext4 and XFS, on which tests have confirmed that a write to a flushed, mapped page changes the
+   * ctime. That does not hold for tmpfs, which never flushes a page.
    */
   private static final Set<Long> TRUSTED_FILE_SYSTEMS = Set.of(0xef53L, 0x58465342L);
 

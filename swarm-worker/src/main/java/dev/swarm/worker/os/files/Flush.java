@@ -13,8 +13,9 @@ import java.util.Optional;
  */
 record Flush(long device, Instant start) {
   /**
-   * The age from which a ctime can be trusted. File times are coarse, so a later write could get
-   * the same ctime as a newer one. A newer ctime may also belong to a write that is in progress.
+   * The age from which a ctime can be trusted. File times are coarse, so a second write soon after
+   * the first can leave the ctime unchanged. A recent ctime may also belong to a write that is
+   * still in progress.
    */
   static final Duration SETTLED_AGE = Duration.ofSeconds(2);
 

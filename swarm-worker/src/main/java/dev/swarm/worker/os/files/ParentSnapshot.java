@@ -112,7 +112,10 @@ public final class ParentSnapshot {
     return id;
   }
 
-  /** Whether the last backup saw no write to the volume. Also true if there is no list. */
+  /**
+   * Whether the last backup saw no write to the volume, according to the list that the constructor
+   * has read. True if there was no readable list, and false for the list of a {@link Seed}.
+   */
   public boolean wasQuiet() {
     return quiet;
   }

@@ -97,9 +97,9 @@ public final class TreeSurvey {
   }
 
   /**
-   * Returns the digest to report for a file without reading it: the expected one if the file seems
-   * unchanged, or an empty one if its size matches no known version. Returns no value if the file
-   * must be read.
+   * Returns the digest to report for a file without reading it. That is an empty digest if the size
+   * matches no known version, and the expected one if the file seems unchanged or {@link
+   * #OPTIONAL_BYTES_MAX} forbids reading it. Returns no value if the file must be read.
    */
   private Optional<ByteString> assumedDigest(FileSurvey.Query query, Status status) {
     FileState expected = query.getExpected();

@@ -27,8 +27,8 @@ import java.util.stream.Stream;
 /** Implements {@code swarm compose cp}, with {@code exec} and the image's {@code tar}. */
 public final class ComposeCopyCommand {
   /**
-   * Matches {@code SERVICE:PATH}. On Windows, the service needs two characters, because {@code
-   * C:PATH} is a local path.
+   * Matches {@code SERVICE:PATH}. On Windows, the service's name needs at least two characters,
+   * because {@code C:PATH} is a local path.
    */
   private static final Pattern IN_TASK =
       Pattern.compile(File.separatorChar == '/' ? "(\\w[\\w.-]*):(.+)" : "(\\w[\\w.-]+):(.+)");
