@@ -27,9 +27,7 @@ public final class TreeCopy implements AutoCloseable {
       throws IOException {
     this.threads = threads;
     receiver = TreeReceiver.open(copy, scratchDirectory);
-    receiver.hashWith(BlockHash.crcs());
     sender = new TreeSender(volume, scratchDirectory, clock::now);
-    sender.hashWith(BlockHash.crcs());
     try {
       // The copy is empty, but only its description lets the last pass use SKIP, which passes over
       // an unchanged file in constant time.
@@ -40,6 +38,9 @@ public final class TreeCopy implements AutoCloseable {
       close();
       throw e;
     }
+    // The description has selected the keyed hash, but lists no block.
+    receiver.hashWith(BlockHash.crcs());
+    sender.hashWith(BlockHash.crcs());
   }
 
   void filterWith(ContentFilter filter) {
