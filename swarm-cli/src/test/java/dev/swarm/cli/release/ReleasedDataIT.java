@@ -56,9 +56,11 @@ class ReleasedDataIT {
   ReleasedDataIT() throws IOException {}
 
   static Stream<Recording> swarms() throws IOException {
-    return Stream.concat(
-        Recording.since("414014ca", "log", "snapshot"),
-        Recording.sampleSince("414014ca", "autolocked"));
+    return Stream.of(
+            Recording.since("414014ca", "log"),
+            Recording.sampleSince("414014ca", "snapshot"),
+            Recording.sampleSince("414014ca", "autolocked"))
+        .flatMap(recordings -> recordings);
   }
 
   static Stream<Recording> backups() throws IOException {

@@ -10,6 +10,7 @@ import dev.swarm.cli.e2e.cost.CostTable.Row;
 import dev.swarm.cli.e2e.lab.CommandResult;
 import dev.swarm.cli.e2e.lab.Concurrently;
 import dev.swarm.cli.e2e.lab.DaemonProcess;
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.TestEnvironment;
 import java.io.IOException;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Test;
  * into loading classes, so this test counts those instead of measuring time.
  */
 @NeedsHosts
+@FullSuiteOnly
 final class ClientClassesIT {
   /** Each costs up to 1 ms. The first pattern switch alone generates over 20. */
   private static final int UNCACHED_MAX = 20;

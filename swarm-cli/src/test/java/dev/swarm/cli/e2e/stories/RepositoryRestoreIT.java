@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.swarm.cli.e2e.lab.BackupStore;
 import dev.swarm.cli.e2e.lab.Concurrently;
 import dev.swarm.cli.e2e.lab.DaemonProcess;
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.NeedsRealPrograms;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Loses all machines of a swarm, and restores it from S3 on new ones. */
 @NeedsHosts
+@FullSuiteOnly
 @NeedsRealPrograms
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 final class RepositoryRestoreIT {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.swarm.cli.e2e.lab.CommandResult;
 import dev.swarm.cli.e2e.lab.ExternalLoadBalancer;
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.Poller;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
  * with ten web server replicas under load.
  */
 @NeedsHosts
+@FullSuiteOnly
 final class RollingUpdateIT {
   private static final int REPLICAS = 10;
   private static final Duration UPDATE_LIMIT = Duration.ofMinutes(3);
