@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Timestamp;
 import dev.swarm.core.base.level.FeatureLevel;
+import dev.swarm.core.data.volume.Volumes;
 import dev.swarm.core.model.BackupObject;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Node;
@@ -34,6 +35,7 @@ import dev.swarm.v1.ResolveVolumeRequest;
 import dev.swarm.v1.RestoreVolumeRequest;
 import dev.swarm.v1.RunBackupRequest;
 import dev.swarm.v1.StoredBackup;
+import dev.swarm.v1.VolumeMark;
 import dev.swarm.v1.VolumeReference;
 import dev.swarm.v1.VolumesGrpc;
 import docker.swarmkit.v1.NodeDescription;
@@ -119,6 +121,7 @@ class ConfirmedDataCallsTest {
         .addVolumesBuilder()
         .setName("data")
         .setNodeId(node.value())
+        .setDataId(7)
         .setTakenAt(date)
         .getSnapshotBuilder()
         .setId("snapshot" + number);
@@ -156,6 +159,29 @@ class ConfirmedDataCallsTest {
     ConfirmationReference confirmed = preview(operation);
     var _ = BackupsGrpc.newBlockingStub(confirming(confirmed)).runBackup(run);
     assertTrue(confirmations().getReceipt(confirmed).getApplied());
+  }
+
+  @Test
+  void confirmedResolveFailsIfItsChoiceDoesNotReachTheRepository() {
+    enableBackups();
+    // A backup fails immediately if the leader's own node is Down.
+    Node leader = state().nodes().stream().findFirst().orElseThrow();
+    Node.Status down = new Node.Status(Node.State.DOWN, "", "", Instant.now());
+    apply(new Change.PutNode(leader.withStatus(down)));
+    NodeId used = daemon("used");
+    NodeId kept = daemon("kept");
+    VolumeMark mark = VolumeMark.newBuilder().setDataId(7).build();
+    NodeVolume found = NodeVolume.of("data", kept).withMark(mark).withState(NodeVolume.State.FOUND);
+    apply(new Change.Put<>(StoredKinds.VOLUMES, NodeVolume.of("data", used).withMark(mark)));
+    apply(new Change.Put<>(StoredKinds.VOLUMES, found));
+    storeBackup(1, used);
+    var resolve = ResolveVolumeRequest.newBuilder().setName("data").setKeepNode("kept").build();
+    Channel channel = confirming(preview(PreviewedOperation.newBuilder().setResolveVolume(resolve)));
+
+    assertRefused(
+        "is in effect, but is not in the backup repository",
+        () -> VolumesGrpc.newBlockingStub(channel).resolveVolume(resolve));
+    assertTrue(Volumes.find(state(), "data", kept).orElseThrow().isLatest());
   }
 
   @Test

@@ -139,13 +139,20 @@ public final class Volumes {
    * {@link #onNode} selects becomes the current one, and its tasks return to it. Without a node,
    * the tasks keep the copies that they use now.
    *
+   * <p>If a restore from the last backup would undo the choice, this method waits until the backup
+   * repository has the choice, for at most the client's {@linkplain SwarmClient#withTimeout
+   * timeout}.
+   *
    * @return what changed, for users
+   * @throws InvalidRequestException if the choice is impossible, or is in effect but not saved
    */
   public String resolve(String name) {
     Arguments.notNull("name", name);
     ResolveVolumeRequest request =
         ResolveVolumeRequest.newBuilder().setName(name).setKeepNode(node).build();
-    return call(connection, stub -> stub.resolveVolume(request)).getMessage();
+    // A slow repository must not look like an unreachable leader.
+    Deadline deadline = connection.deadline();
+    return call(connection, stub -> stub.withDeadline(deadline).resolveVolume(request)).getMessage();
   }
 
   /**

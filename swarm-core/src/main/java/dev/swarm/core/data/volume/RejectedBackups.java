@@ -26,7 +26,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * Records the snapshots of the copies that the operator rejects with {@code volume resolve}, so
@@ -51,19 +50,19 @@ public final class RejectedBackups {
   private RejectedBackups() {}
 
   /** Returns the change to the backup plan if the tasks return to {@code kept}. */
-  public static Optional<Change> afterKeeping(Snapshot state, NodeVolume kept, Instant now) {
+  public static Optional<Change> afterKeeping(Snapshot state, NodeVolume kept) {
     if (!isUnused(kept)) {
       return Optional.empty();
     }
     return reject(
-        state, taken -> isOfKept(state, taken, kept), taken -> isOfRival(state, taken, kept), now);
+        state, taken -> isOfKept(state, taken, kept), taken -> isOfRival(state, taken, kept));
   }
 
   /**
    * Like {@link #afterKeeping}, if the tasks return to a held host path from its successor. A path
    * has no mark, so the kept node's last snapshot shows where the two histories part.
    */
-  public static Optional<Change> afterKeepingPath(Snapshot state, HeldPath kept, Instant now) {
+  public static Optional<Change> afterKeepingPath(Snapshot state, HeldPath kept) {
     Predicate<Taken> isOfKept = taken -> taken.isOf(kept.getPath(), new NodeId(kept.getNodeId()));
     long partedAt =
         snapshots(state).stream()
@@ -75,35 +74,16 @@ public final class RejectedBackups {
     return reject(
         state,
         isOfKept,
-        taken -> taken.isOf(kept.getPath(), successor) && taken.index() > partedAt,
-        now);
-  }
-
-  /** Returns the nodes with an unused copy that a resolve could choose instead of the saved one. */
-  public static List<NodeId> rivalNodes(Snapshot state, VolumeBackup saved) {
-    Stream<NodeId> ofVolume =
-        Volumes.named(state, saved.getName()).stream()
-            .filter(copy -> isUnused(copy) && UniqueWrites.mayBeIn(state, copy))
-            .filter(copy -> competes(state, saved, copy))
-            .map(NodeVolume::node);
-    Stream<NodeId> ofPath =
-        HeldPaths.all(state)
-            .filter(held -> held.getPath().equals(saved.getName()))
-            .filter(held -> held.getSuccessorNodeId().equals(saved.getNodeId()))
-            .map(held -> new NodeId(held.getNodeId()));
-    return Stream.concat(ofVolume, ofPath).filter(state.nodes()::contains).toList();
+        taken -> taken.isOf(kept.getPath(), successor) && taken.index() > partedAt);
   }
 
   private static boolean isUnused(NodeVolume copy) {
     return copy.state() == State.LEFT_BEHIND || copy.state() == State.FOUND;
   }
 
-  /**
-   * Updates the list, and drops the snapshots that have expired. It also schedules a backup,
-   * because a restore of the whole swarm knows only the last saved state.
-   */
+  /** Updates the list, and drops the snapshots that have expired. */
   private static Optional<Change> reject(
-      Snapshot state, Predicate<Taken> isOfKept, Predicate<Taken> isOfRival, Instant now) {
+      Snapshot state, Predicate<Taken> isOfKept, Predicate<Taken> isOfRival) {
     BackupPlan plan =
         state
             .table(StoredKinds.BACKUPS)
@@ -127,8 +107,7 @@ public final class RejectedBackups {
     BackupPlan.Builder next =
         plan.toBuilder()
             .clearRejectedSnapshots()
-            .addAllRejectedSnapshots(rejected)
-            .setExtraRunAt(Durations.toWire(now.plus(BACKUP_DELAY)));
+            .addAllRejectedSnapshots(rejected);
     BackupData data = BackupData.newBuilder().setPlan(next).build();
     return Optional.of(new Change.Put<>(StoredKinds.BACKUPS, new BackupObject(Meta.NONE, data)));
   }
@@ -142,10 +121,15 @@ public final class RejectedBackups {
     for (VolumeBackup saved : results) {
       boolean isNew = saved.hasSnapshot() && saved.getError().isEmpty();
       if (isNew && (isOfRejectedCopy(state, saved) || isOfRejectedPath(state, saved))) {
-        plan.addRejectedSnapshots(saved.getSnapshot().getId())
-            .setExtraRunAt(Durations.toWire(now.plus(BACKUP_DELAY)));
+        plan.addRejectedSnapshots(saved.getSnapshot().getId());
+        scheduleExtraBackup(plan, now);
       }
     }
+  }
+
+  /** Schedules a backup for the chosen copy, whose last snapshot may be old or missing. */
+  public static void scheduleExtraBackup(BackupPlan.Builder plan, Instant now) {
+    plan.setExtraRunAt(Durations.toWire(now.plus(BACKUP_DELAY)));
   }
 
   /**

@@ -41,7 +41,7 @@ final class SimulatedBackups {
       BackupSteps installing = new BackupSteps(current.id(), Phase.INSTALLING);
       steps.add(
           VolumeRestores.installed(installing, operation.getWork().getRestoresList(), List.of()));
-    } else if (operation.getKind() == Kind.BACKUP && hasVolumesToSave(current.phase())) {
+    } else if (operation.getKind() == Kind.BACKUP && hasVolumesToSave(operation)) {
       BackupCoverage.groups(state).stream()
           .filter(group -> group.getFirst().getError().isEmpty())
           .map(group -> new BackupStop(current, group))
@@ -50,7 +50,8 @@ final class SimulatedBackups {
     }
   }
 
-  private static boolean hasVolumesToSave(Phase phase) {
-    return phase == Phase.OPENING || phase == Phase.SAVING_VOLUMES;
+  private static boolean hasVolumesToSave(BackupOperation backup) {
+    return !backup.getWork().getStateOnly()
+        && (backup.getPhase() == Phase.OPENING || backup.getPhase() == Phase.SAVING_VOLUMES);
   }
 }

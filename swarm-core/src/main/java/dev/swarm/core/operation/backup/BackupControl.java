@@ -132,6 +132,33 @@ public record BackupControl(String requestId) {
         });
   }
 
+  /**
+   * Starts a backup of the state alone. It replaces a running backup, which may last for hours or
+   * may have read the state already.
+   */
+  static Decision<BackupOperation> saveState() {
+    Decision<BackupOperation> start =
+        new BackupControl("")
+            .start(
+                Kind.BACKUP,
+                (_, _, operation, plan) -> {
+                  BackupSeries.beginRun(plan, operation.getId());
+                  operation.getWorkBuilder().setStateOnly(true);
+                });
+    return (draft, context) -> {
+      if (BackupCatalog.running(draft).filter(one -> one.getKind() == Kind.BACKUP).isEmpty()) {
+        return start.decide(draft, context);
+      }
+      String why = "a resolve has cancelled the backup, which starts again in a minute";
+      List<Change> cancelled = cancelRunning(draft, why, context.now());
+      Verdict<BackupOperation> verdict =
+          start.decide(BackupCatalog.after(draft, cancelled), context);
+      return verdict instanceof Verdict.Accepted<BackupOperation> started
+          ? Verdict.accept(BackupSteps.concat(cancelled, started.changes()), started.reply())
+          : verdict;
+    };
+  }
+
   private static void forget(Snapshot draft, List<String> volumes, BackupPlan.Builder plan)
       throws RejectedException {
     Set<String> saved = BackupHistory.snapshots(draft).keySet();

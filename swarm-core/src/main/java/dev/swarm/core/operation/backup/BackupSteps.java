@@ -242,6 +242,10 @@ public record BackupSteps(String id, Phase phase) {
     return step((draft, context, operation) -> {
       String failure = noteLostImages(operation, lostImages);
       List<Change> changes = recorded(draft, operation, at, saved, failure);
+      if (operation.getWork().getStateOnly()) {
+        String outcome = "The state is saved, with the volumes of the previous backup.";
+        return concat(changes, end(draft, operation, Phase.DONE, outcome, context.now()));
+      }
       Snapshot after = BackupCatalog.after(draft, changes);
       noteUndecided(after, operation);
       if (operation.getKind() == Kind.ENABLE) {
@@ -311,8 +315,19 @@ public record BackupSteps(String id, Phase phase) {
       plan.setEnabled(true).setTarget(target).clearCandidate();
       plan.setFailures(operation.getWork().getGaps().isEmpty() ? 0 : 1);
     }
-    RejectedBackups.addOvertaken(draft, operation.getWork().getSavedList(), plan, at);
-    changes.add(BackupCatalog.put(plan.setFailure(failure).setAttemptedAt(Durations.toWire(at))));
+    if (operation.getKind() == Kind.BACKUP) {
+      // A resolve cancels a running backup, so this one has begun after all choices.
+      plan.clearUnsavedChoices();
+    }
+    List<VolumeBackup> volumes;
+    if (operation.getWork().getStateOnly()) {
+      volumes = ChoiceBackups.repeatedVolumes(draft);
+    } else {
+      volumes = operation.getWork().getSavedList();
+      RejectedBackups.addOvertaken(draft, volumes, plan, at);
+      plan.setFailure(failure).setAttemptedAt(Durations.toWire(at));
+    }
+    changes.add(BackupCatalog.put(plan));
     changes.add(
         BackupCatalog.put(
             StoredBackup.newBuilder()
@@ -320,7 +335,7 @@ public record BackupSteps(String id, Phase phase) {
                 .setIndex(draft.index())
                 .setTakenAt(Durations.toWire(at))
                 .setState(saved)
-                .addAllVolumes(operation.getWork().getSavedList())));
+                .addAllVolumes(volumes)));
     return changes;
   }
 

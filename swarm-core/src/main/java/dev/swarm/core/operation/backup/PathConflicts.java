@@ -55,7 +55,8 @@ public final class PathConflicts {
    *     present one
    */
   public static Decision<String> resolve(String name, NodeId keep) {
-    return UnsavedChoices.announcing(
+    return ChoiceBackups.saving(
+        name,
         switch (TaskData.named(name)) {
           case TaskData.HostPath(String path) -> resolvePath(HostPathMount.normalize(path), keep);
           case TaskData.Volume(String volume) -> VolumeControl.resolve(volume, keep);
@@ -103,7 +104,7 @@ public final class PathConflicts {
           HeldPaths.on(draft, keep)
               .filter(held -> held.getPath().equals(path) && !successor(held).isNone())
               .findFirst()
-              .flatMap(kept -> RejectedBackups.afterKeepingPath(draft, kept, context.now()));
+              .flatMap(kept -> RejectedBackups.afterKeepingPath(draft, kept));
       return Verdict.accept(
           Stream.concat(changes.stream(), rejection.stream()).toList(),
           after -> describeResolution(draft, path, keep));

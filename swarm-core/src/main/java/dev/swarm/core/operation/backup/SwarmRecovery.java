@@ -145,8 +145,6 @@ public final class SwarmRecovery {
           operation, "Restoring the backup of %s.".formatted(BackupDates.of(backup.get())));
       BackupDates.warnings(draft, backup.get(), Durations.toJava(operation.getStartedAt()))
           .forEach(warning -> BackupSteps.note(operation, warning));
-      UnsavedChoices.warnings(draft, backup.get())
-          .forEach(warning -> BackupSteps.note(operation, warning));
     }
   }
 

@@ -167,7 +167,7 @@ public record VolumeControl(String name, NodeId node) {
       }
       List<Change> changes = new ArrayList<>(accepted.changes());
       Volumes.find(draft, name, keep)
-          .flatMap(kept -> RejectedBackups.afterKeeping(draft, kept, context.now()))
+          .flatMap(kept -> RejectedBackups.afterKeeping(draft, kept))
           .ifPresent(changes::add);
       return Verdict.accept(changes, accepted.reply());
     };

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import dev.swarm.core.control.node.Restoration;
+import dev.swarm.core.control.volume.HostPathSurvey;
 import dev.swarm.core.control.volume.InventoryControl;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
@@ -15,6 +16,7 @@ import dev.swarm.core.operation.backup.BackupCoverage;
 import dev.swarm.core.operation.backup.BackupReport;
 import dev.swarm.core.operation.backup.BackupSteps;
 import dev.swarm.core.operation.backup.BackupTargets;
+import dev.swarm.core.operation.backup.RepositoryIdentity;
 import dev.swarm.core.operation.backup.SwarmRecovery;
 import dev.swarm.core.operation.backup.VolumeRestores;
 import dev.swarm.core.report.health.Diagnoses;
@@ -29,6 +31,8 @@ import dev.swarm.v1.BackupStatus;
 import dev.swarm.v1.BackupTarget;
 import dev.swarm.v1.ContinueRestoreRequest;
 import dev.swarm.v1.EnableBackupsRequest;
+import dev.swarm.v1.HostPathContent;
+import dev.swarm.v1.HostPathsResponse;
 import dev.swarm.v1.ResticSnapshot;
 import dev.swarm.v1.RestoreVolumeRequest;
 import dev.swarm.v1.RunBackupRequest;
@@ -38,6 +42,7 @@ import dev.swarm.v1.VolumeRestore;
 import docker.swarmkit.v1.ServiceSpec;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -154,10 +159,14 @@ abstract class BackupScenario extends VolumeScenario {
                             : volume)
                     .toList()));
     if (operation().getPhase() == Phase.SAVING_STATE) {
-      savedState = steps().stateToSave(cluster.snapshot(), clock);
-      stateSnapshot = snapshot();
-      accept(steps().stateSaved(clock, stateSnapshot, lostImages));
+      saveState(clock);
     }
+  }
+
+  void saveState(Instant clock) {
+    savedState = steps().stateToSave(cluster.snapshot(), clock);
+    stateSnapshot = snapshot();
+    accept(steps().stateSaved(clock, stateSnapshot, lostImages));
   }
 
   BackupOperation backUp(String... forget) {
@@ -172,6 +181,14 @@ abstract class BackupScenario extends VolumeScenario {
     BackupCatalog.plan(cluster.snapshot()).getExpiredSnapshotsList().forEach(repository::remove);
     accept(steps().expired(false));
     return operation();
+  }
+
+  /** Completes the backup of the state that a resolve has started. */
+  void saveChoice() {
+    accept(RepositoryIdentity.opened(steps(), ""));
+    assertEquals(Phase.SAVING_STATE, operation().getPhase());
+    saveState(cluster.now());
+    assertEquals(Phase.DONE, operation().getPhase());
   }
 
   void beginRestore(String name) {
@@ -195,6 +212,19 @@ abstract class BackupScenario extends VolumeScenario {
     return Diagnoses.of(cluster).problems().stream()
         .map(one -> one.getKind() + " " + one.getRemedy())
         .collect(Collectors.joining("\n"));
+  }
+
+  /** Answers the leader's questions about host paths, for all nodes alike. */
+  void survey(HostPathContent content) {
+    for (HostPathSurvey survey : HostPathSurvey.due(cluster.snapshot())) {
+      HostPathsResponse answer =
+          HostPathsResponse.newBuilder()
+              .addAllContents(Collections.nCopies(survey.paths().size(), content))
+              .build();
+      accept(
+          survey.record(
+              survey.nodes().stream().collect(Collectors.toMap(node -> node, node -> answer))));
+    }
   }
 
   void lose(NodeId node) {

@@ -14,7 +14,6 @@ import dev.swarm.core.base.level.FeatureLevel;
 import dev.swarm.core.control.node.Restoration;
 import dev.swarm.core.control.node.Returned;
 import dev.swarm.core.control.service.ProjectControl;
-import dev.swarm.core.control.volume.HostPathSurvey;
 import dev.swarm.core.model.BackupObject;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Node;
@@ -29,6 +28,7 @@ import dev.swarm.core.operation.backup.BackupCoverage;
 import dev.swarm.core.operation.backup.BackupGaps;
 import dev.swarm.core.operation.backup.BackupReport;
 import dev.swarm.core.operation.backup.BackupStop;
+import dev.swarm.core.operation.backup.ChoiceBackups;
 import dev.swarm.core.operation.backup.PathConflicts;
 import dev.swarm.core.operation.backup.SwarmRecovery;
 import dev.swarm.core.operation.backup.VolumeRestores;
@@ -43,7 +43,6 @@ import dev.swarm.v1.BackupSettings;
 import dev.swarm.v1.ContinueRestoreRequest;
 import dev.swarm.v1.EnableBackupsRequest;
 import dev.swarm.v1.HostPathContent;
-import dev.swarm.v1.HostPathsResponse;
 import dev.swarm.v1.RestoreVolumeRequest;
 import dev.swarm.v1.RunBackupRequest;
 import dev.swarm.v1.UnsavedData;
@@ -57,12 +56,9 @@ import docker.swarmkit.v1.NodeSpec.Availability;
 import docker.swarmkit.v1.ServiceSpec;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -513,40 +509,54 @@ class HostPathBackupTest extends BackupScenario {
   @EnumSource
   void restoreSkipsTheBackupOfARejectedPathUntilItIsChosenAgain(Way way) {
     backUpBothCopies(way);
-    assertContains("would undo this choice", cluster.accept(PathConflicts.resolve(PATH, a)));
+    accept(PathConflicts.resolve(PATH, a));
+    saveChoice();
     assertEquals(cluster.now().plusSeconds(60), Durations.toJava(status().getNextAt()));
     assertRunOn(a, "pg");
     assertRestoreIsFrom(a, RestoreVolumeRequest.newBuilder());
 
     accept(PathConflicts.resolve(PATH, c));
+    saveChoice();
     assertRestoreIsFrom(c, RestoreVolumeRequest.newBuilder());
   }
 
   @Test
   void resolveDuringABackupRejectsItsSnapshotOfThePath() {
-    backUpBothCopies(Way.BIND_MOUNT);
+    start(Way.BIND_MOUNT.saved());
+    enable();
     VolumeBackup.Builder saved =
         BackupReport.status(cluster.snapshot(), PATH).getVolumes(0).toBuilder();
-    saved.getSnapshotBuilder().setId("overtaken");
+    saved.setNodeId(c.value()).getSnapshotBuilder().setId("overtaken");
+    lose(a);
+    beginRestore(PATH);
+    install();
+    cluster.state(a, Node.State.READY);
+
     accept(CONTROL.run(RunBackupRequest.getDefaultInstance()));
-    accept(steps().volumesSaved(List.of(saved.build())));
     accept(PathConflicts.resolve(PATH, a));
+    accept(steps().volumesSaved(List.of(saved.build())));
     accept(steps().stateSaved(cluster.now(), contents.setId("state").build(), List.of()));
+    accept(steps().fail("the store does not answer"));
     assertRestoreIsFrom(a, RestoreVolumeRequest.newBuilder());
   }
 
-  @Test
-  void restoreOfTheSwarmNamesTheBackupOfAPathThatMayHaveBeenChosenSince() throws RejectedException {
-    backUpBothCopies(Way.BIND_MOUNT);
-    Instant at =
-        Durations.toJava(status().getBackupsList().getLast().getTakenAt())
-            .truncatedTo(ChronoUnit.SECONDS);
-    accept(PathConflicts.resolve(PATH, a));
-    loseAllForThreeNodes();
-    assertContains("restore --at %s --from %s %s'".formatted(at, a.value(), PATH), allNotes());
+  @ParameterizedTest
+  @EnumSource
+  void restoreOfTheSwarmKeepsTheChosenPath(Way way) throws RejectedException {
+    backUpBothCopies(way);
+    accept(PathConflicts.resolve(PATH + "/", a));
+    assertTrue(ChoiceBackups.isBeingSaved(cluster.snapshot(), PATH + "/"));
+    saveChoice();
+    NodeId z = loseAllForThreeNodes();
+
+    List<String> sources =
+        operation().getWork().getRestoresList().stream()
+            .filter(restore -> restore.getName().equals(PATH))
+            .map(restore -> restore.getBackup().getNodeId())
+            .toList();
+    assertEquals(List.of(a.value()), sources);
     installAndResume();
-    assertRestoreIsFrom(
-        a, RestoreVolumeRequest.newBuilder().setAt(Durations.toWire(at)).setFromNode(a.value()));
+    assertRunOn(z, "pg");
   }
 
   @Test
@@ -696,18 +706,6 @@ class HostPathBackupTest extends BackupScenario {
     NodeDescription.Builder description = node.description().toBuilder();
     description.getEngineBuilder().putSharedMounts(mountPoint, true);
     cluster.apply(new Change.PutNode(node.withDescription(description.build())));
-  }
-
-  private void survey(HostPathContent content) {
-    for (HostPathSurvey survey : HostPathSurvey.due(cluster.snapshot())) {
-      HostPathsResponse answer =
-          HostPathsResponse.newBuilder()
-              .addAllContents(Collections.nCopies(survey.paths().size(), content))
-              .build();
-      accept(
-          survey.record(
-              survey.nodes().stream().collect(Collectors.toMap(node -> node, node -> answer))));
-    }
   }
 
   /** Returns the successor of node a. */

@@ -13,11 +13,15 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.spec.Durations;
 import dev.swarm.core.model.spec.StackLabel;
 import dev.swarm.core.operation.backup.BackupCatalog;
+import dev.swarm.core.operation.backup.BackupControl;
+import dev.swarm.core.operation.backup.BackupSteps;
+import dev.swarm.core.operation.backup.ChoiceBackups;
 import dev.swarm.core.operation.backup.PathConflicts;
 import dev.swarm.core.operation.backup.VolumeRestores;
 import dev.swarm.core.orchestration.move.VolumeControl;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Generations;
+import dev.swarm.core.store.plan.Rejection;
 import dev.swarm.core.store.plan.Rejection.RejectedException;
 import dev.swarm.v1.ContinueRestoreRequest;
 import dev.swarm.v1.RestoreVolumeRequest;
@@ -298,8 +302,8 @@ class RestoredBackupTest extends BackupScenario {
     assertTrue(status().getVolumes(0).getLacksEarlierData());
   }
 
-  /** The operator accepts an empty replacement, backs it up, and returns to the original. */
-  private NodeId rejectASavedReplacement() {
+  /** The operator accepts an empty replacement, and backs it up. Returns its node. */
+  private NodeId acceptAndSaveAReplacement() {
     backUpAReplacement();
     NodeId replacement = task("db").node();
     cluster.state(a, Node.State.READY);
@@ -307,7 +311,15 @@ class RestoredBackupTest extends BackupScenario {
     pass(Duration.ofHours(1));
     backUp();
     ruined = cluster.now();
-    accept(VolumeControl.resolve("data", a));
+    pass(Duration.ofHours(1));
+    return replacement;
+  }
+
+  /** Like {@link #acceptAndSaveAReplacement}, and the operator then returns to the original. */
+  private NodeId rejectASavedReplacement() {
+    NodeId replacement = acceptAndSaveAReplacement();
+    accept(PathConflicts.resolve("data", a));
+    saveChoice();
     return replacement;
   }
 
@@ -369,31 +381,120 @@ class RestoredBackupTest extends BackupScenario {
     assertPlanned(good, "data");
   }
 
-  @Test
-  void resolveSaysWhenTheRepositoryLacksItsChoice() {
-    NodeId replacement = rejectASavedReplacement();
-    String unsaved = "would undo this choice";
-    assertFalse(cluster.accept(PathConflicts.resolve("data", a)).contains(unsaved));
-    assertContains(unsaved, cluster.accept(PathConflicts.resolve("data", replacement)));
+  private String whyUnsaved() {
+    return ChoiceBackups.failure(cluster.snapshot(), "data").map(Rejection::message).orElse("");
+  }
+
+  private boolean replyWaits() {
+    return ChoiceBackups.isBeingSaved(cluster.snapshot(), "data");
   }
 
   @Test
-  void restoreOfTheSwarmNamesTheBackupOfACopyThatMayHaveBeenChosenSince() throws RejectedException {
-    rejectASavedReplacement();
+  void restoreOfTheSwarmKeepsAnAcknowledgedChoice() throws RejectedException {
+    acceptAndSaveAReplacement();
+    accept(PathConflicts.resolve("data", a));
+    assertTrue(replyWaits());
+    assertContains("its backup is still running", whyUnsaved());
+    saveChoice();
+    assertFalse(replyWaits());
+    assertEquals("", whyUnsaved());
+
     restoreSwarm();
-    String notes = String.join(" ", operation().getNotesList());
-    assertContains("node a had another copy", notes);
-    Instant at = good.truncatedTo(ChronoUnit.SECONDS);
-    assertContains("'swarm volume restore --at %s --from %s data'".formatted(at, a.value()), notes);
+    assertPlanned(good, "data");
+    NodeId successor = new NodeId(restores().getFirst().getNodeId());
     installAndResume();
-    assertRestores(named("data").setAt(Durations.toWire(at)).setFromNode(a.value()), good, "data");
+    assertRunOn(successor, "db");
+  }
+
+  @Test
+  void restoreOfTheSwarmKeepsAnAcceptedReplacement() throws RejectedException {
+    backUpAReplacement();
+    Instant ofReplacement = cluster.now();
+    pass(Duration.ofHours(1));
+    accept(PathConflicts.resolve("data", NodeId.NONE));
+    saveChoice();
+    restoreSwarm();
+    assertPlanned(ofReplacement, "data");
+  }
+
+  @Test
+  void tasksWaitAfterARestoreOfTheSwarmIfOnlyTheRejectedCopyHasABackup() throws RejectedException {
+    cluster.rescheduleAfter("5m");
+    lose(a);
+    pass(Duration.ofHours(1));
+    enable();
+    cluster.state(a, Node.State.READY);
+    accept(PathConflicts.resolve("data", a));
+    saveChoice();
+    restoreSwarm();
+    assertEquals(List.of(), restores());
+    installAndResume();
+    assertWaits("db", "data");
+  }
+
+  @Test
+  void resolveThatChangesNoRestoreStartsNoBackup() {
+    rejectASavedReplacement();
+    String last = operation().getId();
+    accept(PathConflicts.resolve("data", a));
+    assertEquals(last, operation().getId());
+    assertEquals("", whyUnsaved());
+  }
+
+  @Test
+  void choiceThatCannotBeSavedIsInEffectAndFailsUntilABackupHasIt() {
+    acceptAndSaveAReplacement();
+    accept(PathConflicts.resolve("data", a));
+    accept(steps().fail("the store does not answer"));
+    assertFalse(replyWaits());
+    assertContains("the store does not answer", whyUnsaved());
+    assertContains("BackupFailed", problems());
+    assertRunOn(a, "db");
+
+    accept(PathConflicts.resolve("data", a));
+    assertTrue(replyWaits());
+    accept(steps().fail("the store does not answer"));
+    pass(Duration.ofMinutes(1));
+    accept(BackupControl.runIfDue());
+    finishBackup();
+    assertEquals("", whyUnsaved());
+  }
+
+  @Test
+  void resolveReplacesABackupThatUploadsTheFirstSnapshotOfTheRejectedCopy() {
+    cluster.rescheduleAfter("5m");
+    enable();
+    VolumeBackup.Builder saved = status().getVolumes(0).toBuilder();
+    lose(a);
+    pass(Duration.ofHours(1));
+    cluster.state(a, Node.State.READY);
+    accept(CONTROL.run(RunBackupRequest.getDefaultInstance()));
+    saved.setNodeId(task("db").node().value()).getSnapshotBuilder().setId("overtaken");
+    accept(steps().volumesSaved(List.of(saved.build())));
+    BackupSteps upload = steps();
+
+    accept(PathConflicts.resolve("data", a));
+    assertTrue(upload.current(cluster.snapshot()).isEmpty());
+    assertTrue(replyWaits());
+  }
+
+  @Test
+  void resolveDuringARestoreFailsAndLeavesItsChoiceToTheExtraBackup() {
+    acceptAndSaveAReplacement();
+    accept(CONTROL.restoreVolume(named().setName("data").setNewName("copy").build()));
+    String restore = operation().getId();
+    accept(PathConflicts.resolve("data", a));
+
+    assertEquals(restore, operation().getId());
+    assertFalse(replyWaits());
+    assertContains("a restore", whyUnsaved());
+    assertEquals(cluster.now().plusSeconds(60), Durations.toJava(status().getNextAt()));
   }
 
   @Test
   void restoreOfTheSwarmSkipsAReplacementThatStartedEmpty() throws RejectedException {
     backUpAReplacement();
     restoreSwarm();
-    assertFalse(operation().getNotesList().toString().contains("another copy"));
     assertPlanned(good, "data");
     installAndResume();
     assertFalse(problems().contains("Volume"), problems());

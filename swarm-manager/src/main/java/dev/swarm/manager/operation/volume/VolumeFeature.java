@@ -13,12 +13,14 @@ public final class VolumeFeature {
   private final FeatureContext context;
   private final TransferBroker transfers;
   private final MoveRunner moves;
+  private final Function<Predicate<Snapshot>, CompletionStage<Snapshot>> when;
 
   public VolumeFeature(
       FeatureContext context,
       AgentRequests agents,
       Function<Predicate<Snapshot>, CompletionStage<Snapshot>> when) {
     this.context = context;
+    this.when = when;
     ControlLoop control = context.control();
     transfers = new TransferBroker(context.logEvents(), context.ids(), control, agents);
     control.listen(transfers);
@@ -32,7 +34,7 @@ public final class VolumeFeature {
 
   public VolumesService newService() {
     return new VolumesService(
-        context.control(), transfers, moves, context.ids(), context.clock(), context.blocking());
+        context.control(), transfers, moves, when, context.ids(), context.clock(), context.blocking());
   }
 
   public TransferBroker transfers() {

@@ -45,8 +45,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
+import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** Implements the Volumes gRPC service. Each call blocks a thread of its own. */
 public final class VolumesService extends VolumesGrpc.VolumesImplBase {
@@ -57,6 +60,7 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
   private final TransferBroker broker;
   private final MoveRunner moves;
   private final VolumeFinder finder;
+  private final ChoiceWaiter choices;
   private final IdSource ids;
   private final Executor threads;
   private final Semaphore archives = new Semaphore(ARCHIVES_MAX);
@@ -69,6 +73,7 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
       Requests state,
       TransferBroker broker,
       MoveRunner moves,
+      Function<Predicate<Snapshot>, CompletionStage<Snapshot>> when,
       IdSource ids,
       Clock clock,
       Executor threads) {
@@ -78,6 +83,7 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
     this.ids = ids;
     this.threads = threads;
     finder = new VolumeFinder(state, broker.agents(), clock);
+    choices = new ChoiceWaiter(state, when);
   }
 
   @Override
@@ -169,7 +175,9 @@ public final class VolumesService extends VolumesGrpc.VolumesImplBase {
         return submitAfterNodeActed((_, _) -> Verdict.accept(List.of(), _ -> released.get()));
       }
     }
-    return submit(PathConflicts.resolve(name, keep));
+    String outcome = submit(PathConflicts.resolve(name, keep));
+    choices.awaitSaved(name);
+    return outcome;
   }
 
   @Override

@@ -76,6 +76,7 @@ class BackupUpkeepTest {
           BackupJobStatus.newBuilder()
               .setState(job.getPart().equals(slowPart) ? State.RUNNING : State.DONE)
               .setSnapshot(SAVED)
+              .setRepositoryId("repository")
               .putListed(SAVED.getId(), true)
               .build());
     }
@@ -167,6 +168,24 @@ class BackupUpkeepTest {
   void eachOverduePartIsReadAndOneListingServesTwoPhases() {
     var _ = lead();
     assertCompletesWith("SAVE_DIRECTORY", "LIST", "VERIFY 1/28", "VERIFY 2/28", "VERIFY 3/28");
+  }
+
+  @Test
+  void backupOfTheStateAloneSavesNoVolumeAndSkipsTheUpkeep() {
+    BackupOperation.Builder run = BackupCatalog.operation(state, "run").orElseThrow().toBuilder();
+    run.setPhase(Phase.OPENING).getWorkBuilder().setStateOnly(true);
+    BackupPlan.Builder plan =
+        BackupCatalog.plan(state).toBuilder().setAttemptedAt(Durations.toWire(time.now()));
+    apply(
+        List.of(
+            put(BackupData.newBuilder().setOperation(run)),
+            put(BackupData.newBuilder().setPlan(plan))));
+
+    var _ = lead();
+    assertEquals(Phase.DONE, BackupCatalog.operation(state, "run").orElseThrow().getPhase());
+    assertEquals(
+        List.of("IDENTIFY", "OPEN", "SAVE_DIRECTORY", "LIST"),
+        started.values().stream().map(job -> job.getKind().name()).toList());
   }
 
   @Test

@@ -83,7 +83,7 @@ public final class VolumeRoutes extends LeaderRoutes<VolumesBlockingStub> {
 
   public void resolve(ApiExchange exchange) throws IOException {
     ResolveVolumeRequest request = resolveRequest(exchange);
-    exchange.reply(200, VolumeJsonMappings.RESOLVED.write(leader().resolveVolume(request)));
+    exchange.reply(200, VolumeJsonMappings.RESOLVED.write(slowVolumes().resolveVolume(request)));
   }
 
   public void previewResolve(ApiExchange exchange) throws IOException {
