@@ -307,6 +307,19 @@ public final class NodeControl {
 
   /** Returns the changes that remove a node, without any check. */
   public static List<Change> removal(Node node, Snapshot draft, Instant now) {
+    return removal(node, draft, now, VolumeChanges.unreportedWrites(draft, node));
+  }
+
+  /**
+   * Like {@link #removal(Node, Snapshot, Instant)}, for a lost node whose data a restore has handed
+   * over or given up. A volume without a record then no longer means an unreported write.
+   */
+  public static List<Change> removalAfterHandOver(Node node, Snapshot draft, Instant now) {
+    return removal(node, draft, now, List.of());
+  }
+
+  private static List<Change> removal(
+      Node node, Snapshot draft, Instant now, List<Change> unreportedWrites) {
     List<Change> changes = new ArrayList<>();
     draft.cluster().ifPresent(cluster -> changes.add(banned(cluster, node, now)));
     // No agent will report on these tasks again. Orphaning them frees their resources.
@@ -317,6 +330,7 @@ public final class NodeControl {
         .filter(task -> !task.state().isTerminal())
         .forEach(task -> changes.add(Change.AdvanceTask.report(task.id(), givenUp)));
     changes.addAll(VolumeChanges.beforeRemoval(draft, node));
+    changes.addAll(unreportedWrites);
     changes.add(new Change.RemoveNode(node.id()));
     return VolumeSettlement.after(
         draft, changes, Volumes.on(draft, node.id()).stream().map(NodeVolume::name).toList());

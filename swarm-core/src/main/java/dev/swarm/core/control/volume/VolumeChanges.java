@@ -170,18 +170,24 @@ public final class VolumeChanges {
     }
     if (node.isDrainedWithoutData()) {
       PathHomes.on(snapshot, node.id()).map(PathHomes::release).forEach(changes::add);
-    } else {
-      snapshot
-          .tasksOnInOrder(node.id())
-          .forEach(task -> changes.addAll(unreportedWrites(snapshot, task, node)));
     }
     return changes;
   }
 
   /**
-   * Records the volumes that a replica's first task may have written before its node could report
-   * that.
+   * Records the volumes that the first tasks of replicas may have written before their node could
+   * report that.
    */
+  public static List<Change> unreportedWrites(Snapshot snapshot, Node node) {
+    if (!snapshot.has(ClusterFeature.DATA_SAFETY) || node.isDrainedWithoutData()) {
+      return List.of();
+    }
+    return snapshot
+        .tasksOnInOrder(node.id())
+        .flatMap(task -> unreportedWrites(snapshot, task, node).stream())
+        .toList();
+  }
+
   private static List<Change> unreportedWrites(Snapshot snapshot, Task task, Node node) {
     List<Change> changes = new ArrayList<>();
     if (!task.occupiesNode()

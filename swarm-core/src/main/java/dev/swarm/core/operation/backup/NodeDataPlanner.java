@@ -166,15 +166,11 @@ final class NodeDataPlanner {
       return List.of();
     }
     String name = nameOn(copy, next);
-    if (Volumes.find(state, name, next.id()).filter(NodeVolume::isLatest).isPresent()
-        || yields(copy, next, operation.getWork())) {
-      notes.add(
-          "Node %1$s already has a copy of volume %2$s. To get that of %3$s too, run 'swarm volume restore --from %4$s --as NAME %2$s'."
-              .formatted(
-                  next.name(),
-                  name,
-                  saved.map(VolumeBackup::getNodeName).orElse(state.nodeName(copy.node())),
-                  saved.map(VolumeBackup::getNodeId).orElse(copy.node().value())));
+    boolean isTaken =
+        Volumes.find(state, name, next.id()).filter(NodeVolume::isLatest).isPresent()
+            || yields(copy, next, operation.getWork());
+    if (isTaken && (saved.isPresent() || !RestoredCopies.isDispensable(state, copy))) {
+      notes.add(describeSecondCopy(copy, name, next, saved));
       return List.of();
     }
     VolumeRestore restore =
@@ -196,6 +192,16 @@ final class NodeDataPlanner {
       notes.describe(restore, next);
     }
     return changes;
+  }
+
+  private String describeSecondCopy(
+      NodeVolume copy, String name, Node next, Optional<VolumeBackup> saved) {
+    if (saved.isEmpty()) {
+      return "Node %s already has a copy of volume %s. That of %s has no backup, so any task that has written it waits; see 'swarm health'."
+          .formatted(next.name(), name, state.nodeName(copy.node()));
+    }
+    return "Node %1$s already has a copy of volume %2$s. To get that of %3$s too, run 'swarm volume restore --from %4$s --as NAME %2$s'."
+        .formatted(next.name(), name, saved.get().getNodeName(), saved.get().getNodeId());
   }
 
   private VolumeBackup prefer(NodeVolume copy, VolumeBackup last) {

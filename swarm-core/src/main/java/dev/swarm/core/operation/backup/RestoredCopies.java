@@ -29,25 +29,11 @@ final class RestoredCopies {
 
   /** Whether no task should wait for a volume that has no backup. */
   static boolean isDispensable(Snapshot state, VolumeRestore restore) {
-    return recordedSource(state, restore)
-        .filter(
-            copy -> Volumes.isMounted(state, copy) && BackupCoverage.mode(state, copy) != Mode.OFF)
-        .isEmpty();
+    return recordedSource(state, restore).map(copy -> isDispensable(state, copy)).orElse(true);
   }
 
-  /**
-   * Forgets a removed node's volumes whose backups are switched off, so that their tasks start
-   * empty. The removal records a copy for each volume that a task on the node may have written,
-   * even if the restore has just given that copy up.
-   */
-  static List<Change> giveUpUnsaved(Snapshot state, NodeId removed) {
-    List<Change> changes = new ArrayList<>();
-    for (NodeVolume copy : Volumes.on(state, removed)) {
-      if (BackupCoverage.mode(state, copy) == Mode.OFF) {
-        changes.addAll(VolumeChanges.removed(state, copy.name(), removed));
-      }
-    }
-    return changes;
+  static boolean isDispensable(Snapshot state, NodeVolume copy) {
+    return !Volumes.isMounted(state, copy) || BackupCoverage.mode(state, copy) == Mode.OFF;
   }
 
   static List<Change> installed(Snapshot state, VolumeRestore restore, BackupOperation.Kind kind) {

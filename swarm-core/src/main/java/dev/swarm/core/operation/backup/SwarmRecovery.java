@@ -4,6 +4,7 @@ import dev.swarm.core.control.Checks;
 import dev.swarm.core.control.Refuse;
 import dev.swarm.core.control.node.NodeControl;
 import dev.swarm.core.control.node.ReadmissionGate;
+import dev.swarm.core.control.volume.VolumeChanges;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.spec.Durations;
@@ -220,13 +221,12 @@ public final class SwarmRecovery {
       }
       String successor = operation.getWork().getSuccessorsOrThrow(old.id().value());
       Node next = draft.nodes().find(new NodeId(successor)).orElseThrow();
-      List<Change> changes = new NodeDataPlanner(draft, context, operation).handOver(old, next);
-      List<Change> replaced =
-          BackupSteps.concat(
-              changes,
-              NodeControl.removal(old, BackupCatalog.after(draft, changes), context.now()));
-      return BackupSteps.concat(
-          replaced, RestoredCopies.giveUpUnsaved(BackupCatalog.after(draft, replaced), old.id()));
+      List<Change> changes = new ArrayList<>(VolumeChanges.unreportedWrites(draft, old));
+      Snapshot recorded = BackupCatalog.after(draft, changes);
+      changes.addAll(new NodeDataPlanner(recorded, context, operation).handOver(old, next));
+      Snapshot handedOver = BackupCatalog.after(draft, changes);
+      changes.addAll(NodeControl.removalAfterHandOver(old, handedOver, context.now()));
+      return changes;
     });
   }
 

@@ -1,5 +1,6 @@
 package dev.swarm.core.data.volume;
 
+import static dev.swarm.core.stage.ServiceSpecFixtures.label;
 import static dev.swarm.core.stage.ServiceSpecFixtures.replicated;
 import static dev.swarm.core.stage.ServiceSpecFixtures.volume;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -17,10 +18,13 @@ import dev.swarm.core.control.volume.InventoryControl;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
+import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.model.spec.BackupPathsLabel;
 import dev.swarm.core.model.spec.RescheduleDelay;
 import dev.swarm.core.operation.backup.BackupCatalog;
 import dev.swarm.core.operation.backup.BackupControl;
+import dev.swarm.core.operation.backup.BackupCoverage;
 import dev.swarm.core.operation.backup.BackupTargets;
 import dev.swarm.core.operation.backup.LeftoverVolumes;
 import dev.swarm.core.operation.backup.SwarmRecovery;
@@ -35,10 +39,12 @@ import dev.swarm.core.store.plan.Verdict;
 import dev.swarm.v1.BackupOperation;
 import dev.swarm.v1.BackupOperation.Phase;
 import dev.swarm.v1.ContinueRestoreRequest;
+import dev.swarm.v1.HostPathContent;
 import dev.swarm.v1.RecoveryKeys;
 import dev.swarm.v1.RestoreVolumeRequest;
 import dev.swarm.v1.RunBackupRequest;
 import dev.swarm.v1.ServiceProgressRequest;
+import dev.swarm.v1.VolumeBackup;
 import dev.swarm.v1.VolumeInventory;
 import dev.swarm.v1.VolumeMark;
 import dev.swarm.v1.VolumeRestore;
@@ -52,6 +58,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RepositoryRestoreTest extends BackupScenario {
@@ -546,15 +553,195 @@ class RepositoryRestoreTest extends BackupScenario {
   void taskStartsAfterAWholeRestoreWithoutTheVolumeThatIsNotBackedUp() throws RejectedException {
     cluster.submit(labelled(writing(DB, "cache"), "off"));
     cluster.run();
+    NodeId successor = restoreOnOneNode();
+
+    assertContains("Volume cache is not backed up, so it starts empty", notes());
+    assertRunOn(successor, "db");
+  }
+
+  /** Backs up the swarm, loses it, and restores it on one new node. */
+  private NodeId restoreOnOneNode() throws RejectedException {
     enable();
+    return loseAllForOneNode();
+  }
+
+  private NodeId loseAllForOneNode() throws RejectedException {
     loseAll(ContinueRestoreRequest.newBuilder().setNodes(1));
     NodeId successor = node("x");
     replaceNodes();
     installAndResume();
-    cluster.run();
+    return successor;
+  }
 
-    assertContains("Volume cache is not backed up, so it starts empty", notes());
-    assertRunOn(successor, "db");
+  @ParameterizedTest
+  @ValueSource(strings = {"cache", "cache-{{.Node.Hostname}}", "cache-{{.Task.Slot}}"})
+  void replicasStartAfterAWholeRestoreWithoutTheirVolumesThatAreNotBackedUp(String source)
+      throws RejectedException {
+    cluster.submit(labelled(volume(replicated("web", 3), source), "off"));
+    cluster.run();
+    NodeId successor = restoreOnOneNode();
+
+    assertContains("is not backed up, so it starts empty", notes());
+    assertRunOn(successor, "web");
+  }
+
+  @Test
+  void replicasStartOnASurvivorThatHasItsOwnCopyOfAVolumeThatIsNotBackedUp()
+      throws RejectedException {
+    cluster.submit(labelled(volume(replicated("web", 3), "cache"), "off"));
+    cluster.run();
+    enable();
+    loseAll(ContinueRestoreRequest.newBuilder().setNodes(1));
+    cluster.state(b, Node.State.READY);
+    replaceNodes();
+    installAndResume();
+
+    assertFalse(notes().contains("--as NAME cache"), notes());
+    assertRunOn(b, "web");
+  }
+
+  @Test
+  void replicaWaitsIfItsNeverSavedCopyHasNoRoomOnTheSuccessor() throws RejectedException {
+    enable();
+    cluster.submit(volume(replicated("web", 3), "files"));
+    cluster.run();
+    backUpWithout("files");
+    NodeId successor = loseAllForOneNode();
+
+    assertFalse(notes().contains("--as NAME files"), notes());
+    assertRunOn(NodeId.NONE, "web");
+    assertContains("'swarm volume resolve files'", problems());
+    accept(VolumeControl.resolve("files", NodeId.NONE));
+    accept(VolumeControl.resolve("files", successor));
+    assertRunOn(successor, "web");
+  }
+
+  /** Takes a backup that fails for one volume, and saves no other. */
+  private void backUpWithout(String name) {
+    accept(CONTROL.run(RunBackupRequest.getDefaultInstance()));
+    List<VolumeBackup> copies =
+        BackupCoverage.groups(cluster.snapshot()).stream()
+            .flatMap(List::stream)
+            .filter(copy -> copy.getName().equals(name))
+            .toList();
+    accept(steps().volumesSaved(BackupCoverage.failed(copies, "the disk does not answer")));
+    saveState(cluster.now());
+  }
+
+  @Test
+  void taskWaitsAfterAWholeRestoreForAVolumeThatWasNeverSaved() throws RejectedException {
+    enable();
+    cluster.submit(volume(replicated("late", 1), "files"));
+    cluster.run();
+    backUpWithout("files");
+    assertWaitsUntilResolved(loseAllForOneNode(), "late", "files");
+  }
+
+  private void assertWaitsUntilResolved(NodeId successor, String service, String volume) {
+    assertContains("Volume %s has no backup, so its tasks wait".formatted(volume), notes());
+    assertContains("'swarm volume resolve --keep x %s'".formatted(volume), notes());
+    assertWaits(service, volume);
+    accept(VolumeControl.resolve(volume, successor));
+    assertRunOn(successor, service);
+  }
+
+  /** Assigns a service's task, and saves the state before its node has reported a start. */
+  private void backUpBeforeTheFirstReport(ServiceSpec spec) {
+    enable();
+    accept(CONTROL.run(RunBackupRequest.getDefaultInstance()));
+    accept(steps().volumesSaved(List.of()));
+    cluster.service(spec);
+    cluster.settle();
+    assertTrue(task("late").occupiesNode());
+    assertEquals(List.of(), Volumes.named(cluster.snapshot(), "files"));
+    saveState(cluster.now());
+  }
+
+  @Test
+  void taskWaitsAfterAWholeRestoreForAVolumeThatItMayHaveWritten() throws RejectedException {
+    backUpBeforeTheFirstReport(volume(replicated("late", 1), "files"));
+    assertWaitsUntilResolved(loseAllForOneNode(), "late", "files");
+  }
+
+  @Test
+  void taskStartsAfterAWholeRestoreIfItMayOnlyHaveWrittenAVolumeThatIsNotBackedUp()
+      throws RejectedException {
+    backUpBeforeTheFirstReport(labelled(volume(replicated("late", 1), "files"), "off"));
+    NodeId successor = loseAllForOneNode();
+
+    assertContains("Volume files is not backed up, so it starts empty", notes());
+    assertRunOn(successor, "late");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void taskStartsAfterAWholeRestoreWithoutTheHostPathThatIsNotBackedUp(HostPathBackupTest.Way way)
+      throws RejectedException {
+    cluster.submit(label(way.spec(), BackupPathsLabel.KEY, "/srv/shop/data=off"));
+    survey(HostPathContent.PATH_MISSING);
+    assertEquals(TaskState.RUNNING, task("pg").state());
+    NodeId successor = restoreOnOneNode();
+
+    assertContains("Host path /srv/shop/data is not backed up, so its tasks use", notes());
+    assertRunOn(successor, "pg");
+  }
+
+  @Test
+  void taskStartsAfterAWholeRestoreWithoutTheBoundVolumeThatIsNotBackedUp()
+      throws RejectedException {
+    cluster.submit(labelled(HostPathBackupTest.Way.BOUND_VOLUME.spec(), "off"));
+    cluster.run();
+    assertRunOn(restoreOnOneNode(), "pg");
+  }
+
+  /** Starts a service whose task writes an anonymous volume, and returns the volume's name. */
+  private String writeAnonymousVolume(ServiceSpec spec) {
+    cluster.submit(spec);
+    cluster.run();
+    Task task = task("app");
+    String name = "1".repeat(64);
+    VolumeInventory.Builder disk = VolumeInventory.newBuilder();
+    Volumes.on(cluster.snapshot(), task.node())
+        .forEach(copy -> disk.putMarks(copy.name(), copy.mark()));
+    disk.putMarks(name, VolumeMark.newBuilder().setDataId(9).build())
+        .addAnonymousBuilder()
+        .setName(name)
+        .setTarget("/files")
+        .setTaskId(task.id().value())
+        .setServiceId(task.serviceId().value())
+        .setNodeId(task.node().value());
+    accept(InventoryControl.record(task.node(), disk.build()));
+    assertTrue(AnonymousVolumeRule.hasKeptVolumes(service("app")));
+    return name;
+  }
+
+  @Test
+  void wholeRestoreInstallsAnAnonymousVolume() throws RejectedException {
+    String name = writeAnonymousVolume(replicated("app", 1));
+    NodeId successor = restoreOnOneNode();
+
+    assertContains("Restoring volume " + name + " on node x", notes());
+    assertRunOn(successor, "app");
+  }
+
+  @Test
+  void taskWaitsAfterAWholeRestoreForAnAnonymousVolumeThatWasNeverSaved() throws RejectedException {
+    enable();
+    String name = writeAnonymousVolume(replicated("app", 1));
+    backUpWithout(name);
+    assertWaitsUntilResolved(loseAllForOneNode(), "app", name);
+  }
+
+  @Test
+  void taskStartsAfterAWholeRestoreWithoutTheAnonymousVolumeThatIsNotBackedUp()
+      throws RejectedException {
+    ServiceSpec anonymous =
+        lastMount(volume(replicated("app", 1), ""), mount -> mount.setTarget("/files"));
+    String name = writeAnonymousVolume(labelled(anonymous, "off"));
+    NodeId successor = restoreOnOneNode();
+
+    assertContains("Volume " + name + " is not backed up, so it starts empty", notes());
+    assertRunOn(successor, "app");
   }
 
   @Test
@@ -741,14 +928,6 @@ class RepositoryRestoreTest extends BackupScenario {
   private static Decision<?> enabling(String bucket, String file) {
     return CONTROL.enable(
         request("s3:https://store/" + bucket).setRecoveryFile(file).build(), FRESH);
-  }
-
-  private void restoreOnOneNode() throws RejectedException {
-    enable();
-    loseAll(ContinueRestoreRequest.newBuilder().setNodes(1));
-    node("x");
-    replaceNodes();
-    installAndResume();
   }
 
   @Test
