@@ -176,7 +176,8 @@ class ConfirmedDataCallsTest {
     apply(new Change.Put<>(StoredKinds.VOLUMES, found));
     storeBackup(1, used);
     var resolve = ResolveVolumeRequest.newBuilder().setName("data").setKeepNode("kept").build();
-    Channel channel = confirming(preview(PreviewedOperation.newBuilder().setResolveVolume(resolve)));
+    Channel channel =
+        confirming(preview(PreviewedOperation.newBuilder().setResolveVolume(resolve)));
 
     assertRefused(
         "is in effect, but is not in the backup repository",

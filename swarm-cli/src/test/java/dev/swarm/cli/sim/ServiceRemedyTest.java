@@ -161,6 +161,17 @@ class ServiceRemedyTest extends SimRemedyScenario {
   }
 
   @Test
+  @Repairs(ProblemKind.RUN_FAILED)
+  void removalEndsTheFailureOfAJobWithoutASchedule() {
+    simulate(
+        "",
+        () -> {
+          run(NIGHTLY_JOB.replace(" --schedule=@daily", "").formatted("crash"));
+          repair(remedy -> remedy.from("remove it").run());
+        });
+  }
+
+  @Test
   @Repairs(ProblemKind.RUN_MISSED)
   void manualRunMakesUpForAMissedOne() {
     simulate(

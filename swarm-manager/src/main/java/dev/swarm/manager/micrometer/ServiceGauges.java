@@ -55,7 +55,7 @@ public final class ServiceGauges {
             family(
                 registry,
                 "run.failed",
-                "1 if a run of the scheduled job failed since its last success",
+                "1 if a run of the job failed since its last success",
                 service -> service.failedRun().isPresent() ? 1 : 0),
             family(
                 registry,

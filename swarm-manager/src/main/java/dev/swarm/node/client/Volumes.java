@@ -152,7 +152,8 @@ public final class Volumes {
         ResolveVolumeRequest.newBuilder().setName(name).setKeepNode(node).build();
     // A slow repository must not look like an unreachable leader.
     Deadline deadline = connection.deadline();
-    return call(connection, stub -> stub.withDeadline(deadline).resolveVolume(request)).getMessage();
+    return call(connection, stub -> stub.withDeadline(deadline).resolveVolume(request))
+        .getMessage();
   }
 
   /**

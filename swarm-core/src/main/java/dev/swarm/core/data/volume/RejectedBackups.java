@@ -105,9 +105,7 @@ public final class RejectedBackups {
       return Optional.empty();
     }
     BackupPlan.Builder next =
-        plan.toBuilder()
-            .clearRejectedSnapshots()
-            .addAllRejectedSnapshots(rejected);
+        plan.toBuilder().clearRejectedSnapshots().addAllRejectedSnapshots(rejected);
     BackupData data = BackupData.newBuilder().setPlan(next).build();
     return Optional.of(new Change.Put<>(StoredKinds.BACKUPS, new BackupObject(Meta.NONE, data)));
   }

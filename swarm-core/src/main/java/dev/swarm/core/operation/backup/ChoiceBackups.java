@@ -66,8 +66,8 @@ public final class ChoiceBackups {
   }
 
   /**
-   * Returns the snapshots of this data that a restore would skip. A backup that is
-   * already uploading its state counts as recorded, because that state cannot get the choice.
+   * Returns the snapshots of this data that a restore would skip. A backup that is already
+   * uploading its state counts as recorded, because that state cannot get the choice.
    */
   private static List<VolumeBackup> skipped(Snapshot state, String name, Instant now) {
     Snapshot saved =
@@ -129,7 +129,9 @@ public final class ChoiceBackups {
     return BackupCatalog.hasEnded(last) ? last.getMessage() : "its backup is still running";
   }
 
-  /** Returns the entries for a backup of the state alone, which repeats those of the last backup. */
+  /**
+   * Returns the entries for a backup of the state alone, which repeats those of the last backup.
+   */
   static List<VolumeBackup> repeatedVolumes(Snapshot state) {
     StoredBackup last = BackupCatalog.latest(state).orElse(StoredBackup.getDefaultInstance());
     return last.getVolumesList().stream().map(ChoiceBackups::withoutAddedBytes).toList();

@@ -78,7 +78,8 @@ public final class RepositoryIdentity {
   /** Stores the ID of the repository that a backup has opened. */
   public static Decision<Snapshot> opened(BackupSteps steps, String id) {
     return steps.step((draft, context, operation) -> {
-      operation.setPhase(operation.getWork().getStateOnly() ? Phase.SAVING_STATE : Phase.SAVING_VOLUMES);
+      operation.setPhase(
+          operation.getWork().getStateOnly() ? Phase.SAVING_STATE : Phase.SAVING_VOLUMES);
       BackupPlan.Builder plan = BackupCatalog.plan(draft).toBuilder();
       BackupTarget.Builder present = plan.getTargetBuilder();
       if (operation.getKind() != Kind.ENABLE) {

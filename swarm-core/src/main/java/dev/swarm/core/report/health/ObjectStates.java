@@ -68,7 +68,6 @@ public final class ObjectStates {
   }
 
   private record Member(boolean job, ObjectState service) {
-    /** The failure of a job without a schedule is no problem in the health report. */
     boolean isTroubled() {
       return service.getProblemsCount() > 0 && service.getState() != State.STOPPED;
     }

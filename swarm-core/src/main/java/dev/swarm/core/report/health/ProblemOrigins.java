@@ -3,6 +3,7 @@ package dev.swarm.core.report.health;
 import dev.swarm.core.data.volume.VolumeRule;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.spec.Durations;
 import dev.swarm.core.operation.proxy.ProxyReport;
@@ -121,11 +122,7 @@ final class ProblemOrigins {
               .filter(ReplicaSlotHealth::isCrashLooping)
               .flatMap(ReplicaSlotHealth::recentCrashes)
               .map(Task::endedAt);
-      case RUN_FAILED, RUN_MISSED ->
-          state.serviceNamed(name).stream()
-              .flatMap(RunHealth::sinceSuccess)
-              .map(run ->
-                  Durations.toJava(run.hasEndedAt() ? run.getEndedAt() : run.getScheduledAt()));
+      case RUN_FAILED, RUN_MISSED -> state.serviceNamed(name).stream().flatMap(this::endsOfBadRuns);
       case UPDATE_PAUSED ->
           state.serviceNamed(name).stream().map(service -> service.meta().updatedAt());
       case DOMAIN_FAILED -> ProxyReport.failingSince(state, name).stream();
@@ -173,6 +170,14 @@ final class ProblemOrigins {
 
   private Stream<ReplicaSlotHealth> missingReplicas(String name) {
     return replicas(name).filter(replica -> replica.isDesired() && !replica.isRunning());
+  }
+
+  private Stream<Instant> endsOfBadRuns(Service job) {
+    Stream<Instant> ofRuns =
+        RunHealth.sinceSuccess(job)
+            .map(run -> run.hasEndedAt() ? run.getEndedAt() : run.getScheduledAt())
+            .map(Durations::toJava);
+    return Stream.concat(ofRuns, RunHealth.failedTasks(state, job).stream().map(Task::endedAt));
   }
 
   private Stream<ReplicaSlotHealth> replicas(String name) {

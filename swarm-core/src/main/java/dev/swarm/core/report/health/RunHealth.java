@@ -1,18 +1,24 @@
 package dev.swarm.core.report.health;
 
 import dev.swarm.core.model.Service;
+import dev.swarm.core.model.Task;
 import dev.swarm.core.model.spec.Durations;
 import dev.swarm.core.model.spec.EmbeddedService;
+import dev.swarm.core.model.spec.ProjectLabels;
 import dev.swarm.core.model.spec.Schedule;
+import dev.swarm.core.model.spec.StoppedServices;
 import dev.swarm.core.placement.job.JobRuns;
+import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.JobRun;
 import dev.swarm.v1.JobRun.State;
+import dev.swarm.v1.RemedyAction;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Reports a scheduled job's failed and missed runs, until a later run succeeds. */
+/** Reports a job's failed and missed runs, until a later run succeeds. */
 final class RunHealth {
   /** A run that lasts this many scheduled times probably hangs. */
   private static final int SKIPS_MAX = 3;
@@ -22,7 +28,38 @@ final class RunHealth {
 
   private RunHealth() {}
 
-  static Optional<String> failed(Service service) {
+  static Optional<String> failed(Snapshot state, Service service) {
+    Optional<String> recorded = failedSinceSuccess(service);
+    if (recorded.isPresent()) {
+      return recorded;
+    }
+    // The job of "compose run" returns its exit code to its caller, and never runs again.
+    if (ProjectLabels.isProject(service.spec().getAnnotations())
+        && ProjectLabels.isRun(service.spec())) {
+      return Optional.empty();
+    }
+    return switch (failedTasks(state, service).size()) {
+      case 0 -> Optional.empty();
+      case 1 -> Optional.of("a task failed, and will not restart");
+      default -> Optional.of("several tasks failed, and will not restart");
+    };
+  }
+
+  /** Returns the failed tasks of a job without a schedule, once all tasks of its run have ended. */
+  static List<Task> failedTasks(Snapshot state, Service service) {
+    if (!service.mode().isJob()
+        || JobRuns.isScheduled(service)
+        || StoppedServices.wantsNoTasks(service.spec())) {
+      return List.of();
+    }
+    List<Task> tasks = NewestTasks.ofRun(state, service);
+    if (!tasks.stream().allMatch(task -> task.state().isTerminal())) {
+      return List.of();
+    }
+    return tasks.stream().filter(ReplicaSlotHealth::hasFailed).toList();
+  }
+
+  private static Optional<String> failedSinceSuccess(Service service) {
     return sinceSuccess(service)
         .filter(run -> run.getState() == State.FAILED)
         .findFirst()
@@ -85,17 +122,23 @@ final class RunHealth {
         .takeWhile(run -> run.getState() != State.SUCCEEDED);
   }
 
-  static Optional<Finding> check(ServiceHealth service, ProblemList problems) {
-    return service
-        .failedRun()
-        .or(service::missedRun)
-        .map(problem ->
-            problems.add(
-                service.failedRun().isPresent() ? ProblemKind.RUN_FAILED : ProblemKind.RUN_MISSED,
-                service.name(),
-                "job " + service.name() + ": " + problem,
-                ". ",
-                "See 'swarm service runs %1$s' and 'swarm service logs %1$s'; 'swarm service run %1$s' runs it now"
-                    .formatted(service.name())));
+  static void check(ServiceHealth health, Optional<Service> job, ProblemList problems) {
+    Optional<String> problem = health.failedRun().or(health::missedRun);
+    if (problem.isEmpty()) {
+      return;
+    }
+    String name = health.name();
+    // Only a job with a record of its runs can be run on request.
+    Optional<Service> runnable = job.filter(service -> JobRuns.of(service).isPresent());
+    String remedy =
+        runnable.isPresent()
+            ? "See 'swarm service runs %1$s' and 'swarm service logs %1$s'; 'swarm service run %1$s' runs it now"
+                .formatted(name)
+            : "See 'swarm service logs %1$s'; run the job again with 'swarm service update --force %1$s', or remove it with 'swarm service rm %1$s'"
+                .formatted(name);
+    ProblemKind kind =
+        health.failedRun().isPresent() ? ProblemKind.RUN_FAILED : ProblemKind.RUN_MISSED;
+    Finding finding = problems.add(kind, name, "job " + name + ": " + problem.get(), ". ", remedy);
+    runnable.ifPresent(service -> finding.offer(RemedyAction.Kind.RUN_JOB, service.id().value()));
   }
 }

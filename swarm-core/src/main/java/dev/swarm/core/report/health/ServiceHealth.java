@@ -23,7 +23,7 @@ import java.util.Optional;
  * @param reason the latest error of one overdue or crash-looping replica; empty if there is none
  * @param pausedUpdate the status message of an update or rollback that a failure paused
  * @param stuckTasks the tasks that still run long after their stop grace period, each with its node
- * @param failedRun a scheduled job's latest failure since its last successful run
+ * @param failedRun a job's latest failure since its last successful run
  * @param missedRun the latest time at which a scheduled job could not run, since its last success
  */
 public record ServiceHealth(
@@ -81,7 +81,7 @@ public record ServiceHealth(
                 .orElse(""),
         service.updateStatus().filter(ServiceHealth::isPaused).map(UpdateStatus::getMessage),
         stuck.stream().sorted().toList(),
-        RunHealth.failed(service),
+        RunHealth.failed(state, service),
         RunHealth.missed(service, now));
   }
 

@@ -43,8 +43,7 @@ final class ServiceHealthRules {
   static void check(ServiceHealth service, long explained, Snapshot state, ProblemList problems) {
     String name = service.name();
     Optional<Service> stored = state.serviceNamed(name);
-    RunHealth.check(service, problems)
-        .ifPresent(finding -> offer(finding, RemedyAction.Kind.RUN_JOB, stored));
+    RunHealth.check(service, stored, problems);
     Optional<Service> revertible = stored.filter(ServiceHealthRules::canRollBack);
     List<String> stuck = service.stuckTasks();
     if (!stuck.isEmpty()) {

@@ -2,7 +2,6 @@ package dev.swarm.core.report.health;
 
 import dev.swarm.core.control.task.TaskViews;
 import dev.swarm.core.model.Service;
-import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.spec.StoppedServices;
@@ -14,7 +13,6 @@ import dev.swarm.v1.ObjectState;
 import dev.swarm.v1.ObjectState.State;
 import docker.swarmkit.v1.TaskSpec;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
@@ -50,46 +48,22 @@ final class ServiceState {
   }
 
   private State ofJob() {
-    boolean scheduled = JobRuns.isScheduled(service);
-    if (health.failedRun().isPresent() || (!scheduled && hasFailedRun())) {
+    if (health.failedRun().isPresent() || !RunHealth.failedTasks(state, service).isEmpty()) {
       return State.FAILED;
     }
     if (result.getProblemsCount() > 0) {
       return State.DEGRADED;
     }
-    if (scheduled) {
+    if (JobRuns.isScheduled(service)) {
       return JobRuns.active(service).isPresent() ? State.RUNNING : State.SCHEDULED;
     }
-    List<Task> tasks = newestTasksOfRun();
+    List<Task> tasks = NewestTasks.ofRun(state, service);
     if (tasks.isEmpty()) {
       return JobRuns.isIdle(state, service) ? State.STOPPED : State.STARTING;
     }
     return tasks.stream().allMatch(task -> task.state().isTerminal())
         ? State.COMPLETED
         : State.RUNNING;
-  }
-
-  private boolean hasFailedRun() {
-    List<Task> tasks = newestTasksOfRun();
-    return tasks.stream().allMatch(task -> task.state().isTerminal())
-        && tasks.stream().anyMatch(ReplicaSlotHealth::hasFailed);
-  }
-
-  private List<Task> newestTasksOfRun() {
-    return newestTasks().stream()
-        .filter(task -> task.template().jobIteration().equals(service.template().jobIteration()))
-        .toList();
-  }
-
-  private List<Task> newestTasks() {
-    List<Task> newest = new ArrayList<>();
-    for (Slot slot : state.tasksOf(service.id()).slots().keys()) {
-      List<Task> tasks = state.tasksIn(service.id(), slot);
-      if (!tasks.isEmpty()) {
-        newest.add(tasks.getLast());
-      }
-    }
-    return newest;
   }
 
   private State ofReplicas() {
@@ -124,7 +98,8 @@ final class ServiceState {
   }
 
   private State withoutReplicas(boolean troubled) {
-    if (newestTasks().stream().anyMatch(task -> task.state() == TaskState.COMPLETE)) {
+    if (NewestTasks.of(state, service).stream()
+        .anyMatch(task -> task.state() == TaskState.COMPLETE)) {
       return troubled ? State.DEGRADED : State.EXITED;
     }
     result.addReasons("no available node runs " + service.name());

@@ -22,6 +22,7 @@ import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskId;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
+import dev.swarm.core.model.spec.ProjectLabels;
 import dev.swarm.core.model.spec.Schedule;
 import dev.swarm.core.model.spec.StackLabel;
 import dev.swarm.core.operation.image.ImageCopies;
@@ -153,8 +154,8 @@ class ObjectStatesTest {
   }
 
   @Test
-  void failedJobWithoutAScheduleIsNoProblemOfItsProject() {
-    ServiceId web = cluster.running(WEB);
+  void failedJobWithoutAScheduleDegradesItsProjectUntilItRunsAgain() {
+    cluster.running(WEB);
     ServiceId good = cluster.job(inShop(job("shop_good", 1, 1)));
     ServiceId bad =
         cluster.job(inShop(restart(job("shop_bad", 1, 1), RestartCondition.NONE, Duration.ZERO)));
@@ -164,12 +165,29 @@ class ObjectStatesTest {
     assertEquals(State.RUNNING, of(bad).getState());
     end(cluster.liveTasks(bad).getLast(), TaskState.FAILED);
     assertEquals(State.FAILED, of(bad).getState());
+    assertEquals(1, report().getProblemsCount());
+    assertEquals(List.of(0), of(bad).getProblemsList());
+    assertEquals(State.DEGRADED, shop().getState());
+    assertEquals(List.of(), actions(shop()));
+
+    cluster.runAgain(bad, cluster.service(bad).spec());
+    cluster.run();
+    assertEquals(State.RUNNING, of(bad).getState());
     assertEquals(List.of(), report().getProblemsList());
     assertEquals(State.RUNNING, shop().getState());
+  }
 
-    cluster.update(web, replicas(WEB, 0));
+  @Test
+  void failedJobOfComposeRunIsNoProblemOfItsProject() {
+    cluster.running(WEB);
+    ServiceSpec spec = restart(job("shop_web-run-1", 1, 1), RestartCondition.NONE, Duration.ZERO);
+    ServiceId run = cluster.job(label(inShop(spec), ProjectLabels.PROJECT, "true"));
     cluster.run();
-    assertEquals(State.STOPPED, shop().getState());
+    end(cluster.liveTasks(run).getLast(), TaskState.FAILED);
+
+    assertEquals(State.FAILED, of(run).getState());
+    assertEquals(List.of(), report().getProblemsList());
+    assertEquals(State.RUNNING, shop().getState());
   }
 
   @Test

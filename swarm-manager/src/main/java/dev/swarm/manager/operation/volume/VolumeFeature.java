@@ -34,7 +34,13 @@ public final class VolumeFeature {
 
   public VolumesService newService() {
     return new VolumesService(
-        context.control(), transfers, moves, when, context.ids(), context.clock(), context.blocking());
+        context.control(),
+        transfers,
+        moves,
+        when,
+        context.ids(),
+        context.clock(),
+        context.blocking());
   }
 
   public TransferBroker transfers() {
