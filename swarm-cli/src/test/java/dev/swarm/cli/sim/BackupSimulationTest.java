@@ -10,6 +10,7 @@ import dev.swarm.core.orchestration.move.VolumeOperations;
 import dev.swarm.v1.BackupOperation;
 import dev.swarm.v1.BackupOperation.Phase;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -131,6 +132,32 @@ class BackupSimulationTest {
       assertFalse(restored.isEmpty());
       run("idle");
       assertEquals(simulation.hosts(), writers());
+    });
+  }
+
+  @Test
+  void wholeRestoreKeepsAChoiceThatOnlyABackupOfTheStateHas() {
+    simulation = cluster(2);
+    simulation.simulate(() -> {
+      enable("--reschedule-after=5s");
+      SimWorkerHost home = writers().getFirst();
+      Set<Container.Write> original = Set.copyOf(home.engine().data().get("data"));
+      run("fault power-off --for=25s " + home + "\nsleep 30s");
+      SimWorkerHost refuge = writers().getFirst();
+      Set<Container.Write> rejected = Set.copyOf(refuge.engine().data().get("data"));
+      run("swarm volume resolve data\nswarm backup run");
+      await(Phase.DONE);
+
+      run("swarm volume resolve --keep=" + home + " data");
+      await(Phase.DONE);
+      assertTrue(operation().getMessage().contains("The state is saved"), operation()::toString);
+      simulation.hosts().forEach(SimWorkerHost::retire);
+      simulation.hosts().forEach(simulation.membership()::reinstall);
+      run(BackupGenerator.restoreSwarm(simulation.setup()) + "\nidle");
+
+      Set<Container.Write> restored = writers().getFirst().engine().data().get("data");
+      assertFalse(Collections.disjoint(restored, original));
+      assertTrue(Collections.disjoint(restored, rejected));
     });
   }
 
