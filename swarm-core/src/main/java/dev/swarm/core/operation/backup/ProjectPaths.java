@@ -19,8 +19,8 @@ final class ProjectPaths {
   }
 
   /**
-   * If the path lies in a project's directory, records in its backup that project and the path
-   * relative to the directory.
+   * If the path lies in a project's directory, adds the project's name and the relative path to the
+   * path's backup.
    */
   static void describe(Snapshot state, PathCopy copy, VolumeBackup.Builder backup) {
     copy.stacks().stream()

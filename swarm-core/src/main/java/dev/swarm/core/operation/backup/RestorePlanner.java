@@ -213,7 +213,8 @@ final class RestorePlanner {
 
   /**
    * Decides about another volume of the group. A usable copy on the destination keeps its data. An
-   * unusable copy, or one on a lost node, is restored from the same backup if possible.
+   * unusable copy, or one on a lost node, is restored from the same backup if possible. Rejects the
+   * restore if the copy is on another node that is not lost.
    */
   private void addCompanionVolume(NodeVolume other, RestoreChoice cause, Node node)
       throws RejectedException {

@@ -58,8 +58,8 @@ final class StackVolumes {
   }
 
   /**
-   * Whether no node has the volume, and its name belongs to one replica that has no task, as after
-   * a service was scaled down.
+   * Whether no node has the volume, and only replicas without a task would mount it, as after a
+   * service was scaled down. That includes a volume that no service mounts.
    */
   static boolean isScaledAway(Snapshot state, String name) {
     return TaskData.named(name) instanceof TaskData.Volume
