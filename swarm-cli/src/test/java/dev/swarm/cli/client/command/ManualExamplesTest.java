@@ -12,6 +12,9 @@ import dev.swarm.cli.client.command.framework.Command;
 import dev.swarm.cli.connection.context.EndpointSelector;
 import dev.swarm.compose.ComposeError;
 import dev.swarm.compose.ComposeFile;
+import dev.swarm.v1.StackService;
+import docker.swarmkit.v1.Mount;
+import docker.swarmkit.v1.ServiceSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -71,6 +74,24 @@ class ManualExamplesTest {
     }
   }
 
+  /** The image's VOLUME would become an anonymous volume, whose node every deploy then needs. */
+  @Test
+  void loginJobOfTheCiGuideKeepsNoData() throws IOException {
+    String yaml = composeFiles(Files.readString(Path.of("../docs/guides/ci.md"))).getFirst();
+    ServiceSpec login =
+        read(yaml, true).toSpec("shop", true).getServicesList().stream()
+            .map(StackService::getSpec)
+            .filter(service -> service.getAnnotations().getName().equals("shop_login"))
+            .findFirst()
+            .orElseThrow();
+    List<String> inMemory =
+        login.getTask().getContainer().getMountsList().stream()
+            .filter(mount -> mount.getType() == Mount.Type.TMPFS)
+            .map(Mount::getTarget)
+            .toList();
+    assertEquals(List.of("/var/lib/postgresql"), inMemory);
+  }
+
   @Test
   void exampleStackIsValid() throws IOException {
     assertValid(ComposeFile.read(List.of(Path.of("../docs/examples/web-stack.yml")), Map.of()));
@@ -96,6 +117,10 @@ class ManualExamplesTest {
   }
 
   private void validate(String yaml, boolean project) throws IOException {
+    assertValid(read(yaml, project));
+  }
+
+  private ComposeFile read(String yaml, boolean project) throws IOException {
     // The local files that the guides create.
     Files.writeString(directory.resolve("password"), "secret");
     Files.writeString(directory.resolve("Dockerfile"), "FROM scratch");
@@ -103,10 +128,9 @@ class ManualExamplesTest {
     Files.writeString(
         Files.createDirectories(directory.resolve("site")).resolve("index.html"), "hi");
     Path file = Files.writeString(directory.resolve("compose.yaml"), yaml);
-    assertValid(
-        project
+    return project
             ? ComposeFile.project(directory).name("shop").variables(CI_VARIABLES).read()
-            : ComposeFile.read(List.of(file), Map.of()));
+            : ComposeFile.read(List.of(file), Map.of());
   }
 
   private static void assertValid(ComposeFile file) {
