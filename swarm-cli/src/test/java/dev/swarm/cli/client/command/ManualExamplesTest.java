@@ -129,8 +129,8 @@ class ManualExamplesTest {
         Files.createDirectories(directory.resolve("site")).resolve("index.html"), "hi");
     Path file = Files.writeString(directory.resolve("compose.yaml"), yaml);
     return project
-            ? ComposeFile.project(directory).name("shop").variables(CI_VARIABLES).read()
-            : ComposeFile.read(List.of(file), Map.of());
+        ? ComposeFile.project(directory).name("shop").variables(CI_VARIABLES).read()
+        : ComposeFile.read(List.of(file), Map.of());
   }
 
   private static void assertValid(ComposeFile file) {

@@ -10,6 +10,7 @@ import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.spec.BackupPathsLabel;
+import dev.swarm.core.model.spec.DefaultImage;
 import dev.swarm.core.model.spec.HostData;
 import dev.swarm.core.model.spec.HostPathMount;
 import dev.swarm.core.model.spec.Storage;
@@ -264,12 +265,14 @@ public final class BackupGaps {
 
   /**
    * Warns of an image without a digest, which may exist only on a node. A deploy would have added
-   * the digest if a registry or the managers had the image.
+   * the digest if a registry or the managers had the image. The proxy's default image has no digest
+   * either, but is on Docker Hub.
    */
   private static Stream<String> image(Service service) {
     return Stream.of(service.spec().getTask().getContainer().getImage())
         .filter(
             image -> !image.isEmpty() && !image.contains("@") && !PushedReference.isPushed(image))
+        .filter(image -> !image.equals(DefaultImage.CADDY.reference()))
         .map(image ->
             "image %1$s, which may exist only on a node: if no registry has it, run 'swarm image push %1$s', and deploy again with the image %2$s"
                 .formatted(image, PushedReference.of(image)));
