@@ -45,7 +45,8 @@ final class DashboardConflictIT {
     SwarmDriver swarm = startSwarm();
     startDatabaseOnTheWorker(swarm);
     addRow("one");
-    BackupStore.start(lab).enableS3(manager).ok();
+    BackupStore store = BackupStore.start(lab);
+    store.enableS3(manager).ok();
     addRow("two");
     BackupStore.swarm(manager, "backup", "run").ok();
     addRow("three");
@@ -54,8 +55,9 @@ final class DashboardConflictIT {
     worker.powerOff();
     swarm.awaitStatus(worker, "Down");
     browse(script, "restore");
-    awaitRows("one");
+    awaitRows(manager, "one");
     addRow("four");
+    BackupStore.swarm(manager, "backup", "run").ok();
 
     lab.journal().step("the node returns");
     worker.powerOn();
@@ -71,8 +73,29 @@ final class DashboardConflictIT {
 
     lab.journal().step("keep the returned copy");
     browse(script, "resolve");
-    awaitRows("one two three");
+    awaitRows(manager, "one two three");
     assertFalse(hasConflict());
+
+    lab.journal().step("lose both machines before the chosen copy has another backup");
+    manager.powerOff();
+    worker.powerOff();
+    Host spare = restoreOnNewMachine(store);
+    awaitRows(spare, "one two");
+  }
+
+  private Host restoreOnNewMachine(BackupStore store) {
+    Host spare = lab.host("spare");
+    spare.engine().start();
+    spare.daemon().start("--engine=" + spare.engine().url());
+    RealImages.restic(List.of(spare));
+    BackupStore.swarm(
+            spare,
+            "restore",
+            "--from=" + store.recoveryFile(),
+            "--advertise-addr=" + spare.address(),
+            "--nodes=1")
+        .ok();
+    return spare;
   }
 
   private SwarmDriver startSwarm() {
@@ -144,12 +167,12 @@ final class DashboardConflictIT {
     manager.swarm("exec", "shop_db", "sh", "-ec", "echo " + row + " >>/data/rows; sync").ok();
   }
 
-  private void awaitRows(String rows) {
+  private static void awaitRows(Host host, String rows) {
     Poller.await(
         "the database has the rows " + rows,
         SwarmDriver.LIMIT,
         () -> {
-          String file = manager.swarm("exec", "shop_db", "cat", "/data/rows").out();
+          String file = host.swarm("exec", "shop_db", "cat", "/data/rows").out();
           return file.strip().replace('\n', ' ').equals(rows);
         });
   }
