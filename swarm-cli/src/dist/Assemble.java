@@ -490,7 +490,7 @@ final class Assemble {
     if (!done || process.exitValue() != 0) {
       throw new IOException(
           "training stopped at "
-              + String.join(" ", command)
+              + String.join(" ", command).replaceAll("SWMTKN-\\S+", "TOKEN")
               + ": "
               + Files.readString(out).strip());
     }
