@@ -201,6 +201,23 @@ final class ComposeDownTest {
   }
 
   @Test
+  void currentCopyStaysUntilTheCopyWithOtherWritesIsDeleted() throws IOException {
+    String file = project("'data:/data'", "data: {}");
+    up("pr-1", file);
+    write(file.replace("==worker", "==manager"));
+    succeeds(compose("checkout", "pr-1", "up --pull=never --yes --leave-volumes"));
+
+    Outcome failed = down("pr-1", "-v");
+
+    assertEquals(1, failed.code(), failed.out());
+    assertTrue(failed.err().contains("remove volume pr-1_data on node worker"), failed.err());
+    assertEquals(List.of("pr-1_data", "pr-1_data"), volumes());
+    succeeds(cluster.run("", "volume", "rm", "--force", "--node=worker", "pr-1_data"));
+    succeeds(down("pr-1", "-v"));
+    assertEquals(List.of(), volumes());
+  }
+
+  @Test
   void volumesOfAnUnreachableNodeFailTheCommandUntilItIsRepeatedAfterTheNodesReturn()
       throws IOException {
     up("pr-1", project("'data:/data', /cache", "data: {}"));
