@@ -16,7 +16,7 @@ public record HealthReport(Status status, Quorum quorum, List<String> problems) 
     HEALTHY,
     /** The cluster works, but has problems that need attention. */
     DEGRADED,
-    /** No changes are accepted and failed tasks are not replaced. Running tasks continue. */
+    /** No changes are accepted, failed tasks are not replaced, and at-most-one tasks stop. */
     NO_QUORUM
   }
 

@@ -2,6 +2,7 @@ package dev.swarm.core.report.health;
 
 import dev.swarm.core.health.HealthReport.Quorum;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.spec.OnDisconnect;
 import dev.swarm.core.store.Snapshot;
 import java.util.Comparator;
 import java.util.List;
@@ -54,7 +55,7 @@ final class QuorumHealthRules {
       problems.add(
           ProblemKind.NO_QUORUM,
           "",
-          "running tasks continue, but the swarm accepts no changes and replaces no failed tasks",
+          effectOfLostQuorum(state),
           (unresponsive.size() == 1 ? "start the daemon of " : "start the daemons of ")
               + String.join(", ", unresponsive)
               + "; if a daemon already runs, 'swarm info' on its node shows the cause, such as"
@@ -76,6 +77,18 @@ final class QuorumHealthRules {
           "check that they can reach each other at their advertised addresses, and check their"
               + " daemon logs");
     }
+  }
+
+  /** Every workload has an {@link OnDisconnect} policy, so its node stops it without a leader. */
+  private static String effectOfLostQuorum(Snapshot state) {
+    boolean someTasksStop =
+        state.services().stream()
+            .anyMatch(service -> OnDisconnect.of(service.spec().getAnnotations()).isPresent());
+    String tasks =
+        someTasksStop
+            ? "workloads and other at-most-one tasks stop; the remaining tasks continue"
+            : "running tasks continue";
+    return tasks + ", but the swarm accepts no changes and replaces no failed tasks";
   }
 
   /** Reports either side of the split. Both sides have a quorum, and give the same advice. */

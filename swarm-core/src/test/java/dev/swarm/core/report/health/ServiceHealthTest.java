@@ -12,6 +12,7 @@ import dev.swarm.core.model.ServiceId;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
 import dev.swarm.core.model.TaskStatus;
+import dev.swarm.core.model.spec.OnDisconnect;
 import dev.swarm.core.model.spec.RescheduleDelay;
 import dev.swarm.core.progress.ServiceConvergence;
 import dev.swarm.core.stage.ClusterFixture;
@@ -203,6 +204,35 @@ class ServiceHealthTest {
         ServiceSpecFixtures.with(
             WEB, spec -> spec.getAnnotationsBuilder().putLabels(RescheduleDelay.LABEL, "never")));
     assertOnlyProblem("1 task waits for node a indefinitely");
+  }
+
+  @Test
+  void lostQuorumReportsThatAtMostOneTasksStop() {
+    start(WEB);
+    String withoutSuchTasks = problemWithoutQuorum();
+    assertTrue(withoutSuchTasks.startsWith("running tasks continue, but"), withoutSuchTasks);
+
+    start(
+        ServiceSpecFixtures.with(
+            ServiceSpecFixtures.replicated("db", 1),
+            spec -> spec.getAnnotationsBuilder().putLabels(OnDisconnect.LABEL, "stop=30s")));
+    String withSuchTasks = problemWithoutQuorum();
+    assertTrue(
+        withSuchTasks.startsWith("workloads and other at-most-one tasks stop"), withSuchTasks);
+  }
+
+  private String problemWithoutQuorum() {
+    var lost = new ManagerHealth("m", "m", "m:2377", false, Optional.empty(), "refused");
+    HealthFacts facts =
+        HealthFacts.of(
+            clusterFixture.now(),
+            clusterFixture.snapshot(),
+            List.of(lost),
+            List.of(),
+            List.of(),
+            false);
+    var diagnosis = HealthRules.diagnose(facts, clusterFixture.snapshot(), Optional.empty());
+    return diagnosis.report().problems().getFirst();
   }
 
   @Test
