@@ -1,5 +1,6 @@
 package dev.swarm.core.orchestration;
 
+import dev.swarm.core.control.node.LeaseExpiry;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.ServiceId;
@@ -94,7 +95,8 @@ public final class NodeWaits {
       return Optional.empty();
     }
     return switch (TaskReplacementVerdict.of(snapshot, task, service, now)) {
-      case TaskReplacementVerdict.Held(Instant until) -> {
+      case TaskReplacementVerdict.Held(Instant held) -> {
+        Instant until = LeaseExpiry.latestEnd(snapshot, task).filter(held::isAfter).orElse(held);
         Kind kind = until.equals(Instant.MAX) ? Kind.NEVER : Kind.DELAY;
         yield Optional.of(one(snapshot, service, task, kind, until));
       }

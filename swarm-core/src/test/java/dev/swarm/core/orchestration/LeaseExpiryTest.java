@@ -78,6 +78,15 @@ class LeaseExpiryTest {
   }
 
   @Test
+  void reportedWaitEndsWithTheLease() {
+    Task lost = loseTask(WORKLOAD, 12);
+
+    NodeWaits.Wait wait = NodeWaits.of(cluster.snapshot(), cluster.now()).getFirst();
+
+    assertEquals(cluster.node(lost.node()).status().since().plus(DUE), wait.until());
+  }
+
+  @Test
   void runOfAJobMovesEvenIfItMayNotRestart() {
     ServiceSpec job =
         ServiceSpecFixtures.with(

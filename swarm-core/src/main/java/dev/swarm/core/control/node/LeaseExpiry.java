@@ -16,6 +16,7 @@ import dev.swarm.core.store.plan.Decision;
 import dev.swarm.core.store.plan.Plan;
 import dev.swarm.core.store.plan.Verdict;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -36,6 +37,18 @@ public final class LeaseExpiry {
     return candidates(state, node)
         .flatMap(task -> dueAfter(state, task).stream())
         .min(Comparator.naturalOrder());
+  }
+
+  /**
+   * Returns when the leader ends a task of an absent node at the latest, if the task has a lease.
+   * The node's last heartbeat is not stored, but preceded its absence.
+   */
+  public static Optional<Instant> latestEnd(Snapshot state, Task task) {
+    Node node = state.nodes().get(task.node());
+    if (node == null || !appliesTo(state, node)) {
+      return Optional.empty();
+    }
+    return dueAfter(state, task).map(node.status().since()::plus);
   }
 
   /**
@@ -60,18 +73,20 @@ public final class LeaseExpiry {
     };
   }
 
+  private static Stream<Task> candidates(Snapshot state, NodeId id) {
+    Node node = state.nodes().get(id);
+    boolean applies = node != null && appliesTo(state, node);
+    return applies ? state.tasksOnInOrder(id).filter(Task::occupiesNode) : Stream.empty();
+  }
+
   /**
    * An absent node must register before it renews a lease, and then learns which tasks have ended.
    * An older node ignores leases.
    */
-  private static Stream<Task> candidates(Snapshot state, NodeId id) {
-    Node node = state.nodes().get(id);
-    boolean applies =
-        node != null
-            && (node.isDown() || node.isOnBreak())
-            && ClusterFeature.TASK_LEASES.isIn(node.description().getFeatureLevel())
-            && isEnabled(state);
-    return applies ? state.tasksOnInOrder(id).filter(Task::occupiesNode) : Stream.empty();
+  private static boolean appliesTo(Snapshot state, Node node) {
+    return (node.isDown() || node.isOnBreak())
+        && ClusterFeature.TASK_LEASES.isIn(node.description().getFeatureLevel())
+        && isEnabled(state);
   }
 
   /**
