@@ -35,7 +35,9 @@ public final class NodeDns {
   private static final Logger LOG = LoggerFactory.getLogger(NodeDns.class);
   private static final Path NAMESPACES = Path.of("/run/netns");
   private static final Path RESOLV_CONF = Path.of("/etc/resolv.conf");
-  private static final int START_SECONDS_MAX = 5;
+
+  /** On an overloaded node, a JVM needs many seconds to start. The daemon answers meanwhile. */
+  private static final int START_SECONDS_MAX = 20;
 
   private final Path handoverFile;
   private final ConfiguredServers configured;
