@@ -448,8 +448,8 @@ async function failuresShowOnTheOverview() {
   await press(main().getByRole('region', { name: 'Problems' }).getByRole('link', { name: LONG_DOMAIN }));
   await page.getByRole('heading', { name: LONG_DOMAIN, level: 1 }).waitFor();
   await shows('the CA says');
-  await shows(HOSTILE);
-  assert.strictEqual(await page.locator('main img').count(), 0);
+  await shows('header.X-Note=(hidden)');
+  assert.strictEqual(await main().getByText(HOSTILE).count(), 0);
 }
 
 /** Answers the request for the cluster volumes with long names and a driver's errors. */
@@ -501,6 +501,8 @@ async function everyPageFits() {
   }
   await go('volumes');
   await shows('manager published');
+  await shows(HOSTILE);
+  assert.strictEqual(await page.locator('main img').count(), 0);
   await page.setViewportSize(PHONE);
   await press(button(page, 'Menu'));
   await page.screenshot({ path: `${records}/menu.png` });
