@@ -6,18 +6,14 @@ import static dev.swarm.core.stage.ServiceSpecFixtures.volume;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.swarm.core.control.volume.HostPathSurvey;
 import dev.swarm.core.data.volume.HostPathBackupTest.Way;
 import dev.swarm.core.model.spec.BackupPathsLabel;
 import dev.swarm.core.report.health.Diagnoses;
 import dev.swarm.core.report.health.ProblemKind;
 import dev.swarm.v1.HostPathContent;
-import dev.swarm.v1.HostPathsResponse;
 import docker.swarmkit.v1.NodeSpec.Availability;
 import docker.swarmkit.v1.ServiceSpec;
-import java.util.Collections;
 import java.util.List;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -86,17 +82,5 @@ class LostNodeStepsTest extends BackupScenario {
     survey(HostPathContent.PATH_MISSING);
     assertRunOn(a, "pg");
     List.of(b, c).forEach(node -> cluster.availability(node, Availability.ACTIVE));
-  }
-
-  private void survey(HostPathContent content) {
-    for (HostPathSurvey survey : HostPathSurvey.due(cluster.snapshot())) {
-      HostPathsResponse answer =
-          HostPathsResponse.newBuilder()
-              .addAllContents(Collections.nCopies(survey.paths().size(), content))
-              .build();
-      accept(
-          survey.record(
-              survey.nodes().stream().collect(Collectors.toMap(node -> node, node -> answer))));
-    }
   }
 }
