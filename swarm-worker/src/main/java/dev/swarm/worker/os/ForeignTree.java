@@ -64,16 +64,19 @@ public final class ForeignTree {
         restorePermissions(absolute);
       }
       try (SecureDirectoryStream<Path> top = open(above, name)) {
-        new ForeignTree(absolute, top).clear();
+        new ForeignTree(absolute, top).deleteFrom(above, name);
       }
-      above.deleteDirectory(name);
     }
   }
 
-  private void clear() throws IOException {
+  private void deleteFrom(SecureDirectoryStream<Path> above, Path name) throws IOException {
     for (int pass = 0; pass < PASSES_MAX; pass++) {
-      if (!clearOnePass()) {
+      clearOnePass();
+      try {
+        above.deleteDirectory(name);
         return;
+      } catch (DirectoryNotEmptyException e) {
+        // The pass has moved a directory to the top level, or another thread has added a file.
       }
     }
     throw new IOException(
@@ -81,16 +84,12 @@ public final class ForeignTree {
             + " removes them");
   }
 
-  /** Makes one deletion pass over the tree. Returns false if the tree was already empty. */
-  private boolean clearOnePass() throws IOException {
-    boolean any = false;
+  private void clearOnePass() throws IOException {
     try (SecureDirectoryStream<Path> entries = open(top, HERE)) {
       for (Path entry : entries) {
-        any = true;
         clear(entry.getFileName());
       }
     }
-    return any;
   }
 
   private void clear(Path name) throws IOException {

@@ -96,6 +96,31 @@ final class ForeignTreeTest {
     }
   }
 
+  /** The daemon may still write a task's log or exit code while it removes the task. */
+  @Test
+  void fileAddedDuringDeletionIsDeletedToo() throws Exception {
+    for (int round = 0; round < 300; round++) {
+      Files.createDirectories(work);
+      Thread writer = Thread.ofPlatform().start(this::addFiles);
+      while (writer.isAlive() && !Files.exists(tree.resolve("log"))) {
+        Thread.onSpinWait();
+      }
+      ForeignTree.delete(tree);
+      writer.join();
+      assertFalse(Files.exists(tree));
+    }
+  }
+
+  private void addFiles() {
+    try {
+      for (int i = 0; i < FILES; i++) {
+        Files.writeString(tree.resolve("log"), "");
+      }
+    } catch (IOException e) {
+      // The tree is gone.
+    }
+  }
+
   private void swapUntil(AtomicBoolean done, Path inner) {
     Path aside = inner.resolveSibling("aside");
     Path link = inner.resolveSibling("link");

@@ -28,6 +28,7 @@ import java.nio.file.Path;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -313,7 +314,7 @@ public final class ProcessEngine implements ExtendedEngine {
           try {
             return processOperation.on(process);
           } catch (IOException e) {
-            throw new EngineException(String.valueOf(e.getMessage()), e);
+            throw new EngineException(Objects.requireNonNullElse(e.getMessage(), e.toString()), e);
           } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new EngineException(
