@@ -5,6 +5,7 @@ import dev.swarm.core.control.node.NodeAdmission;
 import dev.swarm.core.control.node.ReadmissionGate;
 import dev.swarm.core.control.node.Restoration;
 import dev.swarm.core.model.Cluster;
+import dev.swarm.core.data.volume.RestoredNodes;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Node;
@@ -162,7 +163,10 @@ final class SimMembership {
   private void join(
       SimWorkerHost host, NodeId id, Optional<SimEngine.Image> disk, boolean removesFirst) {
     RootCA root = state().cluster().orElseThrow().object().getRootCa();
-    if (removesFirst && state().nodes().contains(host.nodeId())) {
+    // The rejected removal of a lost node tells the operator to join its replacement instead.
+    Optional<Node> removable =
+        state().nodes().find(host.nodeId()).filter(old -> !RestoredNodes.awaitsSuccessor(state(), old));
+    if (removesFirst && removable.isPresent()) {
       simulation.start("swarm node rm --force " + host);
     } else if (state().nodes().contains(id)) {
       simulation.note(id + " joins as " + host);

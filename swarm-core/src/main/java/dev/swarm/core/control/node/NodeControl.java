@@ -8,6 +8,7 @@ import dev.swarm.core.control.cluster.FeatureLevels;
 import dev.swarm.core.control.volume.DataGate;
 import dev.swarm.core.control.volume.VolumeChanges;
 import dev.swarm.core.control.volume.VolumeSettlement;
+import dev.swarm.core.data.volume.RestoredNodes;
 import dev.swarm.core.data.volume.Volumes;
 import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.Drain;
@@ -239,6 +240,12 @@ public final class NodeControl {
         return Verdict.reject(Refuse.notFound(KIND, request.getNodeId()));
       }
       Node node = found.get();
+      if (RestoredNodes.awaitsSuccessor(draft, node)) {
+        return Verdict.reject(
+            Refuse.precondition(
+                "cannot remove node %s now, because its data would not be restored: the restore of the swarm replaces and removes the node. Join its replacement, or repeat the restore with fewer nodes"
+                    .formatted(node.name())));
+      }
       boolean leftOver = RoleDecisions.isUnfinishedJoin(node) && !votes.test(node.id());
       return irremovable(node, request.getForce())
           .or(() -> request.getForce() ? Checks.OK : mayRunFencedTask(node, draft, context.now()))

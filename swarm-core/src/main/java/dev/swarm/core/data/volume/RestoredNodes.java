@@ -38,6 +38,11 @@ public final class RestoredNodes {
     return node.status().message().startsWith(AWAITED);
   }
 
+  /** Whether an unfinished restore from a repository has yet to give the node's data to another. */
+  public static boolean awaitsSuccessor(Snapshot state, Node node) {
+    return isAwaited(node) && restoring(state).isPresent();
+  }
+
   /**
    * Records that a node which joined after the backup was taken has survived and contacted the
    * managers, so that {@link #isNew} does not apply to it.

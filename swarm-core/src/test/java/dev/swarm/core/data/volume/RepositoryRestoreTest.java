@@ -50,6 +50,7 @@ import dev.swarm.v1.VolumeMark;
 import dev.swarm.v1.VolumeRestore;
 import docker.swarmkit.v1.NodeDescription;
 import docker.swarmkit.v1.NodeSpec.Availability;
+import docker.swarmkit.v1.RemoveNodeRequest;
 import docker.swarmkit.v1.ServiceSpec;
 import java.time.Duration;
 import java.time.Instant;
@@ -556,6 +557,24 @@ class RepositoryRestoreTest extends BackupScenario {
     NodeId successor = restoreOnOneNode();
 
     assertContains("Volume cache is not backed up, so it starts empty", notes());
+    assertRunOn(successor, "db");
+  }
+
+  @Test
+  void lostNodeCannotBeRemovedBeforeTheRestoreHasReplacedIt() throws RejectedException {
+    enable();
+    loseAll(ContinueRestoreRequest.newBuilder().setNodes(1));
+    NodeId successor = node("x");
+    RemoveNodeRequest removal =
+        RemoveNodeRequest.newBuilder().setNodeId(a.value()).setForce(true).build();
+
+    assertContains("its data would not be restored", refusal(NodeControl.remove(removal)));
+    accept(SwarmRecovery.mapNodes(steps()));
+    assertContains("its data would not be restored", refusal(NodeControl.remove(removal)));
+
+    replaceNodes();
+    installAndResume();
+    assertFalse(cluster.snapshot().nodes().contains(a));
     assertRunOn(successor, "db");
   }
 
