@@ -254,7 +254,20 @@ public record VolumeControl(String name, NodeId node) {
           "no other copy is known to have all its writes; to delete it anyway, run 'swarm volume rm --force --node %s %s'"
               .formatted(NodeNames.argument(snapshot, node), name));
     }
-    return Optional.empty();
+    return divergentCopy(snapshot)
+        .map(other ->
+            "it has the current data, and only the different copy on node %s would remain; delete that one first, or use --force to delete it"
+                .formatted(NodeNames.distinct(snapshot, other.node())));
+  }
+
+  /** If this copy is a current one, returns another copy that has writes of its own. */
+  private Optional<NodeVolume> divergentCopy(Snapshot snapshot) {
+    if (Volumes.find(snapshot, name, node).filter(NodeVolume::isLatest).isEmpty()) {
+      return Optional.empty();
+    }
+    return Volumes.named(snapshot, name).stream()
+        .filter(other -> UniqueWrites.mayBeIn(snapshot, other))
+        .findFirst();
   }
 
   private Optional<String> inUse(Snapshot snapshot) {

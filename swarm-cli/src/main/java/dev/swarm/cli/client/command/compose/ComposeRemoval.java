@@ -17,9 +17,7 @@ import docker.swarmkit.v1.Volume;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Removes a project's services, volumes and images, for {@code down} and {@code rm}. */
@@ -72,13 +70,6 @@ record ComposeRemoval(DeployedProject project) {
     CommandContext context = context();
     ListVolumesResponse listing = project.volumesWithOwners();
     listing.getWarningsList().forEach(context::warn);
-    // The managers reject the removal of such a copy. Without the current one, it would be all that
-    // remains of the volume.
-    Set<String> contested =
-        listing.getCopiesList().stream()
-            .filter(VolumeCopy::getUniqueWrites)
-            .map(VolumeCopy::getName)
-            .collect(Collectors.toSet());
     int code = 0;
     for (VolumeCopy copy : listing.getCopiesList()) {
       boolean selected = deleted.local().test(copy.getName());
@@ -86,9 +77,6 @@ record ComposeRemoval(DeployedProject project) {
         context.warn(
             "Keeping volume %s, because %s"
                 .formatted(describe(copy), Printable.of(copy.getOtherOwner())));
-      } else if (selected && contested.contains(copy.getName()) && !copy.getUniqueWrites()) {
-        context.line("Keeping volume %s until its other copy is deleted".formatted(describe(copy)));
-        code = 1;
       } else if (selected) {
         code |= removeCopy(copy);
       } else if (related.test(copy.getName())) {
@@ -97,9 +85,8 @@ record ComposeRemoval(DeployedProject project) {
     }
     if (code != 0) {
       context.warn(
-          "Some volumes remain. Repeat this command when their nodes are reachable. Only"
-              + " 'swarm volume rm --force' deletes a copy on a lost node, or one with writes that"
-              + " no other copy has.");
+          "Some volumes remain. If a node is unreachable, repeat this command when it is back. If"
+              + " it is lost, forget its copies with 'swarm volume rm --force'.");
     }
     return code | removeClusterVolumes(deleted.cluster(), related);
   }
