@@ -76,6 +76,26 @@ class UniqueWritesTest extends MarkedVolumeScenario {
   }
 
   @Test
+  void chosenCopyIsNotRemovedBeforeTheOtherOne() {
+    report(b, WRITTEN);
+    accept(VolumeControl.resolve("data", b));
+    report(b, WRITTEN.toBuilder().setGeneration(60).build());
+    accept(
+        ServiceControl.remove(
+            RemoveServiceRequest.newBuilder().setServiceId(service("db").id().value()).build()));
+    cluster.settle();
+    cluster.run();
+
+    assertContains(
+        "only the different copy on node a would remain",
+        new VolumeControl("data", b).refusalOfRemoval(cluster.snapshot(), false).toString());
+    assertTrue(isRemovable(b, true));
+
+    accept(new VolumeControl("data", a).removed());
+    assertTrue(isRemovable(b, false));
+  }
+
+  @Test
   void sourceOfAMoveIsHarmlessUntilTheDestinationLosesTheData() {
     move(a, b);
     assertHarmless(a);
