@@ -4,8 +4,8 @@ import dev.swarm.cli.sim.outcome.Operation;
 import dev.swarm.core.control.node.NodeAdmission;
 import dev.swarm.core.control.node.ReadmissionGate;
 import dev.swarm.core.control.node.Restoration;
-import dev.swarm.core.model.Cluster;
 import dev.swarm.core.data.volume.RestoredNodes;
+import dev.swarm.core.model.Cluster;
 import dev.swarm.core.model.Meta;
 import dev.swarm.core.model.Network;
 import dev.swarm.core.model.Node;
@@ -165,7 +165,10 @@ final class SimMembership {
     RootCA root = state().cluster().orElseThrow().object().getRootCa();
     // The rejected removal of a lost node tells the operator to join its replacement instead.
     Optional<Node> removable =
-        state().nodes().find(host.nodeId()).filter(old -> !RestoredNodes.awaitsSuccessor(state(), old));
+        state()
+            .nodes()
+            .find(host.nodeId())
+            .filter(old -> !RestoredNodes.awaitsSuccessor(state(), old));
     if (removesFirst && removable.isPresent()) {
       simulation.start("swarm node rm --force " + host);
     } else if (state().nodes().contains(id)) {
