@@ -10,6 +10,7 @@ import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.manager.loop.CommitListener;
 import dev.swarm.manager.rpc.audit.AuditLog;
+import dev.swarm.manager.rpc.stream.EndableCall;
 import dev.swarm.manager.rpc.tls.Caller;
 import dev.swarm.manager.rpc.tls.CallingUser;
 import dev.swarm.v1.SocketReadsGrpc;
@@ -18,7 +19,6 @@ import docker.swarmkit.v1.WatchGrpc;
 import io.grpc.BindableService;
 import io.grpc.Context;
 import io.grpc.Contexts;
-import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -141,9 +141,8 @@ public final class SocketReadsService implements BindableService, CommitListener
   }
 
   /** A stream that ends when its node loses the grant. */
-  private final class GrantedStream<Q, R> extends SimpleForwardingServerCall<Q, R> {
+  private final class GrantedStream<Q, R> extends EndableCall<Q, R> {
     private final NodeId node;
-    private boolean closed; // guarded by this
 
     GrantedStream(ServerCall<Q, R> call, NodeId node) {
       super(call);
@@ -176,29 +175,7 @@ public final class SocketReadsService implements BindableService, CommitListener
 
     void check() {
       if (!SocketGrant.isHeldBy(node, state.get())) {
-        close(DENIED, new Metadata());
-      }
-    }
-
-    @Override
-    public synchronized void sendHeaders(Metadata headers) {
-      if (!closed) {
-        super.sendHeaders(headers);
-      }
-    }
-
-    @Override
-    public synchronized void sendMessage(R message) {
-      if (!closed) {
-        super.sendMessage(message);
-      }
-    }
-
-    @Override
-    public synchronized void close(Status status, Metadata trailers) {
-      if (!closed) {
-        closed = true;
-        super.close(status, trailers);
+        end(DENIED);
       }
     }
   }

@@ -2,7 +2,7 @@ package dev.swarm.manager.rpc.edge;
 
 import com.google.protobuf.Message;
 import dev.swarm.core.model.wire.Bounds;
-import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import dev.swarm.manager.rpc.stream.EndableCall;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -69,15 +69,11 @@ public final class ReceivedMessages {
     return ServerMethodDefinition.create(
         lenient,
         (call, headers) ->
-            start(
-                new AbortableCall<>(call, original),
-                headers,
-                method.getServerCallHandler(),
-                bounds));
+            start(new TypedCall<>(call, original), headers, method.getServerCallHandler(), bounds));
   }
 
   private <Q, R> ServerCall.Listener<Object> start(
-      AbortableCall<Q, R> call,
+      TypedCall<Q, R> call,
       Metadata headers,
       ServerCallHandler<Q, R> handler,
       Optional<Bounds> bounds) {
@@ -91,21 +87,21 @@ public final class ReceivedMessages {
     }
   }
 
-  private void overdrawn(AbortableCall<?, ?> call) {
+  private void overdrawn(TypedCall<?, ?> call) {
     log.note(address(call), "exceeded the per-node limit on concurrent gRPC messages");
-    call.abort(
+    call.end(
         Status.RESOURCE_EXHAUSTED.withDescription(
             "this node is sending too many gRPC messages to the manager at the same time; finish"
                 + " one message before sending the next"));
   }
 
-  private void handleInternalError(AbortableCall<?, ?> call, RuntimeException failure) {
+  private void handleInternalError(TypedCall<?, ?> call, RuntimeException failure) {
     String method = call.getMethodDescriptor().getFullMethodName();
     if (internalErrorLog.admits(method)) {
       LOG.error(
           "internal error while handling a call to {} from {}", method, address(call), failure);
     }
-    call.abort(
+    call.end(
         Status.INTERNAL.withDescription(
             "this manager failed to handle the call: see its daemon log"));
   }
@@ -136,78 +132,32 @@ public final class ReceivedMessages {
     }
   }
 
-  /** A call that can be aborted while its service is still responding on other threads. */
-  private static final class AbortableCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
+  /** The service's view of a call, with the method's own request type. */
+  private static final class TypedCall<Q, R> extends EndableCall<Q, R> {
     private final MethodDescriptor<Q, R> method;
-    private boolean abort;
 
     @SuppressWarnings("unchecked") // safe because getMethodDescriptor is overridden below
-    AbortableCall(ServerCall<Object, R> wire, MethodDescriptor<Q, R> method) {
+    TypedCall(ServerCall<Object, R> wire, MethodDescriptor<Q, R> method) {
       super((ServerCall<Q, R>) wire);
       this.method = method;
-    }
-
-    synchronized void abort(Status status) {
-      if (!abort) {
-        abort = true;
-        super.close(status, new Metadata());
-      }
     }
 
     @Override
     public MethodDescriptor<Q, R> getMethodDescriptor() {
       return method;
     }
-
-    @Override
-    public synchronized boolean isCancelled() {
-      return abort || super.isCancelled();
-    }
-
-    @Override
-    public synchronized boolean isReady() {
-      return !abort && super.isReady();
-    }
-
-    @Override
-    public synchronized void request(int messages) {
-      if (!abort) {
-        super.request(messages);
-      }
-    }
-
-    @Override
-    public synchronized void sendHeaders(Metadata headers) {
-      if (!abort) {
-        super.sendHeaders(headers);
-      }
-    }
-
-    @Override
-    public synchronized void sendMessage(R message) {
-      if (!abort) {
-        super.sendMessage(message);
-      }
-    }
-
-    @Override
-    public synchronized void close(Status status, Metadata trailers) {
-      if (!abort) {
-        super.close(status, trailers);
-      }
-    }
   }
 
   /** A listener that delivers only well-formed messages within the limits to the service. */
   private final class ValidatingListener<Q, R> extends ServerCall.Listener<Object> {
-    private final AbortableCall<Q, R> call;
+    private final TypedCall<Q, R> call;
     private final ServerCall.Listener<Q> service;
     private final Optional<Bounds> bounds;
     private final Optional<InboundMessageTracker> arriving;
     private boolean over;
 
     ValidatingListener(
-        AbortableCall<Q, R> call,
+        TypedCall<Q, R> call,
         ServerCall.Listener<Q> service,
         Optional<Bounds> bounds,
         Optional<InboundMessageTracker> arriving) {
@@ -250,7 +200,7 @@ public final class ReceivedMessages {
     }
 
     private void end(Status status) {
-      call.abort(status);
+      call.end(status);
       over = true;
       service.onCancel();
     }

@@ -10,10 +10,10 @@ import dev.swarm.core.store.Delta;
 import dev.swarm.core.store.Delta.Changed;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.manager.loop.CommitListener;
+import dev.swarm.manager.rpc.stream.EndableCall;
 import docker.swarmkit.v1.NodeRole;
 import io.grpc.Context;
 import io.grpc.Contexts;
-import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor.MethodType;
@@ -197,11 +197,9 @@ public final class OpenCalls implements ServerInterceptor, CommitListener {
                 }));
   }
 
-  /** A streaming call that can be closed from outside the service that handles it. */
-  private final class RevocableStream<Q, R> extends SimpleForwardingServerCall<Q, R> {
+  /** A streaming call that ends when its caller loses access. */
+  private final class RevocableStream<Q, R> extends EndableCall<Q, R> {
     private final CallerCredentials presented;
-    private boolean closed; // guarded by this
-    private boolean revoked; // guarded by this
 
     RevocableStream(ServerCall<Q, R> call, CallerCredentials presented) {
       super(call);
@@ -232,14 +230,14 @@ public final class OpenCalls implements ServerInterceptor, CommitListener {
       return new SimpleForwardingServerCallListener<>(service) {
         @Override
         public void onMessage(Q message) {
-          if (!isRevoked()) {
+          if (!wasEnded()) {
             super.onMessage(message);
           }
         }
 
         @Override
         public void onHalfClose() {
-          if (!isRevoked()) {
+          if (!wasEnded()) {
             super.onHalfClose();
           }
         }
@@ -253,7 +251,7 @@ public final class OpenCalls implements ServerInterceptor, CommitListener {
         @Override
         public void onComplete() {
           untrack(RevocableStream.this);
-          if (isRevoked()) {
+          if (wasEnded()) {
             // The service did not close the stream, so notify it with a cancellation.
             super.onCancel();
           } else {
@@ -261,52 +259,6 @@ public final class OpenCalls implements ServerInterceptor, CommitListener {
           }
         }
       };
-    }
-
-    void end(Status why) {
-      synchronized (this) {
-        if (!closed) {
-          closed = true;
-          revoked = true;
-          super.close(why, new Metadata());
-        }
-      }
-    }
-
-    private synchronized boolean isRevoked() {
-      return revoked;
-    }
-
-    @Override
-    public synchronized void sendHeaders(Metadata headers) {
-      if (!revoked) {
-        super.sendHeaders(headers);
-      }
-    }
-
-    @Override
-    public synchronized void sendMessage(R message) {
-      if (!revoked) {
-        super.sendMessage(message);
-      }
-    }
-
-    @Override
-    public synchronized void close(Status status, Metadata trailers) {
-      if (!closed) {
-        closed = true;
-        super.close(status, trailers);
-      }
-    }
-
-    @Override
-    public boolean isReady() {
-      return !isRevoked() && super.isReady();
-    }
-
-    @Override
-    public boolean isCancelled() {
-      return isRevoked() || super.isCancelled();
     }
   }
 }
