@@ -3,9 +3,9 @@ package dev.swarm.cli.e2e.differential.api;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.swarm.cli.e2e.lab.Concurrently;
+import dev.swarm.cli.e2e.lab.FullSuiteOnly;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
 import dev.swarm.cli.e2e.lab.TestEnvironment;
-import dev.swarm.testing.TestSuite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Timeout;
  * Sends generated requests to a Docker swarm and to Swarm, and compares what a client sees. {@code
  * -Dapi.seeds=1-40} chooses the seeds, and {@code -Dapi.concurrency=4} how many run concurrently.
  */
+@FullSuiteOnly
 @NeedsHosts
 @Tag("alone") // under load, Docker can notice a crash only after the monitor period
 final class EngineApiDifferentialIT {
@@ -50,7 +51,7 @@ final class EngineApiDifferentialIT {
   }
 
   private static LongStream seeds() {
-    return Stream.of(System.getProperty("api.seeds", TestSuite.FULL ? "1-12" : "1-2").split(","))
+    return Stream.of(System.getProperty("api.seeds", "1-12").split(","))
         .map(range -> range.split("-"))
         .flatMapToLong(ends ->
             LongStream.rangeClosed(Long.parseLong(ends[0]), Long.parseLong(ends[ends.length - 1])));
