@@ -71,7 +71,7 @@ final class ContainerLifecycle {
     this.files = files;
     this.remoteMounts = remoteMounts;
     calls = new EngineCallRunner(executor);
-    watch = new ContainerStateWatcher(api, containers, availability, executor, this::stopOnceEnded);
+    watch = new ContainerStateWatcher(api, containers, availability, executor, this::killOnceEnded);
     sidecars = new SidecarSupervisor(handles, containers, watch, calls, this::endWithOwner);
     ports = new PublishedPortRedirect(executor);
     preStartHooks = new PreStartHooks(api, containers);
@@ -285,18 +285,19 @@ final class ContainerLifecycle {
   }
 
   private void noteEnded(Task task) {
-    handles.of(task.getId()).ended.complete(task);
+    handles.of(task.getId()).ended.complete(null);
   }
 
   /**
    * {@code docker restart} starts a container whose exit may already have been reported. The
-   * container would then run beside the task's replacement, on the same volumes.
+   * container would then run beside the task's replacement, on the same volumes. It gets no
+   * grace period, because the replacement does not wait for it.
    */
-  private void stopOnceEnded(String taskId, String containerId) {
+  private void killOnceEnded(String taskId, String containerId) {
     handles
         .existing(taskId)
         .ifPresent(handle -> {
-          var _ = handle.ended.thenAcceptAsync(task -> containers.end(task, containerId), executor);
+          var _ = handle.ended.thenRunAsync(() -> containers.kill(containerId), executor);
         });
   }
 

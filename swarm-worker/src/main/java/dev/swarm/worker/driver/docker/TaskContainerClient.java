@@ -162,8 +162,17 @@ final class TaskContainerClient {
   }
 
   void stop(Task task, String containerId) {
+    stop(containerId, graceSeconds(task));
+  }
+
+  /** Stops a container without a grace period, if it runs. */
+  void kill(String containerId) {
+    stop(containerId, 0);
+  }
+
+  private void stop(String containerId, long graceSeconds) {
     try {
-      api.postWithoutTimeout("/containers/" + containerId + "/stop?t=" + graceSeconds(task));
+      api.postWithoutTimeout("/containers/" + containerId + "/stop?t=" + graceSeconds);
     } catch (ApiException e) {
       if (e.status() != 304 && e.status() != 404) {
         throw e;

@@ -31,7 +31,7 @@ final class TaskHandle {
   final AtomicBoolean hasClient = new AtomicBoolean();
   final CompletableFuture<Void> attached = new CompletableFuture<>();
   // Completes when the worker is told that the container has ended.
-  final CompletableFuture<Task> ended = new CompletableFuture<>();
+  final CompletableFuture<Void> ended = new CompletableFuture<>();
   // Set if this daemon run created the container, which saves a lookup.
   volatile String containerId = "";
   volatile boolean fresh;

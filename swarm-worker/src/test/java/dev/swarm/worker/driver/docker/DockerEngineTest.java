@@ -430,6 +430,25 @@ class DockerEngineTest {
   }
 
   @Test
+  void containerThatIsRestartedAfterItsExitGetsNoGracePeriod() throws Exception {
+    CompletableFuture<String> stop = new CompletableFuture<>();
+    docker.answer = request -> {
+      if (request.is("POST", "/containers/c1/stop")) {
+        stop.complete(request.target());
+      }
+      return answer(request);
+    };
+    state = "exited";
+    done(engine.await(task()));
+
+    state = "running";
+    docker.emit(
+        "{\"Action\":\"restart\",\"Actor\":{\"ID\":\"c1\",\"Attributes\":{\"com.docker.swarm.task.id\":\"t1\"}}}");
+
+    assertEquals("/containers/c1/stop?t=0", stop.get(60, TimeUnit.SECONDS));
+  }
+
+  @Test
   void containerThatNeverBecomesHealthyReportsItsLastCheck() {
     done(engine.prepare(task(), AssignmentSet.EMPTY));
     health("unhealthy", 3, 1, "wget: can't connect\r\n\tConnection refused\n");

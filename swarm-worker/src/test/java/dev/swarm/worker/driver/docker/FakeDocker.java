@@ -47,6 +47,7 @@ final class FakeDocker implements AutoCloseable {
   private final Semaphore subscriptions = new Semaphore(0);
   private final Path socket;
   private volatile ServerSocketChannel server;
+  private volatile SocketChannel subscriber;
 
   FakeDocker(Path directory) throws IOException {
     socket = directory.resolve("docker.sock");
@@ -82,6 +83,13 @@ final class FakeDocker implements AutoCloseable {
     subscriptions.release();
   }
 
+  /** Sends an event, once the client has subscribed. */
+  void emit(String event) throws IOException {
+    subscriptions.acquireUninterruptibly();
+    write(subscriber, "%x\r\n%s\n\r\n".formatted(event.length() + 1, event));
+    subscriptions.release();
+  }
+
   void begin() throws IOException {
     server = listen();
   }
@@ -112,6 +120,7 @@ final class FakeDocker implements AutoCloseable {
         requests.add(request);
         if (hasEvents && request.target().startsWith("/events")) {
           write(connection, "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n");
+          subscriber = connection;
           subscriptions.release();
           head(connection); // blocks until the client disconnects
           return;
