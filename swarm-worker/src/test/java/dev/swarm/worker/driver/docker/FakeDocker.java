@@ -44,10 +44,10 @@ final class FakeDocker implements AutoCloseable {
 
   final List<Request> requests = new CopyOnWriteArrayList<>();
   private final List<SocketChannel> connections = new CopyOnWriteArrayList<>();
+  private final List<SocketChannel> subscribers = new CopyOnWriteArrayList<>();
   private final Semaphore subscriptions = new Semaphore(0);
   private final Path socket;
   private volatile ServerSocketChannel server;
-  private volatile SocketChannel subscriber;
 
   FakeDocker(Path directory) throws IOException {
     socket = directory.resolve("docker.sock");
@@ -86,7 +86,7 @@ final class FakeDocker implements AutoCloseable {
   /** Sends an event, once the client has subscribed. */
   void emit(String event) throws IOException {
     subscriptions.acquireUninterruptibly();
-    write(subscriber, "%x\r\n%s\n\r\n".formatted(event.length() + 1, event));
+    write(subscribers.getLast(), "%x\r\n%s\n\r\n".formatted(event.length() + 1, event));
     subscriptions.release();
   }
 
@@ -120,7 +120,7 @@ final class FakeDocker implements AutoCloseable {
         requests.add(request);
         if (hasEvents && request.target().startsWith("/events")) {
           write(connection, "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n");
-          subscriber = connection;
+          subscribers.add(connection);
           subscriptions.release();
           head(connection); // blocks until the client disconnects
           return;
