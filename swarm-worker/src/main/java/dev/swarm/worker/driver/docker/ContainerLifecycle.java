@@ -290,8 +290,8 @@ final class ContainerLifecycle {
 
   /**
    * {@code docker restart} starts a container whose exit may already have been reported. The
-   * container would then run beside the task's replacement, on the same volumes. It gets no
-   * grace period, because the replacement does not wait for it.
+   * container would then run beside the task's replacement, on the same volumes. It gets no grace
+   * period, because the replacement does not wait for it.
    */
   private void killOnceEnded(String taskId, String containerId) {
     handles

@@ -432,12 +432,13 @@ class DockerEngineTest {
   @Test
   void containerThatIsRestartedAfterItsExitGetsNoGracePeriod() throws Exception {
     CompletableFuture<String> stop = new CompletableFuture<>();
-    docker.answer = request -> {
-      if (request.is("POST", "/containers/c1/stop")) {
-        stop.complete(request.target());
-      }
-      return answer(request);
-    };
+    docker.answer =
+        request -> {
+          if (request.is("POST", "/containers/c1/stop")) {
+            stop.complete(request.target());
+          }
+          return answer(request);
+        };
     state = "exited";
     done(engine.await(task()));
 
