@@ -36,9 +36,11 @@ class InvalidRequestFieldsTest {
     try (FuzzedManagerFixture manager = new FuzzedManagerFixture()) {
       List<MethodDescriptor<?, ?>> methods =
           RawGrpcClient.methods().filter(each -> service.equals(each.getServiceName())).toList();
-      // Oversized values take most of the time, and a field has the same limits in every request.
+      // Oversized values take most of the time. So the default suite sends them only for every
+      // third field, and only once, because a field has the same limits in every request.
       Set<FieldDescriptor> oversized = new HashSet<>();
-      Predicate<FieldDescriptor> oversize = field -> TestSuite.FULL || oversized.add(field);
+      Predicate<FieldDescriptor> oversize =
+          field -> TestSuite.FULL || (field.getIndex() % 3 == 0 && oversized.add(field));
       for (MethodDescriptor<?, ?> method : methods) {
         Message base = manager.base(method);
         attack(manager, method, "as it should be", base);

@@ -24,10 +24,6 @@ record Recording(String release, String variant) {
           "dd2371e83",
           "4288f1659");
 
-  /** The variants whose scenario repeats the checks of another variant. */
-  private static final List<String> REPEATING_VARIANTS =
-      List.of("snapshot", "autolocked", "single-log", "repository");
-
   /** Returns these variants for the release {@code first} and all later ones. */
   static Stream<Recording> since(String first, String... variants) throws IOException {
     try (Stream<Path> files = Files.list(PublicInterfaceKind.RELEASES)) {
@@ -50,13 +46,13 @@ record Recording(String release, String variant) {
         .filter(one -> TestSuite.FULL || one.release.equals(first) || one.isNewest());
   }
 
-  boolean isNewest() {
+  private boolean isNewest() {
     return release.equals(RELEASES.getLast());
   }
 
   /** Whether a test also uses the swarm after it has compared the data, which takes far longer. */
   boolean runsScenario() {
-    return TestSuite.FULL || (isNewest() && !REPEATING_VARIANTS.contains(variant));
+    return TestSuite.FULL || (isNewest() && variant.equals("log"));
   }
 
   ReleasedApiObjectsFixture unpack(Path directory) throws IOException {

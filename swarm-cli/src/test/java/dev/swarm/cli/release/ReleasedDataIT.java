@@ -31,8 +31,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Tests that the packaged daemon opens the data directories and backups of each release, which
  * {@code src/test/releases/record-data} recorded. Their certificates expire, so the daemons run
- * with the clock set to the time of the recording. The default suite compares the Raft log and
- * snapshot of every release, but continues to use the swarm only for the newest.
+ * with the clock set to the time of the recording. The default suite compares the Raft log of
+ * every release, but continues to use the swarm only for the newest.
  */
 @NeedsFaketime
 class ReleasedDataIT {
@@ -72,7 +72,7 @@ class ReleasedDataIT {
   }
 
   static Stream<Recording> volumeMoves() throws IOException {
-    return Recording.since("4d35e443", "snapshot").filter(one -> TestSuite.FULL || one.isNewest());
+    return Recording.since("4d35e443", "snapshot");
   }
 
   static Stream<Recording> restoredSwarms() throws IOException {
@@ -128,6 +128,7 @@ class ReleasedDataIT {
     }
   }
 
+  @FullSuiteOnly
   @ParameterizedTest
   @MethodSource("volumeMoves")
   void unfinishedWorkCompletesOnceItsWorkersReturn(Recording recording) throws Exception {
@@ -171,7 +172,7 @@ class ReleasedDataIT {
       level8.assertTheLastBackupIs("previous-backup");
     }
     assertEquals(SECRET, manager.storedSecret("password"));
-    if (!recording.runsScenario()) {
+    if (!TestSuite.FULL) {
       return;
     }
 

@@ -8,7 +8,6 @@ import dev.swarm.cli.e2e.lab.NeedsFaketime;
 import dev.swarm.cli.e2e.lab.NeedsRestic;
 import dev.swarm.cli.e2e.lab.Poller;
 import dev.swarm.cli.e2e.lab.ScenarioLog;
-import dev.swarm.testing.TestSuite;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,7 +39,9 @@ class ReleasedSingleNodeIT {
               .resolve("released-single-node"));
 
   static Stream<Recording> swarms() throws IOException {
-    return Recording.since("0def8e524", "single-log", "single-snapshot");
+    return Stream.concat(
+        Recording.since("0def8e524", "single-log"),
+        Recording.sampleSince("0def8e524", "single-snapshot"));
   }
 
   static Stream<Recording> repositories() throws IOException {
@@ -89,15 +90,13 @@ class ReleasedSingleNodeIT {
       try (RecordedStore store = store()) {
         store.awaitListening();
         checks.assertTheUnfinishedRestoreHoldsItsTaskUntilRepeated();
-        if (TestSuite.FULL) {
-          if (recorded.featureLevel() >= 10) {
-            level10.assertAHostPathReturnsToItsOlderBackup();
-          }
-          if (recorded.featureLevel() >= 11) {
-            level11.assertAMoveToAnotherRepositoryIsRejected();
-          }
-          checks.assertANewBackupJoinsTheRecordedOnes();
+        if (recorded.featureLevel() >= 10) {
+          level10.assertAHostPathReturnsToItsOlderBackup();
         }
+        if (recorded.featureLevel() >= 11) {
+          level11.assertAMoveToAnotherRepositoryIsRejected();
+        }
+        checks.assertANewBackupJoinsTheRecordedOnes();
       }
     }
   }

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  */
 @ExtendWith(QuietLog.class)
 class SimulationTest {
-  private static final int SEEDS = TestSuite.FULL ? 820 : 30;
+  private static final int SEEDS = TestSuite.FULL ? 820 : 20;
   private static final int REPLAYED_SEEDS = TestSuite.FULL ? 5 : 2;
 
   /** Matches a setting that changes how data is kept, an older swarm, or a Compose project. */

@@ -66,17 +66,17 @@ final class ExampleProject {
   }
 
   /**
-   * Compiles and tests the example, except the modules of {@link CopiesExampleIT} and {@link
+   * Compiles the example, except the modules of {@link CopiesExampleIT} and {@link
    * SpringBootExampleIT}.
    *
-   * @param packages whether to build the shaded jar too
+   * @param packages whether to run its tests and build the shaded jar too
    */
   static ExampleProject build(Path directory, boolean packages) throws IOException {
     return build(
         directory,
         packages
             ? List.of("-pl", "!copies,!spring-boot,!spring-boot-3", "package")
-            : List.of("-pl", "cluster,worker", "test"));
+            : List.of("-pl", "cluster,worker", "test-compile"));
   }
 
   /** Runs Maven with these goals and options. */
