@@ -126,9 +126,10 @@ final class ClusterVolumeIT {
     Poller.await("the returned node unmounts", LIMIT, () -> !hasMounts(spare));
 
     lab.journal().step("docker restart of the task's container");
+    List<String> restarted = active.engine().tasks();
     active.docker("restart", active.docker("ps", "--quiet").line()).ok();
     database.assertCompleteAndWritableOn(active);
-    Poller.await("one container runs", LIMIT, () -> active.engine().tasks().size() == 1);
+    assertEquals(restarted, active.engine().tasks());
 
     lab.journal().step("removal");
     run("volume rm pgdata").assertRejected("in use", "db");

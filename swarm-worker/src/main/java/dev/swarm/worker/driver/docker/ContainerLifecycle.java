@@ -71,7 +71,9 @@ final class ContainerLifecycle {
     this.files = files;
     this.remoteMounts = remoteMounts;
     calls = new EngineCallRunner(executor);
-    watch = new ContainerStateWatcher(api, containers, availability, executor, this::killOnceEnded);
+    watch =
+        new ContainerStateWatcher(
+            api, containers, availability, executor, this::isStopping, this::killOnceEnded);
     sidecars = new SidecarSupervisor(handles, containers, watch, calls, this::endWithOwner);
     ports = new PublishedPortRedirect(executor);
     preStartHooks = new PreStartHooks(api, containers);
@@ -284,12 +286,16 @@ final class ContainerLifecycle {
     });
   }
 
+  private boolean isStopping(String taskId) {
+    return handles.existing(taskId).filter(handle -> handle.cancelled.isDone()).isPresent();
+  }
+
   private void noteEnded(Task task) {
     handles.of(task.getId()).ended.complete(null);
   }
 
   /**
-   * {@code docker restart} starts a container whose exit may already have been reported. The
+   * {@code docker restart} also starts a container whose exit has already been reported. The
    * container would then run beside the task's replacement, on the same volumes. It gets no grace
    * period, because the replacement does not wait for it.
    */

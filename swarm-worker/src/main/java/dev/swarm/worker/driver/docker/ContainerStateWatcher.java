@@ -30,15 +30,21 @@ final class ContainerStateWatcher implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ContainerStateWatcher.class);
   static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
 
+  /** How long {@code docker restart} may take from a container's exit until it begins the start. */
+  private static final Duration RESTART_GAP = Duration.ofSeconds(1);
+
+  private static final String SIGKILL = "9";
+
   // The label filter needs the "=": not every engine matches a bare label key.
   private static final String FILTERS =
       "{\"type\":[\"container\"],\"label\":[\"com.docker.swarm.task=\"],"
-          + "\"event\":[\"die\",\"destroy\",\"health_status\",\"restart\"]}";
+          + "\"event\":[\"die\",\"destroy\",\"health_status\",\"kill\",\"restart\"]}";
 
   private final TaskContainerClient containers;
   private final EngineAvailability presence;
   private final InterruptionDetector interruptions;
   private final Executor executor;
+  private final Predicate<String> isStopping;
   private final BiConsumer<String, String> restarted;
   private final List<Waiter> waiters = new CopyOnWriteArrayList<>();
   private final EngineEventReader events;
@@ -58,6 +64,8 @@ final class ContainerStateWatcher implements AutoCloseable {
     private final CompletableFuture<InspectedContainer> future = new CompletableFuture<>();
     // Engines report health differently in container lists, so such containers are inspected.
     private volatile boolean hasHealth;
+    // Set once another client of the engine has asked the container to stop.
+    private volatile boolean mayRestart;
     private volatile Optional<ContainerProcess> process = Optional.empty();
 
     Waiter(
@@ -80,14 +88,19 @@ final class ContainerStateWatcher implements AutoCloseable {
   }
 
   /**
-   * Creates a watcher. {@code restarted} gets the task and container of a {@code docker restart}.
+   * Creates a watcher.
+   *
+   * @param isStopping whether this node is stopping the task with the given ID
+   * @param restarted gets the task and container of a {@code docker restart}
    */
   ContainerStateWatcher(
       EngineApi api,
       TaskContainerClient containers,
       EngineAvailability presence,
       Executor executor,
+      Predicate<String> isStopping,
       BiConsumer<String, String> restarted) {
+    this.isStopping = isStopping;
     this.restarted = restarted;
     this.containers = containers;
     this.presence = presence;
@@ -201,7 +214,7 @@ final class ContainerStateWatcher implements AutoCloseable {
   private void check(Waiter waiter) {
     Map<String, InspectedContainer> sinceLastEvent = running;
     try {
-      InspectedContainer inspectedContainer = containers.inspect(waiter.containerId);
+      InspectedContainer inspectedContainer = inspect(waiter);
       waiter.saw(inspectedContainer);
       if (waiter.reached.test(inspectedContainer)) {
         if (inspectedContainer.isRunning()) {
@@ -217,23 +230,48 @@ final class ContainerStateWatcher implements AutoCloseable {
             new EngineException("the task's container was removed"));
       }
       // After any other error, the next poll or reconnect checks again.
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt(); // the daemon is stopping
     } catch (RuntimeException e) {
       LOG.error("cannot inspect container {}, retrying at the next check", waiter.containerId, e);
     }
   }
 
-  private void changed(JsonNode event) {
+  /**
+   * {@code docker restart} looks like {@code docker stop} until its start begins, and an inspection
+   * waits for a start that has begun. So a later inspection tells them apart. Reporting the exit of
+   * a restart would start a replacement beside the container, on the same volumes.
+   */
+  private InspectedContainer inspect(Waiter waiter) throws InterruptedException {
+    InspectedContainer container = containers.inspect(waiter.containerId);
+    if (container.isRunning() || !waiter.mayRestart) {
+      return container;
+    }
+    Thread.sleep(RESTART_GAP);
+    return containers.inspect(waiter.containerId);
+  }
+
+  void changed(JsonNode event) {
     String containerId = event.path("Actor").path("ID").asText();
-    if (event.path("Action").asText().equals("restart")) {
-      restarted.accept(
-          event.at("/Actor/Attributes/com.docker.swarm.task.id").asText(), containerId);
+    String taskId = event.at("/Actor/Attributes/com.docker.swarm.task.id").asText();
+    String action = event.path("Action").asText();
+    if (action.equals("kill")) {
+      // A restart begins with the stop signal, and "docker kill" sends only SIGKILL.
+      boolean killed = event.at("/Actor/Attributes/signal").asText().equals(SIGKILL);
+      if (!killed && !isStopping.test(taskId)) {
+        waitersOf(containerId).forEach(waiter -> waiter.mayRestart = true);
+      }
+      return;
+    }
+    if (action.equals("restart")) {
+      restarted.accept(taskId, containerId);
     }
     running = new ConcurrentHashMap<>();
-    for (Waiter waiter : waiters) {
-      if (waiter.containerId.equals(containerId)) {
-        checkSoon(waiter);
-      }
-    }
+    waitersOf(containerId).forEach(this::checkSoon);
+  }
+
+  private List<Waiter> waitersOf(String containerId) {
+    return waiters.stream().filter(waiter -> waiter.containerId.equals(containerId)).toList();
   }
 
   /** Stops watching containers. Futures from {@link #until} are not completed. */

@@ -8,15 +8,22 @@ import dev.swarm.worker.driver.docker.FakeDocker.Reply;
 import docker.swarmkit.v1.Task;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ContainerStateWatcherTest {
   private static final String CONTAINER =
       "{\"Id\": \"c1\", \"State\": {\"Running\": %s, \"ExitCode\": 1, \"Health\": {}}}";
+  private static final String KILL_EVENT =
+      "{\"Action\": \"kill\", \"Actor\": {\"ID\": \"c1\", \"Attributes\": {\"signal\": \"%s\"}}}";
+  private static final String DIE_EVENT = "{\"Action\": \"die\", \"Actor\": {\"ID\": \"c1\"}}";
 
   @TempDir Path directory;
 
@@ -24,13 +31,7 @@ class ContainerStateWatcherTest {
   void actionRunsAfterEachInspectionUntilTheWaitEnds() throws IOException {
     try (FakeDocker docker = new FakeDocker(directory);
         EngineApi api = new EngineApi(docker.address());
-        ContainerStateWatcher watcher =
-            new ContainerStateWatcher(
-                api,
-                new TaskContainerClient(api),
-                new EngineAvailability(new VirtualTime()),
-                Runnable::run,
-                (task, container) -> {})) {
+        ContainerStateWatcher watcher = watcher(api, false)) {
       docker.answer = request -> Optional.of(Reply.ok(CONTAINER.formatted(true)));
       AtomicInteger runs = new AtomicInteger();
       CompletableFuture<InspectedContainer> exit =
@@ -48,5 +49,40 @@ class ContainerStateWatcherTest {
       assertTrue(exit.isDone());
       assertEquals(2, runs.get());
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "docker restart, 15, false, true, false",
+    "docker stop, 15, false, false, true",
+    "docker kill, 9, false, true, true",
+    "the node's own stop, 15, true, true, true"
+  })
+  void exitEndsTheWaitUnlessItIsPartOfARestart(
+      String command, String signal, boolean ownStop, boolean runsLater, boolean ends)
+      throws IOException {
+    try (FakeDocker docker = new FakeDocker(directory);
+        EngineApi api = new EngineApi(docker.address());
+        ContainerStateWatcher watcher = watcher(api, ownStop)) {
+      Iterator<Boolean> running = List.of(true, false, runsLater).iterator();
+      docker.answer = request -> Optional.of(Reply.ok(CONTAINER.formatted(running.next())));
+      CompletableFuture<InspectedContainer> exit =
+          watcher.until(Task.getDefaultInstance(), "c1", container -> !container.isRunning());
+
+      watcher.changed(EngineApi.JSON.readTree(KILL_EVENT.formatted(signal)));
+      watcher.changed(EngineApi.JSON.readTree(DIE_EVENT));
+
+      assertEquals(ends, exit.isDone(), command);
+    }
+  }
+
+  private static ContainerStateWatcher watcher(EngineApi api, boolean isStopping) {
+    return new ContainerStateWatcher(
+        api,
+        new TaskContainerClient(api),
+        new EngineAvailability(new VirtualTime()),
+        Runnable::run,
+        _ -> isStopping,
+        (task, container) -> {});
   }
 }

@@ -237,6 +237,7 @@ class DockerEngineTest {
                 new TaskContainerClient(api),
                 new EngineAvailability(clock),
                 Runnable::run,
+                _ -> false,
                 (task, container) -> {})) {
       done(watcher.until(task(), "c1", InspectedContainer::isRunning));
       assertFalse(watcher.until(task(), "c1", container -> !container.isRunning()).isDone());
