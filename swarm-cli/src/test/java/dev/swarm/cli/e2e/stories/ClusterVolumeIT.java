@@ -126,10 +126,10 @@ final class ClusterVolumeIT {
     Poller.await("the returned node unmounts", LIMIT, () -> !hasMounts(spare));
 
     lab.journal().step("docker restart of the task's container");
-    List<String> restarted = active.engine().tasks();
-    active.docker("restart", active.docker("ps", "--quiet").line()).ok();
+    String container = active.docker("ps", "--quiet").line();
+    active.docker("restart", container).ok();
     database.assertCompleteAndWritableOn(active);
-    assertEquals(restarted, active.engine().tasks());
+    assertEquals(container, active.docker("ps", "--quiet").line());
 
     lab.journal().step("removal");
     run("volume rm pgdata").assertRejected("in use", "db");
