@@ -77,36 +77,30 @@ public final class DurableFiles {
     }
   }
 
-  /**
-   * Atomically renames an already synced file, then syncs the directory. An interrupt does not fail
-   * the call, because the caller would then assume that the file was not renamed.
-   */
+  /** Atomically renames an already synced file, then syncs the directory. */
   public static void publish(Path unfinished, Path file) throws IOException {
     Files.move(
         unfinished, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-    forceUninterruptibly(file.resolveSibling("."));
+    force(file.resolveSibling("."));
   }
 
-  private static void forceUninterruptibly(Path path) throws IOException {
-    try {
-      force(path);
-    } catch (ClosedByInterruptException e) {
-      var _ = Thread.interrupted();
-      try {
-        forceUninterruptibly(path);
-      } finally {
-        Thread.currentThread().interrupt();
-      }
-    }
-  }
-
-  /** Flushes a file's content, or a directory's entries, to disk (fsync). */
+  /**
+   * Flushes a file's content, or a directory's entries, to disk (fsync). An interrupt does not fail
+   * the call, because the caller would then assume that its rename or deletion has not happened.
+   */
   public static void force(Path path) throws IOException {
     if (!isPosix(path) && Files.isDirectory(path)) {
       return; // Windows cannot open a directory
     }
     try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
       channel.force(true);
+    } catch (ClosedByInterruptException e) {
+      var _ = Thread.interrupted();
+      try {
+        force(path);
+      } finally {
+        Thread.currentThread().interrupt();
+      }
     }
   }
 

@@ -121,9 +121,7 @@ final class MembershipController {
       if (!machine.isClosed()) {
         deleteFiles();
       }
-      throw e instanceof SwarmException typed
-          ? typed
-          : new SwarmException(String.valueOf(e.getMessage()), e);
+      throw e instanceof SwarmException typed ? typed : new SwarmException(Reason.of(e), e);
     }
   }
 
@@ -276,7 +274,7 @@ final class MembershipController {
     try {
       directory.delete();
     } catch (IOException e) {
-      fail("cannot remove this node's swarm state files: " + e.getMessage());
+      fail("cannot remove this node's swarm state files: " + Reason.of(e));
     }
   }
 

@@ -51,6 +51,24 @@ class NodeDirectoryTest {
     assertFalse((error + " " + error.getCause()).contains("SWMTKN"));
   }
 
+  /** A join that is cancelled while it starts the node deletes its files on the interrupted thread. */
+  @Test
+  void interruptedThreadDeletesAllFiles() throws IOException {
+    NodeDirectory directory = with("state.json", "{}");
+    Files.createDirectories(directory.root().resolve("certificates"));
+    boolean interrupted;
+
+    Thread.currentThread().interrupt();
+    try {
+      directory.delete();
+    } finally {
+      interrupted = Thread.interrupted();
+    }
+
+    assertTrue(interrupted);
+    assertFalse(Files.exists(directory.root()));
+  }
+
   @Test
   void concurrentWritesOfTheStateAllSucceed() throws Exception {
     NodeDirectory directory = new NodeDirectory(data, new SecureRandom());
