@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.Timeout;
 @NeedsHosts
 @NeedsRealPrograms
 @FullSuiteOnly
+@Tag("alone") // the proxy waits only 1 s for a lookup, and then uses the virtual IP
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 final class ProxyRestartIT {
   private static final String SITE = "https://shop.example.com/";
