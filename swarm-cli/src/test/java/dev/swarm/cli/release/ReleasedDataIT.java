@@ -31,8 +31,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Tests that the packaged daemon opens the data directories and backups of each release, which
  * {@code src/test/releases/record-data} recorded. Their certificates expire, so the daemons run
- * with the clock set to the time of the recording. The default suite compares the Raft log of
- * every release, but continues to use the swarm only for the newest.
+ * with the clock set to the time of the recording. The default suite compares the Raft log of every
+ * release, but continues to use the swarm only for the newest.
  */
 @NeedsFaketime
 class ReleasedDataIT {

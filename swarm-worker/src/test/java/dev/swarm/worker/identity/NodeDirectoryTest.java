@@ -51,7 +51,9 @@ class NodeDirectoryTest {
     assertFalse((error + " " + error.getCause()).contains("SWMTKN"));
   }
 
-  /** A join that is cancelled while it starts the node deletes its files on the interrupted thread. */
+  /**
+   * A join that is cancelled while it starts the node deletes its files on the interrupted thread.
+   */
   @Test
   void interruptedThreadDeletesAllFiles() throws IOException {
     NodeDirectory directory = with("state.json", "{}");
