@@ -3,6 +3,7 @@ package dev.swarm.worker.driver.docker;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.swarm.core.sim.VirtualTime;
 import dev.swarm.worker.driver.docker.FakeDocker.Reply;
 import docker.swarmkit.v1.Task;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -21,9 +23,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ContainerStateWatcherTest {
   private static final String CONTAINER =
       "{\"Id\": \"c1\", \"State\": {\"Running\": %s, \"ExitCode\": 1, \"Health\": {}}}";
-  private static final String KILL_EVENT =
-      "{\"Action\": \"kill\", \"Actor\": {\"ID\": \"c1\", \"Attributes\": {\"signal\": \"%s\"}}}";
-  private static final String DIE_EVENT = "{\"Action\": \"die\", \"Actor\": {\"ID\": \"c1\"}}";
 
   @TempDir Path directory;
 
@@ -69,11 +68,16 @@ class ContainerStateWatcherTest {
       CompletableFuture<InspectedContainer> exit =
           watcher.until(Task.getDefaultInstance(), "c1", container -> !container.isRunning());
 
-      watcher.changed(EngineApi.JSON.readTree(KILL_EVENT.formatted(signal)));
-      watcher.changed(EngineApi.JSON.readTree(DIE_EVENT));
+      watcher.changed(event("kill", Map.of("signal", signal)));
+      watcher.changed(event("die", Map.of("exitCode", "1")));
 
       assertEquals(ends, exit.isDone(), command);
     }
+  }
+
+  private static JsonNode event(String action, Map<String, String> attributes) {
+    return EngineApi.JSON.valueToTree(
+        Map.of("Action", action, "Actor", Map.of("ID", "c1", "Attributes", attributes)));
   }
 
   private static ContainerStateWatcher watcher(EngineApi api, boolean isStopping) {
