@@ -5,6 +5,7 @@ import dev.swarm.core.model.Cause;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.TaskState;
+import dev.swarm.core.model.spec.EmbeddedService;
 import dev.swarm.core.store.Snapshot;
 import java.util.Optional;
 
@@ -33,7 +34,7 @@ final class UpdateStartInvariant implements InvariantChecker.Invariant {
           && !service.template().isCurrent(task)
           && !awaitsWithdrawnBuild(service, task)
           && hasBegunNoUpdate(old, service)
-          && (hasReplacement(before, after, service, task) || isResharded(after, task))) {
+          && (hasReplacement(before, after, service, task) || isResharded(after, service, task))) {
         simulation.reportViolation("task %s %s".formatted(task.id(), NO_UPDATE));
       }
     }
@@ -62,12 +63,14 @@ final class UpdateStartInvariant implements InvariantChecker.Invariant {
   }
 
   /** A new number of shards stops all tasks before their replacements are created. */
-  private static boolean isResharded(Snapshot after, Task task) {
-    return after
-        .tasks()
-        .find(task.id())
-        .filter(found -> found.desired() == TaskState.REMOVE)
-        .filter(found -> found.attempt().cause() == Cause.Plain.ASKED_FOR)
-        .isPresent();
+  private static boolean isResharded(Snapshot after, Service service, Task task) {
+    // "task rm" removes a task with the same cause.
+    return EmbeddedService.isReplicated(service.spec())
+        && after
+            .tasks()
+            .find(task.id())
+            .filter(found -> found.desired() == TaskState.REMOVE)
+            .filter(found -> found.attempt().cause() == Cause.Plain.ASKED_FOR)
+            .isPresent();
   }
 }
