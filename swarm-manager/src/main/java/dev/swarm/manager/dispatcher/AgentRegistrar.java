@@ -139,7 +139,7 @@ final class AgentRegistrar {
       receiver.closed(refusal.get());
       return;
     }
-    boolean resumesSession = now != null && now.isResumedBy(request.getSessionId());
+    boolean resumesSession = !request.getSessionId().isEmpty();
     NodeDescription description = request.getDescription();
     if (!registrations.permits(node, resumesSession, clock.nanoTime())) {
       if (now != null) {
@@ -196,7 +196,6 @@ final class AgentRegistrar {
             && (relay.equals(node) || control.isLeader(node));
     sessions.open(session);
     session.advertisesPeers = !isNative;
-    session.previousId = request.getSessionId();
     session.machine = request.getMachine();
     session.acceptsRequests = request.getAcceptsRequests();
     notifier.nodeChanged(node);

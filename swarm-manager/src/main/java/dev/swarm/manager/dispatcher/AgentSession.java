@@ -69,9 +69,6 @@ final class AgentSession {
   /** The agent's {@code SessionRequest.machine}; empty for Docker Engine and older daemons. */
   String machine = "";
 
-  /** The session that the registration named; empty if none. */
-  String previousId = "";
-
   /**
    * Whether the agent talks through its own node's manager, whose Raft replies count as its
    * heartbeats. That manager ends the session when the leader changes.
@@ -184,14 +181,6 @@ final class AgentSession {
 
   boolean isOpen() {
     return open;
-  }
-
-  /**
-   * Whether a registration that names this ID continues this session. A node names the previous
-   * session if its request timed out, and several such requests can arrive after an outage.
-   */
-  boolean isResumedBy(String sessionId) {
-    return open && !sessionId.isEmpty() && (sessionId.equals(id) || sessionId.equals(previousId));
   }
 
   void allowReconnect() {

@@ -14,7 +14,10 @@ import java.util.ArrayDeque;
 final class RegistrationRateLimiter {
   private static final int REGISTRATIONS_MAX = 3;
 
-  /** The higher limit for a node that resumes its session, as it does for each new certificate. */
+  /**
+   * The higher limit for a node that has had a session. It registers for each new certificate, and
+   * its requests that timed out can all arrive after an outage, and replace its new session.
+   */
   private static final int CONTINUATIONS_MAX = 12;
 
   private static final Duration WINDOW = Duration.ofSeconds(8);
@@ -34,7 +37,7 @@ final class RegistrationRateLimiter {
   /**
    * Returns whether a registration is within the limit, and counts it if so.
    *
-   * @param resumesSession whether the node resumes an open session
+   * @param resumesSession whether the node names an earlier session
    */
   boolean permits(NodeId node, boolean resumesSession, long nowNanos) {
     ArrayDeque<Long> times = recent.get(node, id -> new ArrayDeque<>());

@@ -342,6 +342,18 @@ class DispatcherTest {
   }
 
   @Test
+  void nodeRegistersAgainAfterLateRegistrationsHaveReplacedItsSession() {
+    SessionRequest retry = SessionRequest.newBuilder().setSessionId("before the outage").build();
+    String replaced = sessionId(register(NODE, retry));
+    for (int i = 0; i < 3; i++) {
+      register(NODE, retry);
+    }
+
+    assertEquals(
+        "", register(NODE, SessionRequest.newBuilder().setSessionId(replaced).build()).closed);
+  }
+
+  @Test
   void rateLimitedNodeIsNotMarkedDown() {
     for (int i = 0; i < 3; i++) {
       register(NODE);
