@@ -244,7 +244,6 @@ class LostDisksTest {
     await(
         "their leader has given way",
         () -> Stream.of(0, 1).map(this::quarantine).anyMatch(Files::exists));
-    await("they see the new service", () -> copy(0).client().services().list().size() == 2);
     assertNewCustomerIsKept(swarm);
   }
 
@@ -281,6 +280,9 @@ class LostDisksTest {
   private void assertNewCustomerIsKept(String swarm) {
     assertEquals(swarm, awaitSwarmOtherThan(""));
     await("both services exist", () -> copy(2).client().services().list().size() == 2);
+    await(
+        "all listed peers manage again",
+        () -> Stream.of(0, 1).allMatch(peer -> copy(peer).client().services().list().size() == 2));
     assertFalse(Files.exists(quarantine(2)));
   }
 

@@ -2,6 +2,7 @@ package dev.swarm.core.control.node;
 
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.spec.SeatLabel;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.core.store.plan.Decision;
@@ -41,10 +42,19 @@ public final class ForceNewCluster {
               .filter(node ->
                   node.role() == NodeRole.MANAGER
                       || node.spec().getDesiredRole() == NodeRole.MANAGER)
-              .<Change>map(node -> new Change.PutNode(asWorker(node)))
+              .<Change>map(node -> new Change.PutNode(withoutSeat(asWorker(node))))
               .toList();
       return Verdict.accept(demoted, snapshot -> snapshot);
     };
+  }
+
+  /** A worker that keeps its seat counts as demoted by an operator, and is never promoted again. */
+  private static Node withoutSeat(Node node) {
+    NodeSpec.Builder spec = node.spec().toBuilder();
+    if (spec.getAnnotations().containsLabels(SeatLabel.KEY)) {
+      spec.getAnnotationsBuilder().putLabels(SeatLabel.KEY, "");
+    }
+    return node.withSpec(spec.build());
   }
 
   static Node asWorker(Node node) {

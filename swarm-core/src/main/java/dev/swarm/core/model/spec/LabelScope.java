@@ -34,12 +34,12 @@ public enum LabelScope {
               Stream.of(ContainerOption.values()).map(ContainerOption::deferredLabel),
               Stream.of(
                   KeptMounts.LABEL,
+                  SeatLabel.KEY,
                   StackLabel.FORMER_KEY,
                   TaskLease.LABEL,
                   UpgradePin.LABEL,
                   "dev.swarm.backup.helper",
                   "dev.swarm.volume-holder",
-                  "dev.swarm.bootstrap-peer",
                   "dev.swarm.held-name",
                   "dev.swarm.needs-readmission",
                   "dev.swarm.network.driver",

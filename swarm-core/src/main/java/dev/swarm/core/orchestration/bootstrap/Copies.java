@@ -8,6 +8,7 @@ import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
+import dev.swarm.core.model.spec.SeatLabel;
 import dev.swarm.core.pki.CredentialException;
 import dev.swarm.core.pki.JoinToken;
 import dev.swarm.core.store.Change;
@@ -40,7 +41,7 @@ public final class Copies {
 
   private static final Duration FORGET_AFTER = Duration.ofMinutes(1);
 
-  private static final Set<String> AUTOMATIC_LABELS = Set.of(Seats.LABEL, ReadmissionGate.LABEL);
+  private static final Set<String> AUTOMATIC_LABELS = Set.of(SeatLabel.KEY, ReadmissionGate.LABEL);
 
   private Copies() {}
 

@@ -3,6 +3,7 @@ package dev.swarm.core.orchestration.bootstrap;
 import dev.swarm.core.control.node.Voters;
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.spec.SeatLabel;
 import dev.swarm.core.store.Change;
 import dev.swarm.core.store.plan.Decision;
 import dev.swarm.core.store.plan.Verdict;
@@ -97,8 +98,8 @@ public record PeerReplacement(int listed, Set<NodeId> answering, Set<NodeId> can
         .putAllLabels(former.spec().getAnnotations().getLabelsMap())
         .putAllLabels(peer.spec().getAnnotations().getLabelsMap());
     if (!Seats.nameOf(former).isEmpty()) {
-      demoted.getAnnotationsBuilder().putLabels(Seats.LABEL, "");
-      replacement.getAnnotationsBuilder().putLabels(Seats.LABEL, Seats.nameOf(former));
+      demoted.getAnnotationsBuilder().putLabels(SeatLabel.KEY, "");
+      replacement.getAnnotationsBuilder().putLabels(SeatLabel.KEY, Seats.nameOf(former));
     }
     return List.of(
         new Change.PutNode(former.withSpec(demoted.build())),

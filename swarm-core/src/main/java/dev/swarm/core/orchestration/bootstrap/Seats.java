@@ -2,6 +2,7 @@ package dev.swarm.core.orchestration.bootstrap;
 
 import dev.swarm.core.control.node.Voters;
 import dev.swarm.core.model.Node;
+import dev.swarm.core.model.spec.SeatLabel;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.BootstrapSeat;
 import docker.swarmkit.v1.NodeRole;
@@ -13,9 +14,6 @@ import java.util.List;
  * operator's, and a change of the list does not demote it. A seat is a node label.
  */
 public final class Seats {
-  /** Its value is empty for a former peer, which is promoted if it is listed again. */
-  public static final String LABEL = "dev.swarm.bootstrap-peer";
-
   private Seats() {}
 
   /** Describes the present and former peers to the other copies. */
@@ -33,17 +31,17 @@ public final class Seats {
   }
 
   private static boolean isOrWasPeer(Node node) {
-    return node.spec().getAnnotations().containsLabels(LABEL);
+    return node.spec().getAnnotations().containsLabels(SeatLabel.KEY);
   }
 
   /** Returns the name of the node's seat; empty if it has none. */
   static String nameOf(Node node) {
-    return node.spec().getAnnotations().getLabelsOrDefault(LABEL, "");
+    return node.spec().getAnnotations().getLabelsOrDefault(SeatLabel.KEY, "");
   }
 
   static Node with(Node node, String name) {
     NodeSpec.Builder spec = node.spec().toBuilder();
-    spec.getAnnotationsBuilder().putLabels(LABEL, name);
+    spec.getAnnotationsBuilder().putLabels(SeatLabel.KEY, name);
     return node.withSpec(spec.build());
   }
 }
