@@ -50,11 +50,7 @@ public final class ForceNewCluster {
 
   /** A worker that keeps its seat counts as demoted by an operator, and is never promoted again. */
   private static Node withoutSeat(Node node) {
-    NodeSpec.Builder spec = node.spec().toBuilder();
-    if (spec.getAnnotations().containsLabels(SeatLabel.KEY)) {
-      spec.getAnnotationsBuilder().putLabels(SeatLabel.KEY, "");
-    }
-    return node.withSpec(spec.build());
+    return SeatLabel.isOn(node.spec()) ? node.withSpec(SeatLabel.with(node.spec(), "")) : node;
   }
 
   static Node asWorker(Node node) {

@@ -6,7 +6,6 @@ import dev.swarm.core.model.spec.SeatLabel;
 import dev.swarm.core.store.Snapshot;
 import dev.swarm.v1.BootstrapSeat;
 import docker.swarmkit.v1.NodeRole;
-import docker.swarmkit.v1.NodeSpec;
 import java.util.List;
 
 /**
@@ -19,7 +18,7 @@ public final class Seats {
   /** Describes the present and former peers to the other copies. */
   public static List<BootstrapSeat> of(Snapshot state, Voters voters) {
     return state.nodes().stream()
-        .filter(Seats::isOrWasPeer)
+        .filter(node -> SeatLabel.isOn(node.spec()))
         .map(node ->
             BootstrapSeat.newBuilder()
                 .setNodeId(node.id().value())
@@ -30,18 +29,12 @@ public final class Seats {
         .toList();
   }
 
-  private static boolean isOrWasPeer(Node node) {
-    return node.spec().getAnnotations().containsLabels(SeatLabel.KEY);
-  }
-
   /** Returns the name of the node's seat; empty if it has none. */
   static String nameOf(Node node) {
     return node.spec().getAnnotations().getLabelsOrDefault(SeatLabel.KEY, "");
   }
 
   static Node with(Node node, String name) {
-    NodeSpec.Builder spec = node.spec().toBuilder();
-    spec.getAnnotationsBuilder().putLabels(SeatLabel.KEY, name);
-    return node.withSpec(spec.build());
+    return node.withSpec(SeatLabel.with(node.spec(), name));
   }
 }
