@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -64,8 +65,8 @@ final class ContainerStateWatcher implements AutoCloseable {
     private final CompletableFuture<InspectedContainer> future = new CompletableFuture<>();
     // Engines report health differently in container lists, so such containers are inspected.
     private volatile boolean hasHealth;
-    // Set once another client of the engine has asked the container to stop.
-    private volatile boolean mayRestart;
+    // The signals that other clients of the engine have sent to the container.
+    private final Set<String> outsideSignals = ConcurrentHashMap.newKeySet();
     private volatile Optional<ContainerProcess> process = Optional.empty();
 
     Waiter(
@@ -84,6 +85,17 @@ final class ContainerStateWatcher implements AutoCloseable {
       if (!needsExitCode && process.filter(ContainerProcess::isAlive).isEmpty()) {
         process = container.process();
       }
+    }
+
+    /**
+     * Whether the exit may be the first half of a restart. SIGKILL alone is almost always {@code
+     * docker kill}, so it delays a replacement only if the two containers could write to one mount.
+     */
+    boolean mayRestart(InspectedContainer exited) {
+      if (outsideSignals.equals(Set.of(SIGKILL))) {
+        return exited.hasWritableMount();
+      }
+      return !outsideSignals.isEmpty();
     }
   }
 
@@ -244,7 +256,7 @@ final class ContainerStateWatcher implements AutoCloseable {
    */
   private InspectedContainer inspect(Waiter waiter) throws InterruptedException {
     InspectedContainer container = containers.inspect(waiter.containerId);
-    if (container.isRunning() || !waiter.mayRestart) {
+    if (container.isRunning() || !waiter.mayRestart(container)) {
       return container;
     }
     Thread.sleep(RESTART_GAP);
@@ -256,10 +268,9 @@ final class ContainerStateWatcher implements AutoCloseable {
     String taskId = event.at("/Actor/Attributes/com.docker.swarm.task.id").asText();
     String action = event.path("Action").asText();
     if (action.equals("kill")) {
-      // A restart begins with the stop signal, and "docker kill" sends only SIGKILL.
-      boolean killed = event.at("/Actor/Attributes/signal").asText().equals(SIGKILL);
-      if (!killed && !isStopping.test(taskId)) {
-        waitersOf(containerId).forEach(waiter -> waiter.mayRestart = true);
+      if (!isStopping.test(taskId)) {
+        String signal = event.at("/Actor/Attributes/signal").asText();
+        waitersOf(containerId).forEach(waiter -> waiter.outsideSignals.add(signal));
       }
       return;
     }

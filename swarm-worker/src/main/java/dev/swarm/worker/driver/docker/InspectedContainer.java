@@ -140,6 +140,10 @@ record InspectedContainer(JsonNode inspected, Optional<Interruption> interruptio
     return state().path("Health").path("Status").asText();
   }
 
+  boolean hasWritableMount() {
+    return inspected.path("Mounts").valueStream().anyMatch(mount -> mount.path("RW").asBoolean());
+  }
+
   boolean hasTty() {
     return inspected.path("Config").path("Tty").asBoolean();
   }

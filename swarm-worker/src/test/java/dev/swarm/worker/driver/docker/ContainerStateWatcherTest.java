@@ -22,7 +22,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ContainerStateWatcherTest {
   private static final String CONTAINER =
-      "{\"Id\": \"c1\", \"State\": {\"Running\": %s, \"ExitCode\": 1, \"Health\": {}}}";
+      """
+      {"Id": "c1", "State": {"Running": %s, "ExitCode": 1, "Health": {}}, "Mounts": [{"RW": %s}]}
+      """;
 
   @TempDir Path directory;
 
@@ -31,7 +33,7 @@ class ContainerStateWatcherTest {
     try (FakeDocker docker = new FakeDocker(directory);
         EngineApi api = new EngineApi(docker.address());
         ContainerStateWatcher watcher = watcher(api, false)) {
-      docker.answer = request -> Optional.of(Reply.ok(CONTAINER.formatted(true)));
+      docker.answer = request -> Optional.of(Reply.ok(CONTAINER.formatted(true, false)));
       AtomicInteger runs = new AtomicInteger();
       CompletableFuture<InspectedContainer> exit =
           watcher.until(
@@ -42,7 +44,7 @@ class ContainerStateWatcherTest {
       watcher.checkAll();
       assertEquals(2, runs.get());
 
-      docker.answer = request -> Optional.of(Reply.ok(CONTAINER.formatted(false)));
+      docker.answer = request -> Optional.of(Reply.ok(CONTAINER.formatted(false, false)));
       watcher.checkAll();
 
       assertTrue(exit.isDone());
@@ -52,19 +54,26 @@ class ContainerStateWatcherTest {
 
   @ParameterizedTest
   @CsvSource({
-    "docker restart, 15, false, true, false",
-    "docker stop, 15, false, false, true",
-    "docker kill, 9, false, true, true",
-    "the node's own stop, 15, true, true, true"
+    "docker restart, 15, false, false, true, false",
+    "docker stop, 15, false, false, false, true",
+    "docker kill, 9, false, false, true, true",
+    "docker kill with a volume, 9, true, false, false, true",
+    "docker restart -s KILL with a volume, 9, true, false, true, false",
+    "the node's own stop, 15, true, true, true, true"
   })
   void exitEndsTheWaitUnlessItIsPartOfARestart(
-      String command, String signal, boolean ownStop, boolean runsLater, boolean ends)
+      String command,
+      String signal,
+      boolean writes,
+      boolean ownStop,
+      boolean runsLater,
+      boolean ends)
       throws IOException {
     try (FakeDocker docker = new FakeDocker(directory);
         EngineApi api = new EngineApi(docker.address());
         ContainerStateWatcher watcher = watcher(api, ownStop)) {
       Iterator<Boolean> running = List.of(true, false, runsLater).iterator();
-      docker.answer = request -> Optional.of(Reply.ok(CONTAINER.formatted(running.next())));
+      docker.answer = request -> Optional.of(Reply.ok(CONTAINER.formatted(running.next(), writes)));
       CompletableFuture<InspectedContainer> exit =
           watcher.until(Task.getDefaultInstance(), "c1", container -> !container.isRunning());
 
