@@ -102,33 +102,56 @@ public final class SharedName {
     List<BootstrapMember> copies = copiesBehindSharedNames(self, byName);
     Map<String, BootstrapMember> bySeat = new HashMap<>();
     List<BootstrapMember> spares = new ArrayList<>();
-    List<BootstrapMember> surplusManagers = new ArrayList<>();
     for (BootstrapMember copy : copies) {
       String seat = seatByNode.get(copy.getNodeId());
       if (seat != null && isFor(seat, copy) && !bySeat.containsKey(seat)) {
         bySeat.put(seat, copy);
-        if (manages(copy) && !copy.getPeersList().contains(seat)) {
-          surplusManagers.add(copy);
-        }
       } else if (manages(copy) || copy.getCandidate() || "".equals(seat)) {
         spares.add(copy);
       }
     }
+    List<String> ofVoters =
+        seats.stream().filter(BootstrapSeat::getVotes).map(BootstrapSeat::getName).toList();
     for (BootstrapMember spare : spares) {
-      // While the number of copies shrinks, an absent voter's seat may be missing from the list.
-      Stream<String> ofVoters =
-          seats.stream()
-              .filter(seat -> seat.getVotes() && isFor(seat.getName(), spare))
-              .map(BootstrapSeat::getName);
-      takeFreeSeat(spare, Stream.concat(spare.getPeersList().stream(), ofVoters), bySeat);
+      takeFreeSeat(spare, seatsOpenTo(spare, ofVoters), bySeat);
     }
-    // Only with one list can the leader then demote the seat's absent holder.
-    if (copies.stream().map(BootstrapMember::getPeersList).distinct().count() == 1) {
-      surplusManagers.forEach(copy -> takeFreeSeat(copy, copy.getPeersList().stream(), bySeat));
+    // A manager may take an absent voter's seat last: with one list, the leader demotes that voter.
+    if (haveOneList(copies, byName.values())) {
+      for (BootstrapMember copy : copies) {
+        if (manages(copy) && !hasListedSeat(copy, bySeat)) {
+          takeFreeSeat(copy, copy.getPeersList().stream(), bySeat);
+        }
+      }
     }
     Map<String, BootstrapMember> all = new HashMap<>(byName);
     all.putAll(bySeat);
     return all;
+  }
+
+  private static Stream<String> seatsOpenTo(BootstrapMember spare, List<String> ofVoters) {
+    Stream<String> listed = spare.getPeersList().stream();
+    if (manages(spare)) {
+      // While the lists differ, an absent voter is demoted only if a worker takes its seat.
+      return listed.filter(seat -> !ofVoters.contains(seat));
+    }
+    if (!spare.getCandidate()) {
+      // A former peer becomes a candidate again only through a seat of its own list.
+      return listed;
+    }
+    // While the number of copies shrinks, an absent voter's seat may be missing from the list.
+    return Stream.concat(listed, ofVoters.stream().filter(seat -> isFor(seat, spare)));
+  }
+
+  /** Whether the copies and all managers that answer report the same peer list. */
+  private static boolean haveOneList(
+      List<BootstrapMember> copies, Collection<BootstrapMember> answers) {
+    Stream<BootstrapMember> peers =
+        Stream.concat(copies.stream(), answers.stream().filter(SharedName::manages));
+    return peers.map(BootstrapMember::getPeersList).distinct().count() == 1;
+  }
+
+  private static boolean hasListedSeat(BootstrapMember copy, Map<String, BootstrapMember> bySeat) {
+    return copy.getPeersList().stream().map(bySeat::get).anyMatch(copy::equals);
   }
 
   private static boolean isFor(String seat, BootstrapMember copy) {

@@ -120,6 +120,37 @@ class VoterChangeProperties {
     assertEquals(Set.of("c", "d", "e"), copies.voters());
   }
 
+  @Example
+  void formerPeerLeavesASeatOutsideItsListToANewCopy() {
+    ModelCopies copies = new ModelCopies(names("abcde"), seats(5));
+    copies.settle();
+    copies.stop("a");
+    copies.start("f", seats(5));
+    copies.settle();
+
+    copies.start("a", seats(3));
+    copies.stop("e");
+    copies.start("g", seats(3));
+    copies.settle();
+
+    assertEquals(Set.copyOf(names("bcdfg")), copies.voters());
+  }
+
+  @Example
+  void managerThatChangesToASharedNameLeavesAnAbsentVotersSeatToAWorker() {
+    ModelCopies copies = settled(names("abc"));
+    copies.stop("a");
+    copies.start("d", seats(3));
+    copies.settle();
+
+    copies.start("b", seats(3));
+    copies.stop("d");
+    copies.start("e", seats(3));
+    copies.settle();
+
+    assertEquals(Set.of("b", "c", "e"), copies.voters());
+  }
+
   private static List<String> seats(int copies) {
     return SharedName.seats(List.of("app"), copies);
   }
