@@ -118,12 +118,29 @@ record InterruptionDetector(EngineApi api) {
   private record History(List<JsonNode> events, boolean complete) {
     static final History UNKNOWN = new History(List.of(), false);
 
+    /** Omits the runs before the one that exited last, such as one that a restart has ended. */
     Stream<JsonNode> of(InspectedContainer container) {
-      return events.stream().filter(event -> event.at("/Actor/ID").asText().equals(container.id()));
+      List<String> actions = actions(container);
+      int start = actions.subList(0, actions.lastIndexOf("die") + 1).lastIndexOf("start");
+      return ofAllRuns(container).skip(Math.max(0, start));
     }
 
     boolean has(InspectedContainer container, String action) {
-      return of(container).anyMatch(event -> event.path("Action").asText().equals(action));
+      return actions(container).contains(action);
+    }
+
+    /** Whether the container's latest run has an exit event. */
+    boolean showsExit(InspectedContainer container) {
+      List<String> actions = actions(container);
+      return actions.lastIndexOf("die") > actions.lastIndexOf("start");
+    }
+
+    private List<String> actions(InspectedContainer container) {
+      return ofAllRuns(container).map(event -> event.path("Action").asText()).toList();
+    }
+
+    private Stream<JsonNode> ofAllRuns(InspectedContainer container) {
+      return events.stream().filter(event -> event.at("/Actor/ID").asText().equals(container.id()));
     }
   }
 
@@ -135,7 +152,7 @@ record InterruptionDetector(EngineApi api) {
   private History history(InspectedContainer container, JsonNode info) {
     Optional<List<JsonNode>> listed = timeOf(info).flatMap(this::eventsUntil);
     History first = new History(listed.orElse(List.of()), false);
-    if (listed.isEmpty() || first.has(container, "die")) {
+    if (listed.isEmpty() || first.showsExit(container)) {
       return first;
     }
     Instant now = currentTime();

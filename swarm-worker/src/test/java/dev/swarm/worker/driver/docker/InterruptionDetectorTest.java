@@ -16,6 +16,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -90,6 +91,28 @@ final class InterruptionDetectorTest {
         explain(2999, "overlay", path -> path.contains(stale) ? "" : event("die", "c1", 0)));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "start kill die start die,",
+    "start kill die start kill die, SIGNAL",
+    "start kill die start, SIGNAL"
+  })
+  void onlyASignalToTheRunThatExitedIsAnInterruption(
+      String actions, @Nullable Interruption expected) throws IOException {
+    assertEquals(Optional.ofNullable(expected), explain(2999, "overlay", _ -> events(actions)));
+  }
+
+  @Test
+  void theExitOfARestartDoesNotStandForALaterOne() throws IOException {
+    sharedAnswers = 1;
+    String stale = "until=" + NOW.getEpochSecond();
+    String restart = events("start kill die start");
+
+    assertEquals(
+        Optional.empty(),
+        explain(2999, "overlay", path -> path.contains(stale) ? restart : restart + events("die")));
+  }
+
   @Test
   void aListingThatNewerEventsShortenedDoesNotProveARestart() throws IOException {
     AtomicInteger oldest = new AtomicInteger();
@@ -139,6 +162,12 @@ final class InterruptionDetectorTest {
   private static String others(int first, int count) {
     return IntStream.range(first, first + count)
         .mapToObj(i -> event("die", "other" + i, 0))
+        .collect(Collectors.joining());
+  }
+
+  private static String events(String actions) {
+    return Stream.of(actions.split(" "))
+        .map(action -> event(action, "c1", 15))
         .collect(Collectors.joining());
   }
 
