@@ -10,6 +10,7 @@ import com.google.protobuf.Duration;
 import dev.swarm.cli.e2e.lab.EngineKind;
 import dev.swarm.cli.e2e.lab.Host;
 import dev.swarm.cli.e2e.lab.NeedsHosts;
+import dev.swarm.cli.e2e.lab.Poller;
 import dev.swarm.cli.e2e.lab.SharedFixture;
 import dev.swarm.cli.e2e.lab.TestEnvironment;
 import dev.swarm.core.model.TaskPhrase;
@@ -63,6 +64,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class DockerEngineIT {
   private static final String NODE = "testnode";
+  private static final java.time.Duration LIMIT = java.time.Duration.ofMinutes(1);
 
   @RegisterExtension
   final SharedFixture fixture = new SharedFixture("docker-engine", this::startEngine);
@@ -187,6 +189,38 @@ final class DockerEngineIT {
       assertEquals(0, exit.unit().container().getExitCode());
       assertEquals("the task did not finish: Docker Engine stopped", exit.failure());
     }
+  }
+
+  @Test
+  void taskCanCompleteAfterDockerRestart() throws Exception {
+    Task task = server("restarted");
+    String container = containerOf(task);
+    CompletionStage<Exit> exit = engine.await(task);
+
+    host.engine().docker("restart", container).ok();
+    Poller.await(
+        "the second run handles signals",
+        LIMIT,
+        () -> host.engine().docker("logs", container).ok().lines().count() == 2);
+    host.engine().docker("kill", "--signal", "USR1", container).ok();
+
+    assertEquals("", get(exit).failure());
+  }
+
+  @Test
+  void containerOfAnEndedTaskIsKilledAfterDockerStart() throws Exception {
+    Task task = server("revived");
+    String container = containerOf(task);
+    CompletionStage<Exit> exit = engine.await(task);
+    host.engine().docker("kill", container).ok();
+    get(exit);
+
+    host.engine().docker("start", container).ok();
+
+    Poller.await(
+        "the container has ended",
+        LIMIT,
+        () -> host.engine().docker("ps", "-q", "-f", "id=" + container).ok().isBlank());
   }
 
   @Test

@@ -20,9 +20,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Starts, awaits, stops and removes the tasks' containers. Thread-safe. */
 final class ContainerLifecycle {
+  private static final Logger LOG = LoggerFactory.getLogger(ContainerLifecycle.class);
   private static final long CLIENT_SECONDS_MAX = 120;
 
   /** How long a stop waits for the creation of a container, which may be filling a volume. */
@@ -162,6 +165,7 @@ final class ContainerLifecycle {
       taskHandle.fresh = false;
       if (fresh || containers.inspect(id).isNew()) {
         privileges.check(task); // an earlier run of the daemon may have created the container
+        taskHandle.expectsStartEvent.set(true);
         try {
           containers.start(id);
         } catch (ApiException e) {
@@ -295,16 +299,31 @@ final class ContainerLifecycle {
   }
 
   /**
-   * {@code docker restart} also starts a container whose exit has already been reported. The
-   * container would then run beside the task's replacement, on the same volumes. It gets no grace
-   * period, because the replacement does not wait for it.
+   * {@code docker start} and {@code docker restart} also start a container whose exit has been
+   * reported, or is about to be. The container would then run beside the task's replacement, on the
+   * same volumes. It gets no grace period, because the replacement does not wait for it.
    */
   private void killOnceEnded(String taskId, String containerId) {
-    handles
-        .existing(taskId)
-        .ifPresent(handle -> {
-          var _ = handle.ended.thenRunAsync(() -> containers.kill(containerId), executor);
-        });
+    TaskHandle handle = handles.existing(taskId).orElse(null);
+    if (handle == null) {
+      return;
+    }
+    boolean ownStart = handle.expectsStartEvent.getAndSet(false);
+    // The event of this node's own start may have been lost, so an ended task is always checked.
+    if (!ownStart || handle.ended.isDone()) {
+      var _ = handle.ended.thenRunAsync(() -> kill(taskId, containerId), executor);
+    }
+  }
+
+  private void kill(String taskId, String containerId) {
+    try {
+      if (containers.inspectIfExists(containerId).filter(InspectedContainer::isRunning).isPresent()) {
+        containers.kill(containerId);
+        LOG.warn("killed container {}, which was started after task {} ended", containerId, taskId);
+      }
+    } catch (ApiException e) {
+      LOG.warn("cannot kill container {} of the ended task {}: {}", containerId, taskId, e.text());
+    }
   }
 
   private Unit end(Task task, String containerId) {

@@ -39,14 +39,14 @@ final class ContainerStateWatcher implements AutoCloseable {
   // The label filter needs the "=": not every engine matches a bare label key.
   private static final String FILTERS =
       "{\"type\":[\"container\"],\"label\":[\"com.docker.swarm.task=\"],"
-          + "\"event\":[\"die\",\"destroy\",\"health_status\",\"kill\",\"restart\"]}";
+          + "\"event\":[\"die\",\"destroy\",\"health_status\",\"kill\",\"restart\",\"start\"]}";
 
   private final TaskContainerClient containers;
   private final EngineAvailability presence;
   private final InterruptionDetector interruptions;
   private final Executor executor;
   private final Predicate<String> isStopping;
-  private final BiConsumer<String, String> restarted;
+  private final BiConsumer<String, String> started;
   private final List<Waiter> waiters = new CopyOnWriteArrayList<>();
   private final EngineEventReader events;
   private volatile boolean closed;
@@ -103,7 +103,7 @@ final class ContainerStateWatcher implements AutoCloseable {
    * Creates a watcher.
    *
    * @param isStopping whether this node is stopping the task with the given ID
-   * @param restarted gets the task and container of a {@code docker restart}
+   * @param started gets the task and container of each start, whoever has requested it
    */
   ContainerStateWatcher(
       EngineApi api,
@@ -111,9 +111,9 @@ final class ContainerStateWatcher implements AutoCloseable {
       EngineAvailability presence,
       Executor executor,
       Predicate<String> isStopping,
-      BiConsumer<String, String> restarted) {
+      BiConsumer<String, String> started) {
     this.isStopping = isStopping;
-    this.restarted = restarted;
+    this.started = started;
     this.containers = containers;
     this.presence = presence;
     this.interruptions = new InterruptionDetector(api);
@@ -274,8 +274,9 @@ final class ContainerStateWatcher implements AutoCloseable {
       }
       return;
     }
-    if (action.equals("restart")) {
-      restarted.accept(taskId, containerId);
+    if (action.equals("start")) {
+      started.accept(taskId, containerId);
+      return;
     }
     running = new ConcurrentHashMap<>();
     waitersOf(containerId).forEach(this::checkSoon);

@@ -25,6 +25,8 @@ final class TaskHandle {
   final CompletableFuture<Void> cancelled = new CompletableFuture<>();
   // The engine ends a followed log immediately if the container has not been started yet.
   final CompletableFuture<Void> started = new CompletableFuture<>();
+  // Set from this node's request for the start until the engine's event of that start.
+  final AtomicBoolean expectsStartEvent = new AtomicBoolean();
   // Completes once the container has started and has run its post_start hooks.
   final CompletableFuture<Void> joinable = new CompletableFuture<>();
   // For a container that starts only with a client: whether one came, and when it is connected.

@@ -431,7 +431,7 @@ class DockerEngineTest {
   }
 
   @Test
-  void containerThatIsRestartedAfterItsExitGetsNoGracePeriod() throws Exception {
+  void containerThatIsStartedAfterItsExitGetsNoGracePeriod() throws Exception {
     CompletableFuture<String> stop = new CompletableFuture<>();
     docker.answer =
         request -> {
@@ -445,7 +445,7 @@ class DockerEngineTest {
 
     state = "running";
     docker.emit(
-        "{\"Action\":\"restart\",\"Actor\":{\"ID\":\"c1\",\"Attributes\":{\"com.docker.swarm.task.id\":\"t1\"}}}");
+        "{\"Action\":\"start\",\"Actor\":{\"ID\":\"c1\",\"Attributes\":{\"com.docker.swarm.task.id\":\"t1\"}}}");
 
     assertEquals("/containers/c1/stop?t=0", stop.get(60, TimeUnit.SECONDS));
   }
