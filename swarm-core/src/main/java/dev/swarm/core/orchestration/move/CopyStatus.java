@@ -72,6 +72,10 @@ record CopyStatus(Snapshot snapshot, String name, NodeId node) {
     if (move.getState() != VolumeMove.State.FAILED || leftBehind) {
       return Optional.empty();
     }
+    // The failure may advise deleting another copy, which may now be the only one within reach.
+    if (snapshot.nodes().find(node).filter(source -> !source.isDown()).isEmpty()) {
+      return Optional.empty();
+    }
     // A drain that finds no destination records a failed move.
     String to =
         move.getDestinationNodeName().isEmpty() ? "another node" : move.getDestinationNodeName();

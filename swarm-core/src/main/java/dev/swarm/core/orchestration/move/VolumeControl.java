@@ -14,6 +14,7 @@ import dev.swarm.core.model.BackupObject;
 import dev.swarm.core.model.NodeId;
 import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.Service;
+import dev.swarm.core.model.Slot;
 import dev.swarm.core.model.Task;
 import dev.swarm.core.model.VolumeOperation;
 import dev.swarm.core.model.VolumeOperation.Phase;
@@ -271,11 +272,18 @@ public record VolumeControl(String name, NodeId node) {
   }
 
   private Optional<String> inUse(Snapshot snapshot) {
-    // Tasks on a Down node do not count, because that node cannot report that they have ended.
-    return Volumes.tasksUsing(snapshot, name, node).stream()
-        .filter(task -> !snapshot.down().contains(node))
+    Stream<Task> users = Volumes.tasksUsing(snapshot, name, node).stream();
+    if (!snapshot.down().contains(node)) {
+      return users.findFirst().map(task -> "task %s uses it".formatted(describe(task)));
+    }
+    // A Down node cannot report that a task has ended, so only a replica that waits for it counts.
+    return users
+        .filter(task -> task.isRunnable() && task.slot() instanceof Slot.Replica)
+        .filter(task -> snapshot.services().contains(task.serviceId()))
         .findFirst()
-        .map(task -> "task %s uses it".formatted(describe(task)));
+        .map(task ->
+            "task %s still waits for that node; to see how to release the task, run 'swarm service ps --no-trunc %s'"
+                .formatted(describe(task), task.template().service().getName()));
   }
 
   public static String describe(Task task) {

@@ -10,6 +10,7 @@ import dev.swarm.v1.VolumeCopy.Action;
 import dev.swarm.v1.VolumeMark;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class CopyStatusTest extends MarkedVolumeScenario {
@@ -66,6 +67,35 @@ class CopyStatusTest extends MarkedVolumeScenario {
 
     failMoveInItsLastPass();
     assertEquals(List.of("the move to b failed: the disk is full"), listed(a).getNotesList());
+  }
+
+  @Test
+  void copyOnALostNodeOmitsItsFailedMove() {
+    accept(new VolumeControl("data", a).move(b));
+    failMoveInItsLastPass();
+
+    cluster.state(a, Node.State.DOWN);
+    assertEquals(List.of(), listed(a).getNotesList());
+
+    cluster.apply(new Change.RemoveNode(a));
+    assertEquals(List.of(), listed(a).getNotesList());
+  }
+
+  @Test
+  void copyOnADownNodeCanBeForgottenOnlyIfNoTaskWaitsThere() {
+    VolumeControl copy = new VolumeControl("data", a);
+    cluster.state(a, Node.State.DOWN);
+    cluster.run();
+    assertEquals(
+        Optional.of(
+            copy.refusal(
+                cluster.snapshot(),
+                "remove",
+                "task db.1 still waits for that node; to see how to release the task, run 'swarm service ps --no-trunc db'")),
+        copy.refusalOfRemoval(cluster.snapshot(), true));
+
+    cluster.apply(new Change.RemoveService(service("db").id()));
+    assertEquals(Optional.empty(), copy.refusalOfRemoval(cluster.snapshot(), true));
   }
 
   @Test
