@@ -2,10 +2,12 @@ package dev.swarm.core.data.volume;
 
 import dev.swarm.core.model.Node;
 import dev.swarm.core.model.NodeId;
+import dev.swarm.core.model.NodeVolume;
 import dev.swarm.core.model.Service;
 import dev.swarm.core.model.spec.ProjectLabels;
 import dev.swarm.core.store.NodeNames;
 import dev.swarm.core.store.Snapshot;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -22,6 +24,9 @@ public enum VolumeRemedy {
   RECOVER_REMOVED(
       "restore a backup with 'swarm volume restore %1$s', or start without the data with 'swarm"
           + " volume resolve %1$s'"),
+  RECOVER_REMOVED_OR_OLDER(
+      "restore a backup with 'swarm volume restore %1$s', use an older copy with 'swarm volume"
+          + " resolve --keep %2$s %1$s', or start empty with 'swarm volume resolve %1$s'"),
   COPY_PATH(
       "let that node run the task, or copy the path to another node and add the constraint"
           + " node.hostname==NODE, or %s"),
@@ -81,6 +86,21 @@ public enum VolumeRemedy {
   public static String confirmOff(Snapshot snapshot, Node down) {
     String command = down.isDrained() ? "rm" : "update --availability drain";
     return CONFIRM_OFF.template.formatted(command, NodeNames.argument(snapshot, down.id()));
+  }
+
+  /** Returns the {@link #suffix} for a volume whose data is on a removed node. */
+  static String recoverRemoved(Snapshot snapshot, String volume) {
+    List<NodeId> older =
+        Volumes.named(snapshot, volume).stream()
+            .filter(copy -> copy.state() == NodeVolume.State.LEFT_BEHIND)
+            .map(NodeVolume::node)
+            .filter(snapshot.nodes()::contains)
+            .toList();
+    if (older.isEmpty()) {
+      return RECOVER_REMOVED.suffix(volume);
+    }
+    String node = older.size() == 1 ? NodeNames.argument(snapshot, older.getFirst()) : "NODE";
+    return RECOVER_REMOVED_OR_OLDER.suffix(volume, node);
   }
 
   /** Returns the steps that let a node's tasks start elsewhere without their local data. */

@@ -58,7 +58,7 @@ public final class VolumeRule {
      */
     public String describeRemoved(Snapshot snapshot) {
       return "%s, which has volume %s but was removed".formatted(snapshot.nodeName(node), volume)
-          + VolumeRemedy.RECOVER_REMOVED.suffix(volume);
+          + VolumeRemedy.recoverRemoved(snapshot, volume);
     }
   }
 
