@@ -91,7 +91,8 @@ class CopyStatusTest extends MarkedVolumeScenario {
             copy.refusal(
                 cluster.snapshot(),
                 "remove",
-                "task db.1 still waits for that node; to see how to release the task, run 'swarm service ps --no-trunc db'")),
+                "task db.1 still waits for that node; to see how to release the task, run 'swarm"
+                    + " service ps --no-trunc db'")),
         copy.refusalOfRemoval(cluster.snapshot(), true));
 
     cluster.apply(new Change.RemoveService(service("db").id()));

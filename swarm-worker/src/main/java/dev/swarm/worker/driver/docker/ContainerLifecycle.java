@@ -317,7 +317,10 @@ final class ContainerLifecycle {
 
   private void kill(String taskId, String containerId) {
     try {
-      if (containers.inspectIfExists(containerId).filter(InspectedContainer::isRunning).isPresent()) {
+      if (containers
+          .inspectIfExists(containerId)
+          .filter(InspectedContainer::isRunning)
+          .isPresent()) {
         containers.kill(containerId);
         LOG.warn("killed container {}, which was started after task {} ended", containerId, taskId);
       }
