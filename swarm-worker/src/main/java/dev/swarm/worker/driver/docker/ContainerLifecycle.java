@@ -305,7 +305,8 @@ final class ContainerLifecycle {
    */
   private void killOnceEnded(String taskId, String containerId) {
     TaskHandle handle = handles.existing(taskId).orElse(null);
-    if (handle == null) {
+    // In a conflict, the engine's own agent may start a task with this ID.
+    if (handle == null || describer.swarmModeConflict().isPresent()) {
       return;
     }
     boolean ownStart = handle.expectsStartEvent.getAndSet(false);
